@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { bytesUpTo } from "../files/bytesUpTo";
 import { redirectLimit, redirectTarget } from "./redirect";
 
 /* Requests of the OCI distribution API. */
@@ -38,6 +39,16 @@ async function request(first: URL, signal: AbortSignal, headers: Headers): Promi
     await response.body?.cancel();
     url = redirectTarget(url, location);
   }
+}
+
+/** Registries accept manifests of up to 4 MiB. */
+const limitMiB = 8;
+
+/** The body of a response. The limit applies after its decompression. */
+export async function registryText({ body }: Response): Promise<string> {
+  const bytes = body === null ? Buffer.of() : await bytesUpTo(body, limitMiB * 1_048_576);
+  if (bytes === undefined) throw new Error(`its answer has more than ${limitMiB} MiB`);
+  return bytes.toString();
 }
 
 /** Reads one repository of a registry: a token is valid for only one. */
@@ -96,7 +107,7 @@ export class RegistryClient {
         status,
       );
     }
-    const answer = tokenSchema.parse(await response.json());
+    const answer = tokenSchema.parse(JSON.parse(await registryText(response)));
     return `Bearer ${answer.token ?? answer.access_token ?? ""}`;
   }
 }

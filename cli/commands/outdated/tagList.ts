@@ -1,5 +1,10 @@
 import { z } from "zod";
-import { RegistryClient, type RegistryLogin, registryUrl } from "../../base/http/registryClient";
+import {
+  RegistryClient,
+  type RegistryLogin,
+  registryText,
+  registryUrl,
+} from "../../base/http/registryClient";
 
 const pageSchema = z.object({ tags: z.array(z.string()).nullable() });
 const validTag = /^\w[\w.-]{0,127}$/;
@@ -48,7 +53,7 @@ export async function listTags(
   while (next !== undefined) {
     if (pages.length === maximumPages) throw new Error(`it has over ${maximumPages} pages of tags`);
     const response = await client.get(next, within(pageSeconds, interruption));
-    pages.push(tagsIn(await response.text()));
+    pages.push(tagsIn(await registryText(response)));
     next = nextPage(response);
   }
   return pages.flat().filter((tag) => validTag.test(tag));

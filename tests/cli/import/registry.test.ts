@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { gzipSync } from "node:zlib";
 import { inspectImage } from "../../../cli/commands/import/registry";
 import { imported, problemsOf } from "./imported";
 
@@ -34,6 +35,8 @@ const server = createServer(({ url = "", headers }, response) => {
   requests += 1;
   if (url.includes("reset")) {
     response.destroy();
+  } else if (url.includes("/packed/")) {
+    response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(Buffer.alloc(9 << 20)));
   } else if (url.includes("/moved/")) {
     response.writeHead(307, { location: url.replace("/moved/", "/me/") }).end();
   } else if (url.includes("/plain/")) {
@@ -108,4 +111,10 @@ it("contacts no registry with --offline", async () => {
   const before = requests;
   await imported(compose(`${registry()}/me/web`), { offline: true });
   expect(requests).toBe(before);
+});
+
+it("refuses an answer that unpacks to more than the limit", async () => {
+  await expect(inspectImage(`${registry()}/packed/web:1.2`)).rejects.toThrow(
+    "its answer has more than 8 MiB",
+  );
 });
