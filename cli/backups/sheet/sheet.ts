@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { nearestKey } from "../../../config/nearest";
 import { UsageError } from "../../base/command/exitCodes";
 import { shellWord } from "../../base/terminal/shell";
 import type { BucketClient } from "../../stack/bucket/bucket";
@@ -102,15 +103,48 @@ function unquoted(field: string, value: string): string {
   }
 }
 
-/** @throws UsageError that names the missing fields, and no value */
-export function parseSheet(text: string): Sheet {
+/** A warning names only the number of a line: a secret that was wrapped can look like a field. */
+function fieldsIn(text: string, warn: (message: string) => void) {
   const values: Partial<Record<SheetField, string>> = {};
-  for (const [, name = "", value = ""] of text.matchAll(
-    /^[\p{Zs}\t]*(\w+):[\p{Zs}\t]*(.*?)[\p{Zs}\t]*$/gmu,
-  )) {
+  for (const [index, line] of text.split(/\r\n|[\r\n\u2028\u2029]/).entries()) {
+    const [, name = "", rest = ""] = /^(\w+)\s*:(.*)/.exec(line.trim()) ?? [];
+    if (rest === "") continue;
     const field = sheetFields.find((one) => one.toLowerCase() === name.toLowerCase());
-    if (field !== undefined && value !== "") values[field] = unquoted(field, value);
+    if (field === undefined) {
+      const meant = nearestKey(name.slice(0, 40), sheetFields);
+      const fix = meant === undefined ? "correct or remove it" : `begin it with '${meant}:'`;
+      warn(`sheet: line ${index + 1}: names no field, and is ignored. Fix: ${fix}`);
+      continue;
+    }
+    const value = unquoted(field, rest.trim());
+    if ((values[field] ??= value) !== value) {
+      throw new UsageError(
+        `sheet: ${field}: has a second value in line ${index + 1}. Fix: keep one sheet in the file, and one line for each field`,
+      );
+    }
   }
+  return values;
+}
+
+/** The private roots in PEM. A notes program joins the hyphens around them into dashes. */
+function rootsIn(text: string): string | undefined {
+  const [, ...parts] = text.split(/BEGIN\sCERTIFICATE/);
+  const roots = parts.map((part, index) => {
+    const [, body] = /^\p{Pd}*([A-Za-z0-9+/=\s]+)\p{Pd}+END\sCERTIFICATE/u.exec(part) ?? [];
+    if (body === undefined) {
+      throw new UsageError(
+        `sheet: certificate ${index + 1}: is incomplete. Fix: copy all its lines, from BEGIN CERTIFICATE to END CERTIFICATE`,
+      );
+    }
+    const lines = body.trim().split(/\s+/).join("\n");
+    return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`;
+  });
+  return roots.length > 0 ? roots.join("") : undefined;
+}
+
+/** @throws UsageError that names fields and lines, and no value */
+export function parseSheet(text: string, warn: (message: string) => void = () => undefined): Sheet {
+  const values = fieldsIn(text, warn);
   const { project = "hybrid", stack = "", bucket, remote, authenticationKey } = values;
   const required: readonly SheetField[] = [
     "stack",
@@ -124,8 +158,7 @@ export function parseSheet(text: string): Sheet {
       `sheet: lacks ${missing.join(", ")}. Fix: add a line '<field>: <value>' for each`,
     );
   }
-  const roots = text.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g);
-  const ca = roots?.map((root) => `${root.replaceAll(/\s*\n\s*/g, "\n")}\n`).join("");
+  const ca = rootsIn(text);
   return { ...values, project, stack, ...(ca !== undefined && { ca }) };
 }
 

@@ -112,7 +112,12 @@ export class Terminal {
 
   /** Reads standard input to its end. */
   public readInput(): Promise<Buffer> {
-    return buffer(addAbortSignal(this.interruption, this.streams.stdin));
+    return buffer(this.input());
+  }
+
+  /** Standard input, until Ctrl-C. */
+  public input(): AsyncIterable<Uint8Array> {
+    return addAbortSignal(this.interruption, this.streams.stdin);
   }
 
   /** Only "yes" and "y" confirm; the end of the input does not. */

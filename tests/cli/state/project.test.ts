@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { readSheet } from "../../../cli/backups/sheet/readSheet";
 import { formatSheet, parseSheet, type Sheet } from "../../../cli/backups/sheet/sheet";
 import { type Archive, readArchive, writeArchive } from "../../../cli/backups/state/archive";
 import {
@@ -134,6 +135,44 @@ describe("the sheet", () => {
     expect(parseSheet(formatSheet(sheet).replaceAll(/(?<=^\w+:) +/gm, "\u00a0 \u00a0"))).toEqual(
       sheet,
     );
+  });
+
+  it("is read back with a space before a colon, and dashes for hyphens", async () => {
+    const whole = { ...sheet, region: "garage", ca: await privateRoot() };
+    const typed = formatSheet(whole).replace("region:", "region :").replaceAll("-----", "\u2014--");
+    const warn = jest.fn();
+    expect([parseSheet(typed, warn), warn.mock.calls]).toEqual([whole, []]);
+  });
+
+  it("names a line that is no field by its number", () => {
+    const warn = jest.fn();
+    parseSheet(`regoin: garage\nhalf:of a secret\n${formatSheet(sheet)}`, warn);
+    expect(warn.mock.calls).toEqual([
+      ["sheet: line 1: names no field, and is ignored. Fix: begin it with 'region:'"],
+      ["sheet: line 2: names no field, and is ignored. Fix: correct or remove it"],
+    ]);
+  });
+
+  it("may stand twice in a file, but not beside another", () => {
+    expect(parseSheet(formatSheet(sheet).repeat(2))).toEqual(sheet);
+    const two = formatSheet(sheet) + formatSheet({ ...sheet, secretKey: "newer" });
+    expect(() => parseSheet(two)).toThrow(
+      /^sheet: secretKey: has a second value in line \d+\. Fix/,
+    );
+  });
+
+  it("is refused with a certificate that lacks its end", () => {
+    const text = `${formatSheet(sheet)}-----BEGIN CERTIFICATE-----\nTUFE\n`;
+    expect(() => parseSheet(text)).toThrow("sheet: certificate 1: is incomplete");
+  });
+
+  it("is refused past 64 KiB", async () => {
+    const read = (size: number): Promise<Sheet> => {
+      write({ "sheet.txt": formatSheet(sheet).padEnd(size) });
+      return readSheet(fakeContext().terminal, path.join(directory, "sheet.txt"));
+    };
+    expect(await read(65_536)).toEqual(sheet);
+    await expect(read(65_537)).rejects.toThrow("sheet: expected at most 64 KiB, got more from");
   });
 
   it("fits on one page, and says what it gives", async () => {
