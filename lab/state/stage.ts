@@ -137,7 +137,8 @@ export async function killDuring(
       process.kill(pid, "SIGKILL");
       break;
     }
-    await sleep(5);
+    // The engine holds its lock only for a moment while it creates a stack.
+    await sleep(1);
   }
   await exited;
 }
