@@ -1,44 +1,22 @@
-import { listSnapshotsScript, openRepository, retryLock } from "../backup/client";
+import { listSnapshotsScript } from "../backup/client";
+import {
+  copyDirectory,
+  journals,
+  literal,
+  snapshotHosts,
+  volumeDirectory,
+} from "./snapshotScripts";
 
-/* Scripts for the restic image, whose shell is BusyBox. Kubernetes would turn `$$` into `$`. */
+/* Scripts that list, compare and restore an application's volumes, for the restic image, whose shell is BusyBox. */
 
-/** Has a mount point for each claim. */
-export const volumeDirectory = "/volumes";
-
-/** Has the copies of `consistentCopies.ts`. No claim has such a name, and `*` does not match it. */
-export const copyDirectory = `${volumeDirectory}/.copies`;
-
-/** The `host` of a snapshot tells why it was taken. */
-export const snapshotHosts = { backup: "app", beforeRestore: "before-restore" } as const;
-
-/** Defines `literal`, which turns a path into a pattern of restic. */
-const literal = `literal() { printf '%s\\n' "$1" | sed 's/[[*?\\\\]/\\\\&/g'; }`;
-
-/** SQLite applies these files to the database beside them, so they must not meet another version of it. */
-const journals = "-wal -shm -journal";
-
-const takeSnapshot = (host: string, options = ""): string => `
-set -eu
-${openRepository}
-${literal}
-# Only root may be able to read lost+found.
-set -- --exclude '${volumeDirectory}/*/lost+found'
-[ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
-  for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done
-done <${copyDirectory}/index
-restic backup ${retryLock} --host ${host} ${options} "$@" ${volumeDirectory}
-`;
-
-/** Takes a snapshot. The backup server verifies and expires it, so the settings have no effect here. */
-export const backupScript = (_settings?: unknown): string => `${takeSnapshot(snapshotHosts.backup)}
-[ -e ${copyDirectory}/failed ] || exit 0
-cat ${copyDirectory}/failed
-echo "The backup has these files as they were, which may be inconsistent. Fix: correct the cause, or 'sqlite' or 'backupCopies' of the entry"
-exit 1
-`;
-
-/** The part of a repair that needs the volumes: uploads again what they still have. */
-export const repairScript = takeSnapshot(snapshotHosts.backup, "--force");
+export {
+  backupScript,
+  copyDirectory,
+  repairScript,
+  saveScript,
+  snapshotHosts,
+  volumeDirectory,
+} from "./snapshotScripts";
 
 /** Prints no JSON if no backup has run yet. The repository also has the other data of the namespace. */
 export const listScript = listSnapshotsScript(
@@ -97,9 +75,6 @@ for claim in $CLAIMS; do
   done
 done
 `;
-
-/** Saves what a restore is about to replace. */
-export const saveScript = takeSnapshot(snapshotHosts.beforeRestore);
 
 /**
  * For a file of `files` within a volume, the runtime creates missing directories as root. No other user can delete

@@ -1,0 +1,44 @@
+import { openRepository, retryLock } from "../backup/client";
+
+/* Scripts that take a snapshot of an application's volumes, for the restic image. Kubernetes would turn `$$` into `$`. */
+
+/** Has a mount point for each claim. */
+export const volumeDirectory = "/volumes";
+
+/** Has the copies of `consistentCopies.ts`. No claim has such a name, and `*` does not match it. */
+export const copyDirectory = `${volumeDirectory}/.copies`;
+
+/** The `host` of a snapshot tells why it was taken. */
+export const snapshotHosts = { backup: "app", beforeRestore: "before-restore" } as const;
+
+/** Defines `literal`, which turns a path into a pattern of restic. */
+export const literal = `literal() { printf '%s\\n' "$1" | sed 's/[[*?\\\\]/\\\\&/g'; }`;
+
+/** SQLite applies these files to the database beside them, so they must not meet another version of it. */
+export const journals = "-wal -shm -journal";
+
+const takeSnapshot = (host: string, options = ""): string => `
+set -eu
+${openRepository}
+${literal}
+# Only root may be able to read lost+found.
+set -- --exclude '${volumeDirectory}/*/lost+found'
+[ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
+  for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done
+done <${copyDirectory}/index
+restic backup ${retryLock} --host ${host} ${options} "$@" ${volumeDirectory}
+`;
+
+/** Takes a snapshot. The backup server verifies and expires it, so the settings have no effect here. */
+export const backupScript = (_settings?: unknown): string => `${takeSnapshot(snapshotHosts.backup)}
+[ -e ${copyDirectory}/failed ] || exit 0
+cat ${copyDirectory}/failed
+echo "The backup has these files as they were, which may be inconsistent. Fix: correct the cause, or 'sqlite' or 'backupCopies' of the entry"
+exit 1
+`;
+
+/** The part of a repair that needs the volumes: uploads again what they still have. */
+export const repairScript = takeSnapshot(snapshotHosts.backup, "--force");
+
+/** Saves what a restore is about to replace. */
+export const saveScript = takeSnapshot(snapshotHosts.beforeRestore);
