@@ -12,6 +12,7 @@ import { smtpPasswordKey } from "../config/smtp";
 import { fullKey } from "../config/stackKeys";
 import { generatorContract } from "../config/planning/talosLibrary";
 import { App, type AppArgs } from "./app";
+import { allDeclared } from "./apps/declarations";
 import { guardApps, reportVolumeProblems } from "./apps/guard";
 import { keepRemovedNamespaces } from "./apps/keptNamespaces";
 import { registryCredentials } from "./apps/registry";
@@ -185,6 +186,11 @@ export function createProgram(features: Features): StackOutputs {
     createApp,
   });
   guardApps(settings, custom);
+  // `guardApps` reports a failure of the owner's code.
+  allDeclared(settings).then(
+    () => auth.keys.warnOfUnusedNumbers(),
+    () => undefined,
+  );
   void keepRemovedNamespaces(settings, inCluster);
 
   const { nodes, endpoints, kubeconfig, talosconfig, mtu } = hybrid;

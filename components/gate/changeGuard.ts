@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { completeAppsOf } from "../../config/checks/appEntries";
+import { ConfigError, formatProblem } from "../../config/configError";
 import { checkedFixedSettings, deployedStack } from "../../config/deployedStack";
 import { textAt } from "../../config/json";
 import { volumeProblems } from "../../config/planning/appChanges";
@@ -11,6 +12,7 @@ import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
 import type { HeldVersions } from "../../config/upgradeRun";
 import { deployedApps } from "../apps/deployedApps";
+import { repositoryKeyProblems } from "../backup/keyRotation";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
 
@@ -56,6 +58,10 @@ async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<Fix
   }
   const [stack, deployed] = [pulumi.getStack(), await deployedStack()];
   const resources = await deployedResources();
+  for (const problem of repositoryKeyProblems(settings, resources)) {
+    if (!problem.isWarning) throw new ConfigError([problem], stack);
+    await pulumi.log.warn(formatProblem(problem, stack));
+  }
   await rejectLeavingMembers(settings, listedDeployedNodes(deployed), resources, stack);
   if (isUpgrade) return fixedSettings;
   const error = pendingUpgrade(settings, deployed.nodes, stack);

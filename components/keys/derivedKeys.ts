@@ -1,6 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { deriveKey, deriveText } from "../../config/keys/derive";
-import { keyNumberOf, type KeyNumbers } from "../../config/keys/keyNumbers";
+import {
+  keyId,
+  keyNumberOf,
+  type KeyNumbers,
+  unusedNumberWarnings,
+} from "../../config/keys/keyNumbers";
 
 /**
  * Secrets that follow from the seed, a purpose, a name and the number in `hybrid:keyNumbers`. They need no resource,
@@ -9,6 +14,7 @@ import { keyNumberOf, type KeyNumbers } from "../../config/keys/keyNumbers";
 export class DerivedKeys {
   readonly #seed: pulumi.Output<string>;
   readonly #numbers: KeyNumbers;
+  readonly #used = new Set<string>();
 
   public constructor(seed: pulumi.Output<string>, numbers?: KeyNumbers) {
     this.#seed = pulumi.secret(seed);
@@ -16,7 +22,14 @@ export class DerivedKeys {
   }
 
   public numberOf(purpose: string, name: string): number {
+    this.#used.add(keyId(purpose, name));
     return keyNumberOf(this.#numbers, purpose, name);
+  }
+
+  /** Warns of each number whose key the program has not asked for. Call it after the program's last resource. */
+  public async warnOfUnusedNumbers(): Promise<void> {
+    for (const text of unusedNumberWarnings(this.#numbers, [...this.#used]))
+      await pulumi.log.warn(text);
   }
 
   /** 32 bytes in hexadecimal. */

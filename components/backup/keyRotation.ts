@@ -1,0 +1,57 @@
+import { settingOf } from "../../config/backups/schema";
+import { backupNamespace, maintenanceName } from "../../config/backups/server";
+import { textFix } from "../../config/fix";
+import { type JsonObject, textAt } from "../../config/json";
+import { deriveKey } from "../../config/keys/derive";
+import { keyId, keyNumberOf } from "../../config/keys/keyNumbers";
+import { isSeed } from "../../config/keys/seed";
+import type { Problem } from "../../config/problem";
+import type { Settings } from "../../config/schema";
+import { statedValues } from "../keys/storedValues";
+import { bucketFolder } from "../platform/bucketUpload";
+import { repositoryKey } from "./key";
+import { platformSecret } from "./names";
+
+/** How far the number of the deployed key is searched beyond that of the stack file. */
+const laterNumbers = 20;
+
+/**
+ * Another key opens none of the existing repositories, so it needs another folder. A lower number is only a warning:
+ * it is the way back from a rotation that 0.4.0 accepted.
+ *
+ * @param resources type and outputs of each resource of the state, by URN
+ */
+export function repositoryKeyProblems(
+  { appBackups, keyNumbers }: Pick<Settings, "appBackups" | "keyNumbers">,
+  resources: JsonObject,
+): readonly Problem[] {
+  const seed = textAt(resources[Object.keys(resources).find(isSeed) ?? ""], "outputs", "base64");
+  const key = statedValues(resources)({ namespace: backupNamespace, ...platformSecret });
+  if (appBackups === undefined || key === undefined) return [];
+  const wanted = keyNumberOf(keyNumbers, ...repositoryKey);
+  const numbers = Array.from(
+    { length: 2 * laterNumbers },
+    (_, index) => wanted + laterNumbers - index,
+  );
+  const deployed = numbers.find(
+    (number) => deriveKey(seed, ...repositoryKey, number).toString("hex") === key,
+  );
+  const place = [bucketFolder(appBackups), appBackups.endpoint].map((one) => JSON.stringify(one));
+  const staysInPlace = Object.values(resources)
+    .filter((one) => textAt(one, "outputs", "metadata", "name") === maintenanceName)
+    .some((job) => place.every((part) => JSON.stringify(job).includes(part)));
+  if (deployed === undefined || deployed === wanted || !staysInPlace) return [];
+  const id = keyId(...repositoryKey);
+  const prefix = `hybrid:${settingOf(appBackups, "appBackups")}.prefix`;
+  return [
+    {
+      path: "keyNumbers",
+      label: `key ${id}`,
+      message: `expected the number ${deployed} in ${appBackups.bucket}/${appBackups.prefix}, got ${wanted}; the backups of volumes that were taken there with ${deployed} would not open, and new ones would fail`,
+      ...textFix(
+        `also set ${prefix} to a new folder, or set '${id}: ${deployed}' in hybrid:keyNumbers`,
+      ),
+      ...(wanted < deployed && { isWarning: true }),
+    },
+  ];
+}
