@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { bucketNameIn } from "./backups/bucketAddress";
 import { cleanForm } from "./cleanForm";
 
 /** A command line as a list. Only a shell can interpret quotes, variables and operators. */
@@ -36,6 +37,7 @@ function guessesForText(schema: z.ZodType, written: string, key: string): readon
   const [, server, directory] = nfsExport.exec(text.replace(/^nfs:\/\/([^:/]+):?/, "$1:")) ?? [];
   if (directory !== undefined && /^(server|path)$/.test(key))
     return [key === "path" ? directory : server];
+  if (key === "bucket") return [bucketNameIn(text), text.toLowerCase().replaceAll(/[\s_]+/g, "-")];
   const address = text.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "");
   const isUrl = address !== text;
   return [

@@ -1,7 +1,8 @@
 import { isIPv4 } from "node:net";
-import { writtenBuckets } from "../backups/writtenBuckets";
+import { vendorAddress } from "../backups/bucketAddress";
+import { type WrittenBucket, writtenBuckets } from "../backups/writtenBuckets";
 import { contains } from "../cidr";
-import { placeholder, settingFix } from "../fix";
+import { changesFix, placeholder, settingFix } from "../fix";
 import { featureHostnames } from "../planning/apps";
 import { formatValue, type Problem } from "../problem";
 import { completeAppsOf } from "./appEntries";
@@ -45,13 +46,43 @@ function placeProblems(path: string, url: URL, settings: PartialSettings): reado
   return [{ path, message, ...fix, isWarning: true }];
 }
 
+/** The requests name the bucket in their path, so an endpoint that has it too lists no file. */
+function addressProblems({ path: parent, bucket }: WrittenBucket, url: URL): readonly Problem[] {
+  const address = vendorAddress(url);
+  const [, above] =
+    new RegExp(`^(.*)/${bucket.bucket?.replaceAll(".", "\\.")}/?$`).exec(url.pathname) ?? [];
+  const problems: Problem[] = [];
+  if (address?.bucket !== undefined || above !== undefined) {
+    const path = `${parent}.endpoint`;
+    const changes = [{ path, value: address?.endpoint ?? url.origin + (above ?? "") }];
+    const name = address?.bucket?.toLowerCase();
+    if (name !== undefined && name !== bucket.bucket)
+      changes.push({ path: `${parent}.bucket`, value: name });
+    const message = `expected the URL of the service without the bucket, got ${formatValue(bucket.endpoint)}`;
+    // A proxy of the owner can serve S3 below a path that equals the name of the bucket.
+    problems.push({ path, message, ...changesFix(changes), ...(!address && { isWarning: true }) });
+  }
+  if (address?.region !== undefined && address.region !== (bucket.region ?? address.region)) {
+    const path = `${parent}.region`;
+    const message = `expected ${address.region}, as in the endpoint, got ${formatValue(bucket.region)}; the service can refuse the signature of another region`;
+    problems.push({ path, message, ...settingFix(path, address.region), isWarning: true });
+  }
+  return problems;
+}
+
 /** Checks the endpoint and the roots of each bucket for backups. */
 export const backupBuckets: Check = (settings) =>
-  writtenBuckets(settings).flatMap(({ path: parent, bucket: { endpoint, ca, caFile } }) => {
+  writtenBuckets(settings).flatMap((written) => {
+    const {
+      path: parent,
+      bucket: { endpoint, ca, caFile },
+    } = written;
     const path = `${parent}.endpoint`;
     const url = URL.parse(endpoint ?? "");
     return [
-      ...(url === null ? [] : placeProblems(path, url, settings)),
+      ...(url === null
+        ? []
+        : [...placeProblems(path, url, settings), ...addressProblems(written, url)]),
       // Earlier releases accepted such a URL in their settings.
       ...(url === null || parent !== "backup" ? [] : credentialProblems({ path, url: url.href })),
       ...(ca === undefined ? [] : rootProblems(parent, ca, caFile)),

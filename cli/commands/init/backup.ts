@@ -1,3 +1,4 @@
+import { bucketNameIn, vendorAddress } from "../../../config/backups/bucketAddress";
 import { isPrivateHost } from "../../../config/backups/privateHost";
 import { bucketKeys } from "../../../config/bucketSchema";
 import { rootProblems } from "../../../config/checks/certificateAuthority";
@@ -21,15 +22,13 @@ function endpointIn(answer: string): string | undefined {
     "an https:// URL, an http:// URL with a private address, or none",
   );
   refuseProblems(credentialProblems({ path: "backup.endpoint", url }));
-  if (new URL(url).pathname === "/") return url;
-  throw new InvalidAnswer("expected a URL without a path", "give the bucket in the next answer");
+  const parsed = new URL(url);
+  if (parsed.pathname === "/" || vendorAddress(parsed) !== undefined) return url;
+  throw new InvalidAnswer(
+    "expected a URL without a path",
+    `write ${parsed.origin}, and give the bucket in the next answer`,
+  );
 }
-
-/** Amazon, Backblaze, Wasabi, Scaleway and Hetzner have the region in the host name. */
-const regionIn = (host: string): string | undefined =>
-  /^s3\.([a-z0-9-]+)\.(?:amazonaws\.com|backblazeb2\.com|wasabisys\.com|scw\.cloud)$/.exec(
-    host,
-  )?.[1] ?? /^([a-z0-9]+)\.your-objectstorage\.com$/.exec(host)?.[1];
 
 function rootsFileIn(answer: string, directory: string): string | undefined {
   if (isNone(answer)) return undefined;
@@ -64,12 +63,19 @@ export async function askBackup(
       `${flagOf(idle)}: has no effect without ${flagOf("backupEndpoint")}. Fix: add that, or remove it`,
     );
   }
+  const url = new URL(endpoint);
+  const { protocol, hostname } = url;
+  const address = vendorAddress(url);
   interview.require(required);
-  const { protocol, hostname } = new URL(endpoint);
-  const bucket = await interview.text("backupBucket", {}, (answer) =>
-    parseAnswer(bucketKeys.bucket, answer, "the name of a bucket such as 'hybrid-backups'"),
+  const offered = address?.bucket?.toLowerCase();
+  const bucket = await interview.text("backupBucket", { offered }, (answer) =>
+    parseAnswer(
+      bucketKeys.bucket,
+      bucketNameIn(answer) ?? answer,
+      "the name of a bucket such as 'hybrid-backups'",
+    ),
   );
-  const known = regionIn(hostname);
+  const known = address?.region;
   const region = await interview.text(
     "backupRegion",
     { offered: known ?? defaultRegion, kind: known === undefined ? undefined : "certain" },
@@ -84,7 +90,7 @@ export async function askBackup(
       : undefined;
   document.set(["backup"], {
     bucket,
-    endpoint,
+    endpoint: address?.bucket === undefined ? endpoint : address.endpoint,
     ...(region !== defaultRegion && { region }),
     ...(caFile !== undefined && { caFile }),
   });

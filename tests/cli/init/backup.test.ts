@@ -41,6 +41,17 @@ it.each([
   expect((await settingsFor({ backupEndpoint })).backup).toMatchObject({ bucket: "all", region });
 });
 
+it.each([
+  ["https://all.fsn1.your-objectstorage.com", "all"],
+  ["fsn1.your-objectstorage.com/all", "s3://All/"],
+])("takes %s and %s as a console shows them", async (backupEndpoint, backupBucket) => {
+  expect((await settingsFor({ backupEndpoint, backupBucket })).backup).toMatchObject({
+    endpoint: "https://fsn1.your-objectstorage.com",
+    bucket: "all",
+    region: "fsn1",
+  });
+});
+
 it("takes the root of a NAS from a file, which reaches the backups", async () => {
   const { cluster } = await settingsFor({ backupEndpoint: "nas.lan", backupCaFile: "nas.crt" });
   expect(cluster.etcd.snapshots?.ca).toContain("BEGIN CERTIFICATE");
