@@ -3,11 +3,13 @@ import path from "node:path";
 import { visit } from "yaml";
 import { z } from "zod";
 import { messageOf } from "../../../config/messageOf";
+import { sum } from "../../../config/planning/sum";
 import { formatValue } from "../../../config/problem";
 import { isRecord } from "../../../config/values";
+import { formatCount } from "../../../config/yamlLimits";
 import { parseYaml, type Path } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
-import { isFile, shown, type Sources } from "./sources";
+import { isFile, maximumValues, shown, type Sources } from "./sources";
 import { interpolate, type Variables } from "./variables";
 
 export type Entries = Readonly<Record<string, unknown>>;
@@ -59,6 +61,9 @@ function merged(base: Entries, own: Entries): Entries {
   return { ...base, ...Object.fromEntries(both) };
 }
 
+const valuesIn = (value: unknown): number =>
+  typeof value === "object" && value !== null ? sum(Object.values(value).map(valuesIn)) : 1;
+
 function servicesOf(written: Entries, error: ComposeFile["error"]): ComposeFile["services"] {
   const resolve = (name: string, seen: readonly string[]): Entries => {
     const service = written[name];
@@ -75,7 +80,20 @@ function servicesOf(written: Entries, error: ComposeFile["error"]): ComposeFile[
     }
     return merged(resolve(base, [...seen, base]), own);
   };
-  return Object.fromEntries(Object.keys(written).map((name) => [name, resolve(name, [name])]));
+  const services = new Map<string, Entries>();
+  let values = 0;
+  for (const name of Object.keys(written)) {
+    const service = resolve(name, [name]);
+    services.set(name, service);
+    values += valuesIn(service);
+    if (values <= maximumValues) continue;
+    const expected = `expected at most ${formatCount(maximumValues)} values in all services, with those of 'extends'`;
+    throw error(
+      ["services", name],
+      `${expected}, got ${formatCount(values)} up to this one. Fix: import the file in several parts`,
+    );
+  }
+  return Object.fromEntries(services);
 }
 
 /** @throws UsageError with file, line and fix */

@@ -16,12 +16,16 @@ export const shown = (file: string): string => {
 
 export const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
 
+/** Of all services together, and likewise of all files with variables. */
+export const maximumValues = 10_000;
+
 const maximumConfigurationBytes = 65_536;
 const maximumConfigurationFiles = 20;
 
 /** Reads the files of one import, and remembers which. */
 export class Sources {
   readonly #read = new Set<string>();
+  #variableCount = 0;
 
   /** @param folder of the compose file */
   public constructor(private readonly folder: string) {}
@@ -69,7 +73,12 @@ export class Sources {
   public variables(file: string, outer?: Variables): Variables {
     const text = this.text(file);
     try {
-      return parseVariables(text, outer);
+      const variables = parseVariables(text, outer);
+      this.#variableCount += variables.size;
+      if (this.#variableCount <= maximumValues) return variables;
+      throw new UsageError(
+        `expected at most ${formatCount(maximumValues)} variables in the files of all services, got ${formatCount(this.#variableCount)} up to this one. Fix: remove unused variables, or import in several parts`,
+      );
     } catch (error) {
       throw new UsageError(`${shown(file)}: ${messageOf(error)}`);
     }

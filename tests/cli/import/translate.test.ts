@@ -254,6 +254,33 @@ it.each([
   await expect(imported({ "compose.yaml": text })).rejects.toThrow(message);
 });
 
+const lines = (count: number, line: (index: number) => string): string =>
+  Array.from({ length: count }, (_, index) => `${line(index)}\n`).join("");
+
+it.each<[Readonly<Record<string, string>>, string]>([
+  [
+    {
+      "compose.yaml": `services:\n  a:\n    environment:\n${lines(10_001, (n) => `      V${n}: a`)}`,
+    },
+    "line 2: services.a: expected at most 10,000 values in all services, with those of 'extends', got 10,001",
+  ],
+  [
+    {
+      "compose.yaml": `services:\n${lines(99, (n) => `  s${n}: { extends: s${n + 1} }`)}  s99:\n    volumes:\n${lines(5_000, (n) => `      - /${n}`)}`,
+    },
+    "line 4: services.s2: expected at most 10,000 values",
+  ],
+  [
+    {
+      "compose.yaml": `services:\n${lines(3, (n) => `  s${n}: { env_file: all.env }`)}`,
+      "all.env": lines(4_000, (n) => `V${n}=a`),
+    },
+    "all.env: expected at most 10,000 variables in the files of all services, got 12,000",
+  ],
+])("refuses too many values (%#)", async (given, message) => {
+  await expect(imported(given)).rejects.toThrow(message);
+});
+
 it("finds a service in another letter case, and with a final dot", async () => {
   const { apps } = await imported({
     "compose.yaml": `services:
