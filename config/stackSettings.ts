@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { Check } from "./checks/check";
 import { ConfigError, joinProblems } from "./configError";
 import { stateReader, type ReadState, withDeployedDatabases } from "./deployedDatabases";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
@@ -26,6 +27,7 @@ const notDecrypted = (path: string): Problem => ({
  * @param directory of the stack file, for the files beside it
  * @param features default: only the sections of the core are valid
  * @param readState default: the stack is new
+ * @param checks default: all
  * @throws ConfigError with all problems of the file
  */
 export function parseSettings(
@@ -35,12 +37,13 @@ export function parseSettings(
   directory: string = projectDirectory(),
   features?: Features,
   readState: ReadState = () => [],
+  checks?: readonly Check[],
 ): Settings {
   const file = parseStackFile(text, features);
   const { sections, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
-  const { settings, problems, warnings } = validate(deployed, features);
+  const { settings, problems, warnings } = validate(deployed, features, checks);
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));
   const causes = new Set(
     problems.map(

@@ -5,9 +5,9 @@ import { extendBy, inOrderOfFeatures, resolveApps } from "./apps/resolve";
 import { resolvedAppsOf, withResolvedApps } from "./apps/resolved";
 import { withValidApps } from "./apps/validEntries";
 import { withBackupSettings } from "./backups/destination";
-import { checks } from "./checks";
+import { checks as allChecks } from "./checks";
 import { modelProviderProblems } from "./checks/inference";
-import type { PartialSettings } from "./checks/check";
+import type { Check, PartialSettings } from "./checks/check";
 import { featureHelmValues } from "./checks/helmValues";
 import { withMarkedValues } from "./checks/markedValues";
 import { unknownServerTypes } from "./checks/serverLocations";
@@ -58,6 +58,7 @@ function withShapeDefaults(core: CoreSettings, written: Sections): CoreSettings 
 function evaluate(
   written: Sections,
   features: Features | undefined,
+  checks: readonly Check[],
 ): { readonly found: readonly Problem[]; readonly settings: Settings | undefined } {
   const input = withFeatureKeys(written, features);
   const { core: schema } = stackSchemaOf(features);
@@ -130,14 +131,18 @@ function evaluate(
  *
  * @param features default: only the sections of the core are valid
  */
-export function validate(input: Sections, features?: Features): ValidationResult {
-  const { found: evaluated, settings } = evaluate(input, features);
+export function validate(
+  input: Sections,
+  features?: Features,
+  checks: readonly Check[] = allChecks,
+): ValidationResult {
+  const { found: evaluated, settings } = evaluate(input, features, checks);
   const found = withMarkedValues(input["apps"], evaluated);
   const problems = found.filter(isError);
   const warnings = found.filter(({ isWarning }) => isWarning);
   if (settings !== undefined && problems.length === 0) return { settings, problems: [], warnings };
   const clean = cleanForm(stackSchemaOf(features).sections, input);
   const problemsOf = (tried: unknown): readonly Problem[] =>
-    evaluate(tried as Sections, features).found;
+    evaluate(tried as Sections, features, checks).found;
   return { problems: withSettledFixes(problems, clean, problemsOf), warnings };
 }

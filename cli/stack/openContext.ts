@@ -17,7 +17,7 @@ import { routeOfFiles } from "./cluster/identity";
 import { openAdministrator } from "./cluster/openAdministrator";
 import type { StackContext } from "./context";
 import { preparePassphrase } from "./passphrase";
-import { readSettings, rewritableSettings } from "./settings";
+import { readSettings } from "./settings";
 import { StackState } from "./state/stackState";
 import { Hetzner } from "./vendors/hetzner";
 import { Proxmox } from "./vendors/proxmox";
@@ -27,6 +27,7 @@ export interface ContextRequest extends Pick<
   "directory" | "stack" | "interruption" | "atEnd"
 > {
   readonly rewritesStackFile?: boolean | undefined;
+  readonly ignoresCapacity?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
 }
@@ -73,9 +74,11 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
   );
   const state = new StackState(pulumi, request);
   const settings = once(() =>
-    request.rewritesStackFile
-      ? rewritableSettings(directory, stack, state.resourcesNow)
-      : readSettings(directory, stack, terminal.warn, state.resourcesNow),
+    readSettings(directory, stack, {
+      ...request,
+      warn: terminal.warn,
+      readState: state.resourcesNow,
+    }),
   );
   // Standard output can be a log or a dump. On a terminal, the line replaces the status line of a phase.
   const aside = (line: string): void => {

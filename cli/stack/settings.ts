@@ -1,4 +1,5 @@
 import path from "node:path";
+import { checks, checksWithoutCapacity } from "../../config/checks";
 import { type ReadState, stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
@@ -9,25 +10,37 @@ import { features } from "../../features";
 
 const ignore = (): void => undefined;
 
-/** @throws ConfigError */
+export interface SettingsOptions {
+  /** The engine runs next, which reports the warnings itself, and can rewrite the file. */
+  readonly rewritesStackFile?: boolean | undefined;
+  readonly ignoresCapacity?: boolean | undefined;
+  readonly warn?: (message: string) => void;
+  readonly readState?: ReadState;
+}
+
+/** The settings of a stack file. @throws ConfigError */
 export function readSettings(
   directory: string,
   stack: string,
-  warn: (message: string) => void = ignore,
-  readState: ReadState = stateReader(stack, directory),
+  options: SettingsOptions = {},
 ): Settings {
-  const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
-  return parseSettings(text, stack, warn, directory, features, readState);
-}
-
-/** The settings for a run of the engine, which reports their warnings, and can rewrite the file. @throws ConfigError */
-export function rewritableSettings(
-  directory: string,
-  stack: string,
-  readState?: ReadState,
-): Settings {
-  // Names a missing or unreadable file.
-  readStackFile(directory, stack);
-  refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
-  return readSettings(directory, stack, ignore, readState);
+  const {
+    rewritesStackFile,
+    ignoresCapacity,
+    warn,
+    readState = stateReader(stack, directory),
+  } = options;
+  const written = readStackFile(directory, stack);
+  if (rewritesStackFile) {
+    refuseMisreadValues(path.join(directory, `Pulumi.${stack}.yaml`), stack, ignore, features);
+  }
+  return parseSettings(
+    decryptSettings(directory, stack, written, features),
+    stack,
+    rewritesStackFile ? ignore : warn,
+    directory,
+    features,
+    readState,
+    ignoresCapacity ? checksWithoutCapacity : checks,
+  );
 }

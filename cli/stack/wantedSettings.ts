@@ -1,3 +1,4 @@
+import { checksWithoutCapacity } from "../../config/checks";
 import { notesWithoutState, type ReadState } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import type { Settings } from "../../config/schema";
@@ -25,7 +26,7 @@ export interface Wanted {
 export function wantedOf(directory: string, stack: string): Wanted {
   const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
   const parse = (readState: ReadState): Settings =>
-    parseSettings(text, stack, undefined, directory, features, readState);
+    parseSettings(text, stack, undefined, directory, features, readState, checksWithoutCapacity);
   const dependsOnState = notesWithoutState(parseStackFile(text, features).sections).length > 0;
   if (!dependsOnState) return { stack, settings: parse(() => []) };
   const valid = (readState: ReadState): Settings | undefined => {

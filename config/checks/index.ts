@@ -18,6 +18,7 @@ import { appSites } from "./appSites";
 import { appVersions } from "./appVersions";
 import { appVpn } from "./appVpn";
 import { backupBuckets } from "./backupBuckets";
+import { memoryCapacity } from "./capacity";
 import { certificateAuthority } from "./certificateAuthority";
 import type { Check } from "./check";
 import { clusterNetworks } from "./clusterNetworks";
@@ -37,7 +38,6 @@ import { gpu } from "./gpu";
 import { helmValues } from "./helmValues";
 import { homeAccess } from "./homeAccess";
 import { homeLan } from "./homeLan";
-import { homeAppMemory, homeMemory } from "./homeMemory";
 import { inference } from "./inference";
 import { localPathSize } from "./localPathSize";
 import { mailFromVps } from "./mailFromVps";
@@ -65,7 +65,6 @@ import { externalVault } from "./externalVault";
 import { appSecretFiles } from "./appSecretFiles";
 import { vault } from "./vault";
 import { versions } from "./versions";
-import { vpsMemory } from "./vpsMemory";
 
 const inOrder: readonly Check[] = [
   siteSettings,
@@ -95,9 +94,7 @@ const inOrder: readonly Check[] = [
   gpu,
   localPathSize,
   quorumMembers,
-  vpsMemory,
-  homeMemory,
-  homeAppMemory,
+  memoryCapacity,
   podCount,
   gatewayEntry,
   gatewayAnnouncement,
@@ -142,8 +139,16 @@ const inOrder: readonly Check[] = [
   entryReachability,
 ];
 
+/** In the copy, an absent `sites.home` is undefined: see `absentKeys.ts`. */
+const onCopy =
+  (check: Check): Check =>
+  (settings) =>
+    check({ ...settings, sites: settings.sites && { ...settings.sites } });
+
 /** All checks of the stack file, in the order of their problems in the error message. */
-export const checks: readonly Check[] = inOrder.map(
-  // In the copy, an absent `sites.home` is undefined: see `absentKeys.ts`.
-  (check) => (settings) => check({ ...settings, sites: settings.sites && { ...settings.sites } }),
-);
+export const checks: readonly Check[] = inOrder.map(onCopy);
+
+/** For a command that deploys nothing, so that a full cluster does not stop it. */
+export const checksWithoutCapacity: readonly Check[] = inOrder
+  .filter((check) => check !== memoryCapacity)
+  .map(onCopy);

@@ -7,7 +7,7 @@ import { exitCodes } from "../../cli/base/command/exitCodes";
 import type { DataContext } from "../../cli/backups/loss/loss";
 import { identityFile } from "../../cli/stack/passphrase";
 import { sheetFile } from "../../cli/backups/sheet/sheet";
-import { rewritableSettings } from "../../cli/stack/settings";
+import { readSettings } from "../../cli/stack/settings";
 import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
 import { deriveKey } from "../../config/keys/derive";
 import { readSeed } from "../../config/keys/seed";
@@ -98,6 +98,9 @@ export async function openProject({ stage }: Context): Promise<Project> {
   process.chdir(directory);
   return {
     seed,
-    data: { ...backupContext(given, rewritableSettings(directory, stack)), identity },
+    data: {
+      ...backupContext(given, readSettings(directory, stack, { rewritesStackFile: true })),
+      identity,
+    },
   };
 }

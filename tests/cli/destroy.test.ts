@@ -368,7 +368,9 @@ describe("at the vendors", () => {
     const pulumi = pulumiProgram([{ name: "main" }], (_, { input = state }) => ({
       stdout: (state = input.toString()),
     }));
-    const directory = fakeProject({ "Pulumi.main.yaml": fakeStackFile() });
+    // No node has this memory, which stops only a deployment.
+    const apps = [{ name: "large", image: "a/b:1.0", port: 80, site: "home", memoryMiB: 200_000 }];
+    const directory = fakeProject({ "Pulumi.main.yaml": fakeStackFile({ apps }) });
     const destroy = (input: string) => {
       fake.dropOnce((request) => request.path.endsWith("persistentvolumes"));
       const env = { HCLOUD_ENDPOINT: world().hetzner };

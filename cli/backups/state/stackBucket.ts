@@ -43,7 +43,11 @@ async function folderOf(directory: string, stack: string): Promise<BucketSetting
   const { sections, locate } = withFilesBeside(directory, { backup, cluster });
   const plain = locate([]).length === 0 ? plainSections.safeParse(sections).data : undefined;
   return backupFolder(
-    plain ?? (await import("../../stack/settings")).rewritableSettings(directory, stack),
+    plain ??
+      (await import("../../stack/settings")).readSettings(directory, stack, {
+        rewritesStackFile: true,
+        ignoresCapacity: true,
+      }),
     "state",
   );
 }

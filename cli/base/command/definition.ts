@@ -72,6 +72,8 @@ export interface CommandDefinition<
   ) => readonly [string, ...string[]] | undefined;
   /** It runs the engine, which reports the warnings of the stack file, and can rewrite that file. */
   readonly rewritesStackFile?: true;
+  /** It deploys nothing, and also works if the stack file asks for more memory than the nodes have. */
+  readonly ignoresCapacity?: true;
   /** Its standard output is only a report, so its progress goes to standard error, as with `--json`. */
   readonly printsReport?: true;
   /** Ctrl-C ends the module at once, because it has nothing to clean up. */

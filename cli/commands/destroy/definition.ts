@@ -23,6 +23,7 @@ export const destroyCommand = defineCommand({
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "required" }),
   onLab: () => ["lab/makeLabDown.ts"],
   rewritesStackFile: true,
+  ignoresCapacity: true,
   examples: ["hybrid destroy", "hybrid destroy --stack test --confirm test"],
   load: () => import("./run"),
 });

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ContainerSize, Placement, SizeWithPeak } from "../../../catalog/chart";
+import type { Placement, SizeWithPeak } from "../../../catalog/chart";
 import { resourcesOf } from "../../../catalog/values";
 import type { PlannedObject, PlannedPods } from "../../../config/features/plan";
 import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
@@ -12,6 +12,7 @@ import {
 } from "../../../config/kubernetes/object";
 import { steadyLimitMiB } from "../../../config/kubernetes/pods";
 import { placementOf } from "../../../config/planning/placement";
+import { sum } from "../../../config/planning/sum";
 import type { CoreSettings, Site } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { appName } from "./targets";
@@ -20,6 +21,8 @@ export interface Container {
   readonly name: string;
   readonly image: string;
   readonly size: SizeWithPeak;
+  /** The first release of the feature lacks it, so a cluster without room for it gets only a warning. */
+  readonly isAddedLater?: true;
   readonly args?: readonly string[];
   readonly env?: ContainerSpec["env"];
   /** The port on which other pods reach it. */
@@ -79,7 +82,10 @@ export const secretVariable = (name: string, secret: { name: string; key: string
 const siteOf = ({ runsOn }: Workload): Site | undefined =>
   runsOn === "vps" || runsOn === "home" ? runsOn : undefined;
 
-function containerOf({ size, port, ready, mounts = [], ...container }: Container, owner: Workload) {
+function containerOf(
+  { size, isAddedLater: _isAddedLater, port, ready, mounts = [], ...container }: Container,
+  owner: Workload,
+) {
   return {
     ...container,
     ...(port !== undefined && { ports: [{ containerPort: port }] }),
@@ -219,10 +225,13 @@ export function objectsOf(workload: Workload): readonly PlannedObject[] {
 /** Its pods in the memory checks. */
 export function podsOf(workload: Workload, core: CoreSettings): PlannedPods {
   const { name, runsOn, containers } = workload;
-  const sum = (memory: (size: ContainerSize) => number): number =>
-    containers.reduce((total, { size }) => total + memory(size), 0);
-  const size = { requestMiB: sum(({ requestMiB }) => requestMiB), limitMiB: sum(steadyLimitMiB) };
+  const sizeOf = (some: readonly Container[]): PlannedPods["size"] => ({
+    requestMiB: sum(some.map(({ size }) => size.requestMiB)),
+    limitMiB: sum(some.map(({ size }) => steadyLimitMiB(size))),
+  });
+  const firstSize = sizeOf(containers.filter(({ isAddedLater }) => !isAddedLater));
+  const pods = { name, size: sizeOf(containers), firstSize };
   const site = siteOf(workload);
-  if (site === undefined) return { name, placement: runsOn, size };
-  return { name, placement: site === placementOf(core).bulkSite ? "home" : "vps", site, size };
+  if (site === undefined) return { ...pods, placement: runsOn };
+  return { ...pods, placement: site === placementOf(core).bulkSite ? "home" : "vps", site };
 }

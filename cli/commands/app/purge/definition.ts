@@ -10,6 +10,7 @@ export const appPurgeCommand = defineCommand({
   stack: true,
   needs: () => ({ tools: ["pulumi", "kubectl", "rclone"], passphrase: "required" }),
   rewritesStackFile: true,
+  ignoresCapacity: true,
   examples: ["hybrid app purge wiki", "hybrid app purge wiki --keep-backups"],
   load: () => import("./run"),
 });
