@@ -128,10 +128,12 @@ function fieldsIn(text: string, warn: (message: string) => void) {
 
 /** The private roots in PEM. A notes program joins the hyphens around them into dashes. */
 function rootsIn(text: string): string | undefined {
-  const [, ...parts] = text.split(/BEGIN\sCERTIFICATE/);
-  const roots = parts.map((part, index) => {
+  const parts = text.split(/BEGIN\sCERTIFICATE/);
+  const roots = parts.slice(1).flatMap((part, index) => {
     const [, body] = /^\p{Pd}*([A-Za-z0-9+/=\s]+)\p{Pd}+END\sCERTIFICATE/u.exec(part) ?? [];
     if (body === undefined) {
+      // The words can also stand in a note or in a passphrase.
+      if (!/(^|[\r\n])[\s\p{Pd}]*$/u.test(parts[index]?.slice(-80) ?? "")) return [];
       throw new UsageError(
         `sheet: certificate ${index + 1}: is incomplete. Fix: copy all its lines, from BEGIN CERTIFICATE to END CERTIFICATE`,
       );

@@ -166,6 +166,11 @@ describe("the sheet", () => {
     expect(() => parseSheet(text)).toThrow("sheet: certificate 1: is incomplete");
   });
 
+  it("is read with the words of a certificate in a note", () => {
+    const text = `${formatSheet(sheet)}Copy the root from BEGIN CERTIFICATE on.\n`;
+    expect(parseSheet(text)).toEqual(parseSheet(formatSheet(sheet)));
+  });
+
   it("is refused past 64 KiB", async () => {
     const read = (size: number): Promise<Sheet> => {
       write({ "sheet.txt": formatSheet(sheet).padEnd(size) });
