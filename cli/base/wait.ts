@@ -44,7 +44,7 @@ export const isTransient = (error: unknown): boolean =>
 export const mayPass = (error: unknown): boolean =>
   error instanceof ApiError
     ? isTransient(error)
-    : !/must be logged in|is forbidden|\(Forbidden\)/.test(messageOf(error));
+    : !/must be logged in|is forbidden|\((Forbidden|Unauthorized)\)/.test(messageOf(error));
 
 const progressSeconds = 30;
 

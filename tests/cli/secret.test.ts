@@ -58,6 +58,12 @@ it("reads a value from standard input, and passes it in no argument", async () =
   expect(calls).toEqual(["pulumi config set --non-interactive --stack prod --secret apps:smtp"]);
 });
 
+it("refuses more than 1 MiB from standard input", async () => {
+  const { stderr, calls } = await secret("set apps:smtp", { env, input: "a".repeat(1_048_577) });
+  expect(stderr).toContain("apps:smtp: expected at most 1 MiB");
+  expect(calls).toEqual([]);
+});
+
 it("lists the secrets without a passphrase and without Pulumi", async () => {
   const { stdout, calls } = await secret("list --json");
   expect(JSON.parse(stdout)).toContainEqual({ key: "hcloudToken", isNeeded: true, state: "set" });

@@ -1,7 +1,6 @@
-import { createReadStream, existsSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { decodeText } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
-import { bytesUpTo } from "../../base/files/bytesUpTo";
 import type { Terminal } from "../../base/terminal/terminal";
 import { bucketFields, parseSheet, type Sheet, type SheetField } from "./sheet";
 
@@ -36,10 +35,7 @@ export async function readSheet(terminal: Terminal, file: string | undefined): P
   if (!isPiped && (!existsSync(file) || statSync(file).isDirectory())) {
     throw new UsageError(`sheet: expected an existing file, got "${file}". Fix: correct the path`);
   }
-  const bytes = await bytesUpTo(
-    isPiped ? terminal.input() : createReadStream(file),
-    limitKiB * 1_024,
-  );
+  const bytes = await terminal.read(file ?? "-", limitKiB * 1_024);
   if (bytes === undefined) {
     throw new UsageError(
       `sheet: expected at most ${limitKiB} KiB, got more from ${isPiped ? "standard input" : `"${file}"`}. Fix: give only the text of 'hybrid sheet'`,

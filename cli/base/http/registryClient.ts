@@ -45,11 +45,13 @@ async function request(first: URL, signal: AbortSignal, headers: Headers): Promi
 const limitMiB = 8;
 
 /** The body of a response. The limit applies after its decompression. */
-export async function registryText({ body }: Response): Promise<string> {
+async function registryText({ body }: Response): Promise<string> {
   const bytes = body === null ? Buffer.of() : await bytesUpTo(body, limitMiB * 1_048_576);
   if (bytes === undefined) throw new Error(`its answer has more than ${limitMiB} MiB`);
   return bytes.toString();
 }
+
+export type RegistryAnswer = Pick<Response, "url" | "headers"> & { readonly text: string };
 
 /** Reads one repository of a registry: a token is valid for only one. */
 export class RegistryClient {
@@ -69,7 +71,7 @@ export class RegistryClient {
    * @param resource a path below `/v2/`, or a URL of this registry
    * @throws RegistryError unless the response is a success
    */
-  public async get(resource: string | URL, signal: AbortSignal): Promise<Response> {
+  public async get(resource: string | URL, signal: AbortSignal): Promise<RegistryAnswer> {
     const url = new URL(resource, this.#base);
     if (url.origin !== this.#base.origin) throw new Error(`it links to another host, ${url.host}`);
     let response = await request(url, signal, this.#headers);
@@ -80,7 +82,8 @@ export class RegistryClient {
       this.#headers.set("authorization", await this.#authorization(challenge, signal));
       response = await request(url, signal, this.#headers);
     }
-    if (response.ok) return response;
+    if (response.ok)
+      return { url: response.url, headers: response.headers, text: await registryText(response) };
     await response.body?.cancel();
     throw new RegistryError(`it returned the status ${response.status}`, response.status);
   }

@@ -1,6 +1,7 @@
+import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
-import { buffer } from "node:stream/consumers";
+import { bytesUpTo } from "../files/bytesUpTo";
 import { answerOf, type Dialog, promptDialog } from "./dialog";
 import { printableLines } from "./printable";
 import type { Screen } from "./progress";
@@ -110,9 +111,9 @@ export class Terminal {
     return promptDialog({ input, output, signal: this.interruption }, show);
   }
 
-  /** Reads standard input to its end. */
-  public readInput(): Promise<Buffer> {
-    return buffer(this.input());
+  /** Reads a file, or standard input for `-`. @returns undefined if it has more than the limit */
+  public read(file: string, limitBytes: number): Promise<Buffer | undefined> {
+    return bytesUpTo(file === "-" ? this.input() : createReadStream(file), limitBytes);
   }
 
   /** Standard input, until Ctrl-C. */

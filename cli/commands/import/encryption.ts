@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import type { ParsedStackFile } from "../../../config/stackText";
 import { parseYaml } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import type { StackContext } from "../../stack/context";
 
 type Context = Pick<StackContext, "stack" | "interruption" | "prepare" | "pulumi">;
@@ -33,13 +33,12 @@ async function byPulumi(
   values: Values,
 ): Promise<Values> {
   await prepare({ tools: ["pulumi"] });
-  const scratch = mkdtempSync(path.join(tmpdir(), "hybrid-import-"));
-  const copy = path.join(scratch, "stack.yaml");
   const refusal = (reason: string): Error =>
     new Error(
       `Pulumi.${stack}.yaml: cannot encrypt the secrets: ${reason}. Fix: log in to its backend with 'pulumi login', or create a stack with 'hybrid init'. For a trial, omit --write`,
     );
-  try {
+  return withTemporaryFolder("import", async (scratch) => {
+    const copy = path.join(scratch, "stack.yaml");
     writeFileSync(copy, text, { mode: 0o600 });
     for (const [key, value] of values) {
       interruption.throwIfAborted();
@@ -55,9 +54,7 @@ async function byPulumi(
     return new Map(
       [...values.keys()].map((key) => [key, String(document.getIn(["config", key, "secure"]))]),
     );
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
+  });
 }
 
 /** Encrypts values with the key of a stack, and changes no file of the project. */

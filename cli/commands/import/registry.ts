@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { imageNameOf } from "../../../config/apps/imageName";
 import { checksumOf } from "../../base/files/checksum";
-import { RegistryClient, registryText } from "../../base/http/registryClient";
+import { RegistryClient } from "../../base/http/registryClient";
 
 /* What a registry says about a public image, by the OCI distribution API. */
 
@@ -51,7 +51,7 @@ export async function inspectImage(
   const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...interruptions]);
   const client = new RegistryClient(registry, { accept: manifestTypes.join(", ") });
   const get = async (resource: string): Promise<string> =>
-    registryText(await client.get(`${repository}/${resource}`, signal));
+    (await client.get(`${repository}/${resource}`, signal)).text;
   const parse = (text: string): z.infer<typeof manifestSchema> =>
     manifestSchema.parse(JSON.parse(text));
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import {
+  type RegistryAnswer,
   RegistryClient,
   type RegistryLogin,
-  registryText,
   registryUrl,
 } from "../../base/http/registryClient";
 
@@ -36,7 +36,7 @@ function tagsIn(page: string): string[] {
   }
 }
 
-function nextPage({ headers, url }: Response): URL | undefined {
+function nextPage({ headers, url }: RegistryAnswer): URL | undefined {
   const [, link] = /<([^>]*)>[^,]*;\s*rel="?next\b/.exec(headers.get("link") ?? "") ?? [];
   return link === undefined ? undefined : new URL(link, url);
 }
@@ -53,7 +53,7 @@ export async function listTags(
   while (next !== undefined) {
     if (pages.length === maximumPages) throw new Error(`it has over ${maximumPages} pages of tags`);
     const response = await client.get(next, within(pageSeconds, interruption));
-    pages.push(tagsIn(await registryText(response)));
+    pages.push(tagsIn(response.text));
     next = nextPage(response);
   }
   return pages.flat().filter((tag) => validTag.test(tag));

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { decodeText } from "../../../config/stackText";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
@@ -18,6 +18,8 @@ interface Options {
   readonly json: boolean;
 }
 
+const limitMiB = 256;
+
 /** Reads and parses a file. Error messages begin with its name. */
 async function load<T>(
   terminal: Terminal,
@@ -26,7 +28,9 @@ async function load<T>(
 ): Promise<T> {
   const name = file === "-" ? "standard input" : file;
   try {
-    return parse(file === "-" ? await terminal.readInput() : readFileSync(file));
+    const content = await terminal.read(file, limitMiB * 1_048_576);
+    if (content !== undefined) return parse(content);
+    throw new PlanError(`expected at most ${limitMiB} MiB, got more. Fix: name the right file`);
   } catch (error) {
     if (error instanceof PlanError) throw new PlanError(`${name}: ${error.message}`);
     if (!(error instanceof Error && "code" in error)) throw error;

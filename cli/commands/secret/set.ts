@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { messageOf } from "../../../config/messageOf";
 import { nearest } from "../../../config/nearest";
 import { coreSecrets, type SecretSpec } from "../../../config/secrets";
@@ -35,14 +34,15 @@ async function readValue(
   key: string,
   spec?: SecretSpec,
 ): Promise<string> {
-  if (fromFile !== undefined && fromFile !== "-") {
-    try {
-      return decodeText(readFileSync(fromFile));
-    } catch (error) {
+  const file = fromFile ?? "-";
+  if (file !== "-" || !terminal.isInteractive) {
+    const bytes = await terminal.read(file, 1_048_576).catch((error: unknown) => {
+      if (file === "-") throw error;
       throw new UsageError(`--from-file: ${messageOf(error)}. Fix: correct the path`);
-    }
+    });
+    if (bytes !== undefined) return decodeText(bytes);
+    throw new UsageError(`${key}: expected at most 1 MiB, got more. Fix: give only the secret`);
   }
-  if (!terminal.isInteractive) return decodeText(await terminal.readInput());
   if (spec?.file === undefined) return terminal.prompt(key, { isHidden: true });
   throw new UsageError(
     `${key}: has several lines. Fix: hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,

@@ -73,13 +73,19 @@ async function proveAuthority(suspect: Suspect, own: string, expected?: string):
   );
 }
 
-/** How well a stack file describes a cluster without a mark; `rank` 0 if it does not. @param found the names of its nodes */
+/**
+ * How well a stack file describes a cluster without a mark. `rank` orders the stacks of a project: no common node,
+ * some, all, and above these the name of the context. `isProof` allows a write.
+ *
+ * @param found the names of the cluster's nodes
+ */
 function fitOf({ directory, context }: Suspect, stack: string, found: readonly string[]) {
   const sections = parseStackFile(readStackFile(directory, stack)).sections as Json;
   const planned = objectsAt(sections, "nodes").map((node) => textAt(node, "name"));
   const shared = found.filter((name) => planned.includes(name)).length;
   // A node that was added to the file or removed from it may not be deployed yet.
-  if (shared < Math.min(planned.length, found.length)) return { rank: Math.min(shared, 1) };
+  const containsOther = shared === Math.min(planned.length, found.length);
+  if (!containsOther) return { rank: shared === 0 ? 0 : 1 };
   const isEqual = shared === Math.max(planned.length, found.length);
   const ends = [...planned, ...found].flatMap((node) => [`-${node}`, `-login-${node}`]);
   const isNamedAfter = ends.some((end) => context === textAt(sections, "cluster", "name") + end);
