@@ -19,7 +19,7 @@ import type { Settings } from "../../config/schema";
 import { tenantLabel } from "../../config/tenantLabel";
 import { PlannedResource } from "../features/plannedResource";
 import { DerivedKeys } from "../keys/derivedKeys";
-import { bucketUpload } from "../platform/bucketUpload";
+import { bucketUpload, sourceFile } from "../platform/bucketUpload";
 import { createRecipient, derivedRecipient, recipientVariable } from "../platform/sealBackup";
 import { snapshotJob, snapshotUser } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
@@ -54,6 +54,7 @@ versions=$(get /apis | jq -c '.groups | map({(.name): "/apis/\\(.preferredVersio
 kinds=$(get /apis/${rbacGroup}/v1/clusterroles/${tenantObjectsRole} |
   jq -r --argjson versions "$versions" '.rules[]? | ($versions[.apiGroups[]] | strings) + "/namespaces/@/" + .resources[]')
 cd ${work}
+get ${storagePaths.namespaces} | jq -r '.items[].metadata | select(.name == "kube-system").uid' >${sourceFile}
 {
   for path in ${Object.values(storagePaths).join(" ")}; do echo $path; get $path; done
   for tenant in $tenants; do

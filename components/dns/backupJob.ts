@@ -5,7 +5,7 @@ import { resourcesOf } from "../../catalog/values";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
-import { bucketUpload } from "../platform/bucketUpload";
+import { bucketUpload, sourceFile } from "../platform/bucketUpload";
 import { derivedRecipient, recipientVariable, sealScript } from "../platform/sealBackup";
 import { snapshotJob, snapshotUser } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
@@ -34,7 +34,10 @@ const head = [
   ...tables.map(({ name }) => `DELETE FROM ${name}`),
 ];
 
-/** Writes the SQL that restores the database to `dump.sql.gz`. `MYSQL_PWD` has the password of the reader. */
+/**
+ * Writes the SQL that restores the database to `dump.sql.gz`. Its source is the id that Galera gives a new database.
+ * `MYSQL_PWD` has the password of the reader.
+ */
 export const dumpScript = (directory: string, host: string): string => `
 set -eu
 umask 077
@@ -45,6 +48,8 @@ SQL
 mariadb-dump --host=${host} --user=${reader} --skip-ssl --single-transaction --default-character-set=utf8mb4 \\
   --compact --no-create-info --complete-insert --skip-triggers --no-tablespaces --skip-no-autocommit \\
   ${powerDnsDatabase} ${tables.map(({ name }) => name).join(" ")} >>dump.sql
+mariadb --host=${host} --user=${reader} --skip-ssl --batch --execute="SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" |
+  awk 'NR == 2 { print $2 }' >${sourceFile}
 echo 'COMMIT;' >>dump.sql
 gzip --force dump.sql
 `;

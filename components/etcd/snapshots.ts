@@ -1,7 +1,7 @@
 import { images } from "../../catalog/images";
 import type * as k8s from "@pulumi/kubernetes";
 import type { Settings } from "../../config/schema";
-import { bucketUpload } from "../platform/bucketUpload";
+import { bucketUpload, sourceFile } from "../platform/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { controlPlaneToleration } from "../platform/placement";
@@ -29,9 +29,14 @@ const plainFile = "etcd.snapshot";
 /** Image of the nodes' Talos version. It has no shell. */
 const talosctl = (version: string): string => `ghcr.io/siderolabs/talosctl:${version}`;
 
+/** The source of a snapshot is the UID of `kube-system`, the first UUID after its key. A restore of etcd keeps it. */
+const findSource = (directory: string): string => `
+LC_ALL=C tr -cs 'a-z0-9/-' '\\n' <${directory}/${plainFile} | awk '$0 == "/registry/namespaces/kube-system" { found = 1 }
+  found && /^[0-9a-f]+-[0-9a-f]+-[0-9a-f]+-/ { print substr($0, 1, 36); exit }' >${directory}/${sourceFile}`;
+
 /** Encrypts the snapshot. The file gets its final name, the current time, when it is complete. */
 export const encryptionScript = (directory: string, recipients: readonly string[]): string =>
-  sealScript(directory, recipients, plainFile, snapshotPattern.slice(1));
+  findSource(directory) + sealScript(directory, recipients, plainFile, snapshotPattern.slice(1));
 
 /** With `hybrid:backup`, the identity that follows from the seed decrypts the snapshots too. */
 export const usesDerivedKey = (settings: SnapshotSettings): boolean => "isFilled" in settings;

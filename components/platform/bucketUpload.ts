@@ -22,7 +22,16 @@ export const bucketFolder = ({
   prefix,
 }: Pick<BucketSettings, "bucket" | "prefix">): string => `${remote}:${bucket}/${prefix}`;
 
-/** Uploads the backup, then deletes backups that match `pattern` and are older than `retentionDays`. */
+/** Beside a backup, this file identifies the data that it was taken of. Empty if the job could not read that. */
+export const sourceFile = "source";
+
+/**
+ * Uploads the backup, whose name starts with its time. Then deletes each backup that matches `pattern` and has a
+ * successor older than `retentionDays`: a later one of the same source, whose name differs only in the time.
+ *
+ * In the bucket, a file `<time>-<id>.source` names the source of the backups from that time on. An unknown source is a
+ * new one. The times of the listing spare a request for each file.
+ */
 export const uploadScript = (
   directory: string,
   pattern: string,
@@ -31,8 +40,24 @@ export const uploadScript = (
 ): string => `
 set -eu
 trap '[ $? = 0 ] || echo "The bucket ${folder} has failed a request." >&2' EXIT
+export LC_ALL=C RCLONE_USE_SERVER_MODTIME=true
+if [ -e ${directory}/${sourceFile} ]; then
+  sources=$(rclone lsf --files-only --include '*.source' ${folder}) || [ $? = 3 ]
+  time=$(cd ${directory} && echo *Z.* | cut -d . -f 1)
+  id=$(tr -cd 0-9a-f <${directory}/${sourceFile})
+  case $(echo "$sources" | sort | tail -n 1) in
+    *-"\${id:-none}.source") ;;
+    *) : >"${directory}/$time-\${id:-$time}.source"; rclone copy --include '*.source' ${directory} ${folder} ;;
+  esac
+fi
 rclone copy --include '${pattern}' ${directory} ${folder}
-rclone delete --include '${pattern}' --min-age ${String(retentionDays)}d ${folder}
+sources=$(rclone lsf --files-only --include '*.source' ${folder})
+old=$(rclone lsf --files-only --include '${pattern}' --min-age ${String(retentionDays)}d ${folder})
+expired=$(printf '%s\\n' "$sources" "$old" | sort | awk '
+  /[.]source$/ { source = substr($0, index($0, "Z") + 1); next }
+  { kind = $0; sub(/[0-9][0-9TZ-]*/, "", kind) }
+  /./ { if ((source, kind) in last) print last[source, kind]; last[source, kind] = $0 }')
+[ -z "$expired" ] || echo "$expired" | rclone delete --files-from-raw - ${folder}
 `;
 
 const variableName = (option: string): string => `RCLONE_CONFIG_${remote.toUpperCase()}_${option}`;

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { Settings } from "../../config/schema";
-import { bucketUpload } from "../platform/bucketUpload";
+import { bucketUpload, sourceFile } from "../platform/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { snapshotJob } from "../platform/snapshotJob";
@@ -21,7 +21,7 @@ const workDirectory = "/snapshot";
 
 /**
  * Saves a snapshot of Vault. The snapshot is encrypted with the unseal key. The file name is the UTC
- * time.
+ * time. Its source is the id that Vault gets at its initialization.
  *
  * @param tokenFile token of a service account with the policy `snapshot`
  */
@@ -35,6 +35,7 @@ umask 077
 ${variablePrefix}_TOKEN=$(${binary} write -field=token auth/kubernetes/login role=snapshot jwt=@${tokenFile})
 export ${variablePrefix}_TOKEN
 ${binary} operator raft snapshot save ${directory}/$(date -u +%Y-%m-%dT%H-%M-%SZ).snap
+${binary} status | sed -n 's/^Cluster ID  *//p' >${directory}/${sourceFile}
 ${binary} token revoke -self >/dev/null
 `;
 

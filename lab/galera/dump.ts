@@ -45,10 +45,10 @@ export const fromDump: Drill<GaleraStage> = {
     const { members, writer } = context.stage;
     const [first, , home] = members;
     for (const one of [pod, stored, variables.WORK]) mkdirSync(one, { recursive: true });
-    for (const name of ["physicalbackup-old.xb.gz", "physicalbackup-new.xb.gz"]) {
+    for (const name of ["physicalbackup-20260101.xb.gz", "physicalbackup-20260102.xb.gz"]) {
       writeFileSync(`${stored}/${name}`, "of release 0.3.0");
+      utimesSync(`${stored}/${name}`, 0, 0);
     }
-    utimesSync(`${stored}/physicalbackup-old.xb.gz`, 0, 0);
     await writer.stop();
     await first.query(`SET NAMES utf8mb4; USE powerdns;
       INSERT INTO records (domain_id, name, type, content, ttl) VALUES (1, 'drill.test', 'A', '192.0.2.1', 60);
@@ -56,8 +56,13 @@ export const fromDump: Drill<GaleraStage> = {
       INSERT INTO comments (domain_id, name, type, modified_at, comment) VALUES (1, 'a', 'A', 1, 'Ärger €')`);
     const before = await rowsOn(first);
     await context.step("backup", () => backUp(first));
-    const names = readdirSync(stored).map((name) => name.replace(/^[\dTZ-]+/, "<time>"));
-    context.check("the bucket", names, ["<time>.sql.gz.age", "physicalbackup-new.xb.gz"]);
+    const names = readdirSync(stored).map((name) => name.replace(/^[\dT-]+Z/, "<time>"));
+    const [[, uuid = ""] = []] = await home.query("SHOW STATUS LIKE 'wsrep_cluster_state_uuid'");
+    context.check("the bucket", names, [
+      `<time>-${uuid.replaceAll("-", "")}.source`,
+      "<time>.sql.gz.age",
+      "physicalbackup-20260102.xb.gz",
+    ]);
 
     await first.query("UPDATE powerdns.records SET ttl = 1; DELETE FROM powerdns.cryptokeys");
     const damaged = await rowsOn(first);

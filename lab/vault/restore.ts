@@ -1,6 +1,7 @@
-import { mkdtempSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { accounts } from "../../components/vault/names";
+import { sourceFile } from "../../components/platform/bucketUpload";
 import { saveScript } from "../../components/vault/snapshots";
 import { textAt } from "../../config/json";
 import { vaultPodLost, vaultRestore } from "../runbooks/services";
@@ -15,12 +16,15 @@ async function valueIn({ stage }: VaultContext): Promise<string> {
 }
 
 /** Runs the script of the CronJob. @returns the file */
-async function takeSnapshot({ stage }: VaultContext): Promise<string> {
+async function takeSnapshot(context: VaultContext): Promise<string> {
+  const { stage } = context;
   await (await stage.admin()).request("POST", secret, { data: { key: "before" } });
   const folder = mkdtempSync(at("snapshots-"));
   writeFileSync(at("snapshot-jwt"), await stage.issueToken(accounts.snapshot));
   await runStep(saveScript(flavor, at("snapshot-jwt"), folder));
-  return path.join(folder, readdirSync(folder)[0] ?? "");
+  const source = readFileSync(path.join(folder, sourceFile), "utf8");
+  context.check("its source is a UUID", /^[0-9a-f-]{36}\n$/.test(source), true);
+  return path.join(folder, readdirSync(folder).find((name) => name.endsWith(".snap")) ?? "");
 }
 
 /** The runbook before its restart. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { mkdtempSync, writeFileSync } from "node:fs";
-import { bucketVariables, uploadScript } from "../../components/platform/bucketUpload";
+import { bucketVariables, sourceFile, uploadScript } from "../../components/platform/bucketUpload";
 import { attempt } from "../daemons/command";
 import { password } from "../daemons/renderedApp";
 import { options } from "../daemons/run";
@@ -118,18 +118,20 @@ function repositorySubjects(context: Context, sample: Sample): readonly Subject[
 /** The script of the jobs for etcd, Vault, DNS and objects. */
 function upload(context: Context): Subject {
   const directory = mkdtempSync("/run/upload-");
-  writeFileSync(`${directory}/new.snap`, "new");
+  writeFileSync(`${directory}/4Z.snap`, "new");
+  writeFileSync(`${directory}/${sourceFile}`, "b");
   const endpoint = `http://127.0.0.1:${context.stage.proxy.port}`;
   const bucket = { bucket: "drill", prefix: "etcd", region: "us-east-1", endpoint };
   const keys = { accessKeyId: password, secretKey: password };
   const env = bucketVariables({ ...bucket, cron: "", retentionDays: 30 }, keys);
-  const script = uploadScript(directory, "*.snap", "store:drill/etcd", 30);
+  // The S3 server dates each file itself. Without a retention, all are old.
+  const script = uploadScript(directory, "*.snap", "store:drill/etcd", 0);
   return {
     name: "upload",
     prepare: async () => {
-      await deleteObject("etcd/new.snap");
-      for (const days of [1, 40])
-        await putObject(`etcd/${days}.snap`, "old", new Date(Date.now() - days * 86_400_000));
+      for (const { key } of await storedObjects(app, "etcd")) await deleteObject(key);
+      for (const name of ["1Z.snap", "2Z.snap", "3Z-b.source", "3Z.snap"])
+        await putObject(`etcd/${name}`, "old");
     },
     run: async () => {
       const { code, stderr } = await attempt("sh", ["-c", script], "", { env });
@@ -137,8 +139,8 @@ function upload(context: Context): Subject {
     },
     check: async () => {
       const names = (await storedObjects(app, "etcd")).map(({ key }) => key.slice(5, -5));
-      const kept = [names.includes("1"), names.includes("40") || names.includes("new")];
-      context.check("the recent file, and the old one or its successor", kept, [true, true]);
+      const kept = [names.includes("2Z"), names.includes("3Z") || names.includes("4Z")];
+      context.check("the last file of each source", kept, [true, true]);
     },
   };
 }

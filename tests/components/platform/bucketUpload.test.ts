@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -10,6 +10,7 @@ import { buffer } from "node:stream/consumers";
 import {
   bucketFolder,
   bucketVariables,
+  sourceFile,
   uploadScript,
 } from "../../../components/platform/bucketUpload";
 import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
@@ -19,6 +20,12 @@ const hasRclone = spawnSync("rclone", ["version"]).status === 0;
 const describeUpload = hasRclone ? describe : describe.skip;
 
 const pattern = "*.snap";
+
+const now = Date.now();
+const daysAgo = (days: number): Date => new Date(now - days * 86_400_000);
+const timeOf = (days: number): string =>
+  `${daysAgo(days).toISOString().slice(0, 19).replaceAll(":", "-")}Z`;
+const today = timeOf(0);
 
 interface Stored {
   readonly body: Buffer;
@@ -46,7 +53,6 @@ describeUpload("the upload of a backup with credentials that cannot create bucke
 
   beforeAll(async () => {
     directory = mkdtempSync(path.join(tmpdir(), "hybrid-upload-"));
-    writeFileSync(path.join(directory, "new.snap"), "a backup");
     server = createServer((request, response) => {
       void buffer(request).then((body) => {
         const { method = "" } = request;
@@ -90,10 +96,18 @@ describeUpload("the upload of a backup with credentials that cannot create bucke
     requests.length = 0;
     rejectsUploads = false;
     objects.clear();
-    const expired = { body: Buffer.from("a backup"), written: new Date("2020-01-01") };
-    objects.set("/backups/etcd/old.snap", expired);
-    objects.set("/backups/etcd/notes.txt", expired);
+    objects.set("/backups/etcd/notes.txt", { body: Buffer.from("text"), written: daysAgo(99) });
+    for (const name of readdirSync(directory))
+      rmSync(path.join(directory, name), { recursive: true });
+    writeFileSync(path.join(directory, `${today}.snap`), "a backup");
+    writeFileSync(path.join(directory, sourceFile), "b-b\n");
   });
+
+  function put(age: number, suffix: string): string {
+    const name = timeOf(age) + suffix;
+    objects.set(`/backups/etcd/${name}`, { body: Buffer.from("a backup"), written: daysAgo(age) });
+    return name;
+  }
 
   const upload = (): Promise<{ readonly code: number; readonly stderr: string }> => {
     const settings = {
@@ -119,17 +133,62 @@ describeUpload("the upload of a backup with credentials that cannot create bucke
 
   const changes = (): readonly string[] => requests.filter((one) => /^(PUT|DELETE) /.test(one));
 
-  it("uploads the backup, then deletes expired ones", async () => {
+  const names = (): readonly string[] =>
+    [...objects.keys()].map((key) => path.basename(key)).toSorted();
+
+  /** Puts a backup of each age into the bucket. @returns their names */
+  const store = (...ages: readonly number[]): readonly string[] =>
+    ages.map((age) => put(age, ".snap"));
+
+  it("uploads the source and the backup, then deletes those with an old successor", async () => {
+    const [expired, ...kept] = store(32, 31, 29);
     const { code, stderr } = await upload();
     expect([code, stderr]).toEqual([0, ""]);
-    expect(changes()).toEqual(["PUT /backups/etcd/new.snap", "DELETE /backups/etcd/old.snap"]);
-    expect([...objects.keys()]).toEqual(["/backups/etcd/notes.txt", "/backups/etcd/new.snap"]);
+    expect(changes()).toEqual([
+      `PUT /backups/etcd/${today}-bb.source`,
+      `PUT /backups/etcd/${today}.snap`,
+      `DELETE /backups/etcd/${expired}`,
+    ]);
+    expect(names()).toEqual([...kept, `${today}-bb.source`, `${today}.snap`, "notes.txt"]);
+  });
+
+  it("keeps the last backup before a quiet month, and that of each earlier source", async () => {
+    const [ofRelease, , last, , returned] = store(90, 80, 70, 60, 50);
+    const [first, middle] = store(91, 55);
+    // The source `aa` returns with a restore.
+    const sources = [put(80, "-aa.source"), put(60, "-cc.source"), put(50, "-aa.source")];
+    const before = names();
+    await upload();
+    const deleted = before.filter((name) => !names().includes(name));
+    expect(deleted).toEqual([first, `${timeOf(80)}.snap`, last, `${timeOf(60)}.snap`]);
+    expect(names()).toEqual(expect.arrayContaining([ofRelease, middle, returned, ...sources]));
+  });
+
+  it("takes an unknown source for a new one", async () => {
+    writeFileSync(path.join(directory, sourceFile), "");
+    for (const age of [50, 40]) put(age, `-${timeOf(age)}.source`);
+    store(50, 40);
+    await upload();
+    expect(changes()).toEqual([
+      `PUT /backups/etcd/${today}-${today}.source`,
+      `PUT /backups/etcd/${today}.snap`,
+    ]);
+  });
+
+  it("sends no request for each old file, and names a source once", async () => {
+    put(31, "-bb.source");
+    store(...Array.from({ length: 722 }, (_, hour) => (hour + 0.5) / 24));
+    await upload();
+    expect(changes().map((one) => one.split(" ")[0])).toEqual(["PUT", "DELETE"]);
+    expect(requests.length).toBeLessThan(15);
   });
 
   it("deletes nothing if the upload fails", async () => {
+    put(50, "-bb.source");
+    store(50, 40);
     rejectsUploads = true;
     const { code } = await upload();
     expect(code).not.toBe(0);
-    expect(new Set(changes())).toEqual(new Set(["PUT /backups/etcd/new.snap"]));
+    expect(new Set(changes())).toEqual(new Set([`PUT /backups/etcd/${today}.snap`]));
   });
 });
