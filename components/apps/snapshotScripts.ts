@@ -1,4 +1,4 @@
-import { openRepository, retryLock } from "../backup/client";
+import { failedRun, openSeries } from "../backup/series";
 
 /* Scripts that take a snapshot of an application's volumes, for the restic image. Kubernetes would turn `$$` into `$`. */
 
@@ -18,15 +18,16 @@ export const literal = `literal() { printf '%s\\n' "$1" | sed 's/[[*?\\\\]/\\\\&
 export const journals = "-wal -shm -journal";
 
 const takeSnapshot = (host: string, options = ""): string => `
-set -eu
-${openRepository}
+${openSeries}
 ${literal}
 # Only root may be able to read lost+found.
 set -- --exclude '${volumeDirectory}/*/lost+found'
 [ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
   for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done
 done <${copyDirectory}/index
-restic backup ${retryLock} --host ${host} ${options} "$@" ${volumeDirectory}
+[ ! -e ${copyDirectory}/failed ] || set -- "$@" --tag ${failedRun}
+for volume in ${volumeDirectory}/*; do add_volume "$volume"; done
+take_snapshot --host ${host} ${options} "$@" ${volumeDirectory}
 `;
 
 /** Takes a snapshot. The backup server verifies and expires it, so the settings have no effect here. */

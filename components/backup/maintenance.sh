@@ -12,7 +12,7 @@ stored_snapshots() {
   restic snapshots --no-lock --json >snapshots.json &&
     rclone lsjson --files-only --no-mimetype "$folder/snapshots/" >files.json &&
     jq --slurpfile files files.json '($files[0] | map({(.Name): .ModTime}) | add) as $stored
-      | map({id, time, hostname, paths, stored: $stored[.id]} | select(.stored))' snapshots.json
+      | map({id, time, hostname, paths, tags, original, stored: $stored[.id]} | select(.stored))' snapshots.json
 }
 forget() {
   ids=$(sed -n "s/^$1 //p" expired)

@@ -28,7 +28,8 @@ const etc = `${podDirectory}/etc`;
 const certificateFile = `${etc}/ssl/certs/ca-certificates.crt`;
 
 /** A user namespace has no user but root. */
-const hasUsers = (): boolean => !/\s1$/.test(readFileSync("/proc/self/uid_map", "utf8").trim());
+export const hasUsers = (): boolean =>
+  !/\s1$/.test(readFileSync("/proc/self/uid_map", "utf8").trim());
 
 /** Resolves host names to 127.0.0.1 within the drill, and creates a certificate that containers trust. */
 export async function localHosts(names: readonly string[]) {

@@ -14,6 +14,7 @@ import { recorded } from "./recorded";
 import { kindsOfDamage, stepsOfRepair } from "./repairs";
 import { loneKey, secondKey } from "./secondKey";
 import type { Typing, VolumeStage } from "./stage";
+import { successors } from "./successors";
 import { noAnswer, sweeps, unreadableTime } from "./sweep";
 
 export const volumeNeeds: Needs = {
@@ -117,6 +118,7 @@ export const drills = [
 
 /** Those of `--long`, which `make test-clusters` runs. */
 export const longDrills = [
+  successors,
   secondKey,
   loneKey,
   noAnswer,

@@ -3,7 +3,7 @@ import { run } from "../daemons/command";
 import { claimDirectory, giveTo } from "../daemons/container";
 import { password } from "../daemons/renderedApp";
 import type { Drill, DrillContext } from "../drills/drill";
-import { addSnapshot, folderOf, restic, resticIn, storedObjects } from "./bucket";
+import { addSnapshot, folderOf, putObject, restic, resticIn, storedObjects } from "./bucket";
 import { download, recordedBy, upload } from "./recordedBucket";
 import type { VolumeStage } from "./stage";
 
@@ -53,7 +53,7 @@ export const recordTo = (directory: string): Drill<VolumeStage> => ({
 export const recorded: Drill<VolumeStage> = {
   name: "recorded backup",
   description:
-    "repositories of 0.3.0 and 0.4.0 restore empty volumes; the first stays as it is, and expires by age",
+    "repositories of 0.3.0 and 0.4.0 restore empty volumes; the first stays as it is, until a backup of 0.4.0 succeeds it",
   run: async (context) => {
     const { stage } = context;
     await upload(`${recordedBy("0.3.0")}/bucket/${oldFolder}`, oldFolder);
@@ -71,6 +71,9 @@ export const recorded: Drill<VolumeStage> = {
     const old = (...args: readonly string[]) => resticIn(oldApp, password, ...args);
     await old("init");
     await old("backup", "--host=app", "--time=2020-01-01 03:13:00", "--tag=age-old", "/etc/hosts");
+    for (const { key, content } of await storedObjects("shop", `${oldApp}/snapshots`)) {
+      await putObject(key, content, new Date("2020-01-01T03:13:00Z"));
+    }
     await restic("shop", "init");
     await addSnapshot("shop", 0);
     await stage.maintain();

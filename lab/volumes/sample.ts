@@ -16,7 +16,7 @@ export const storedKeys = async (): Promise<readonly string[]> =>
     .filter((key) => !key.includes("/locks/"))
     .toSorted();
 
-/** A line for each snapshot: its time, its tags, and its files that have content. */
+/** A line for each snapshot: its time, its tags without those of the retention, and its files that have content. */
 export async function contents(): Promise<readonly string[]> {
   const read = async (...args: readonly string[]) =>
     objectsAt(JSON.parse(await restic(app, ...args, "--no-lock", "--json")) as Json);
@@ -27,7 +27,10 @@ export async function contents(): Promise<readonly string[]> {
       .flatMap((one) => objectsAt(one, "matches"))
       .filter((file) => numberAt(file, "size") > 0)
       .map((file) => textAt(file, "path").replace(/.*\//, ""));
-    const tags = [snapshot["tags"] ?? []].flat().map(templateText);
+    const tags = [snapshot["tags"] ?? []]
+      .flat()
+      .map(templateText)
+      .filter((tag) => !tag.includes(":"));
     return `${textAt(snapshot, "time")} [${tags.join()}] ${names.join()}`;
   });
   return [...new Set(lines)];

@@ -37,10 +37,11 @@ flock -n 9 || { echo "waiting for the backup of another bucket"; flock 9; }
 clear() { rm -rf ${bucketPath("")}; }
 trap clear EXIT`;
 
-/** The time of a snapshot is the start of its copy, so every object that differs from it is newer. */
+/** The time of a snapshot is the start of its copy, so every object that differs from it is newer. Its time of creation identifies a bucket. */
 const saveBucket = `
+export TZ=UTC
 save() {
-  bucket=$1 started=$(date -u '+%Y-%m-%d %H:%M:%S')
+  bucket=$1 started=$(date -u '+%Y-%m-%d %H:%M:%S') disks=
   clear && mkdir -p ${directory} && size=$(rclone size --json "${remote}:$bucket") || return 1
   needed=$(echo "$size" | jq '(.bytes + 4096 * .count) / 1048576 | ceil')
   free=$(df -Pm ${stagingDirectory} | awk -v spare="$SPARE_PERCENT" 'END { printf "%d", $4 - $2 * spare / 100 }')
@@ -48,8 +49,9 @@ save() {
     echo "bucket $bucket: its copy needs $needed MiB, and $free MiB are free. Fix: $SPACE_FIX"
     return 1
   }
+  [ "$needed" = 0 ] || add_disk "$bucket" "$(rclone lsf --dirs-only --format tp ${remote}: | grep -F ";$bucket/")"
   ${transfer("download", `sync --inplace --name-transform file,suffix=${fileSuffix} "${remote}:$bucket" ${directory}`)} &&
-    TZ=UTC ${takeSeriesSnapshot} --time "$started" ${directory}
+    ${takeSeriesSnapshot} --time "$started" ${directory}
 }`;
 
 /** Saves `$BUCKET`, or else each bucket that matches `$BUCKETS`. One that fails does not stop the others. */

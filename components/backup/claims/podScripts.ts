@@ -19,15 +19,21 @@ if [ -n "\${FINDS_USER:-}" ]; then
   [ -z "$file" ] || { stat -c %u:%g "$file" >/dev/termination-log; exit ${otherUserCode}; }
 fi
 ${openSeries}
+add_volume ${volume}
 ${takeSeriesSnapshot} --exclude ${volume}/lost+found ${volume} || {
   code=$?
   [ $code != 3 ] || echo "The backup lacks files that the user $(id -u) cannot read. Fix: make them readable for the group of fsGroup"
   exit $code
 }`;
 
+/** Both numbers stay through a failover. A new cluster or database has others. */
+const databaseIdentity =
+  "SELECT system_identifier, oid FROM pg_control_system(), pg_database WHERE datname = current_database()";
+
 /** restic saves no snapshot of a dump that fails. It would find no duplicates in a compressed one. */
 export const databaseBackupScript = `${useCopiedPrograms}
 ${openSeries}
+add_disk "$NAME" "$(psql --no-psqlrc -Atc '${databaseIdentity}')"
 ${takeSeriesSnapshot} --stdin-filename ${dump} --stdin-from-command -- pg_dump --format=custom --compress=0`;
 
 /** Prints SQL that ends with COMMIT only if the whole dump could be read. */

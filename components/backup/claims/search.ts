@@ -83,7 +83,7 @@ export const podProgram = `
 | .metadata.generateName = "${claimClientName}-"
 | .metadata.ownerReferences = [$item.claim + {apiVersion: "v1", kind: "PersistentVolumeClaim", controller: true}]
 | .spec.containers[0].env += [{name: "TAGS", value: ($item
-    | {size, class, mode, user, group, fsGroup, groups: (.groups // [] | map(tostring) | join(":"))}
+    | {uid: .claim.uid, size, class, mode, user, group, fsGroup, groups: (.groups // [] | map(tostring) | join(":"))}
     | to_entries | map(select((.value // "") != "") | "\\(.key)=\\(.value)") | join(","))}]
 | if $item.isTenant then .spec.priorityClassName = "${tenantBackupClass}" else . end
 | if $item.kind == "database" then .

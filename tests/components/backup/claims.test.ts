@@ -129,7 +129,7 @@ it("runs as the user of a tenant's container, on its node, and records the claim
   expect(text).toContain('"values":["home-1"]');
   expect(text).not.toContain('"fsGroup"');
   const tags =
-    "size=2Gi,class=proxmox,mode=ReadWriteOnce,user=1234,group=5,fsGroup=2000,groups=5:2000";
+    "uid=u,size=2Gi,class=proxmox,mode=ReadWriteOnce,user=1234,group=5,fsGroup=2000,groups=5:2000";
   expect(text).toContain(`"${tags}"`);
   expect(writerOf(tags.split(","), true, false).securityContext).toMatchObject({
     runAsUser: 1_234,
