@@ -166,6 +166,14 @@ describe("the plan of the data", () => {
     });
   });
 
+  it("restores the volumes of an application after a destruction without a list of claims", async () => {
+    const storage = { namespaces: [], databases: [], claims: [] };
+    const loss = { isNewCluster: true, storage, lostClaims: [], volumes: [] };
+    expect(partsOf(await planRecovery(bucketWithout(), loss))).toEqual({
+      wiki: "postgres, volumes, bucket, database",
+    });
+  });
+
   it("lists data whose first backup has not run", async () => {
     const recovery = await planRecovery(bucketWithout(/base|wiki|vault/), everything);
     expect(partsOf(recovery)).not.toHaveProperty("wiki");

@@ -183,9 +183,9 @@ export class NamespaceRestore {
     const lost = recovery.claims.map(({ object }) => qualifiedName(object));
     const all = claimsOfCronJob(template);
     const volumes = all.filter((claim) => lost.includes(`${name}/${claim}`));
-    return [
-      { holder: volumeHolder(context, name), ...(volumes.length < all.length && { volumes }) },
-    ];
+    // A plan that knows none of the claims restores all volumes.
+    const isPart = volumes.length > 0 && volumes.length < all.length;
+    return [{ holder: volumeHolder(context, name), ...(isPart && { volumes }) }];
   }
 
   /** Waits for a cluster of CloudNativePG. Its primary has a claim of the same name. */

@@ -92,10 +92,17 @@ export function planNamespace(
         (one) => qualifiedName(one) === qualifiedName({ metadata: buckets }),
       ),
     );
+  // After `hybrid destroy`, only a backup of the objects names the claims. The program creates them again.
+  const isUnlisted =
+    loss.isNewCluster &&
+    !claims.some((claim) => isOfApp(claim, settings)) &&
+    repositories.has(name) &&
+    appsIn(settings).some((app) => app.name === name && backedUpPaths(app).length > 0);
   const wanted = [
     ...(isTenant && loss.isNewCluster
       ? [{ kind: "objects", time: loss.storage.backup?.time } as const]
       : []),
+    ...(isUnlisted ? [{ kind: "volumes", time: repositories.get(name) } as const] : []),
     ...ofClaims(name, lost, facts),
     ...(isBucketLost ? [bucket] : []),
   ];
