@@ -8,6 +8,7 @@ import { exampleText } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";
 import { type CommandResult, runHybrid } from "../support/runHybrid";
+import { StoredObjects } from "./backups/storedObjects";
 import { planText } from "./planGuard/plans";
 
 /* `hybrid up` with answers in place of the engine. The drill `life` runs it with the real one. */
@@ -23,14 +24,23 @@ interface Engine {
   readonly answer?: string;
   /** With it, the plan has no change. */
   readonly resources?: readonly StateResource[];
+  /** With it, the plan has a change. */
+  readonly state?: readonly StateResource[];
+  /** Further lines of the stack file. With them, the bucket is checked. */
+  readonly sections?: string;
 }
+
+let s3 = new StoredObjects();
 
 const deployed = [{ urn: "secrets", type: resourceType.machineSecrets }];
 const secrets = Object.fromEntries(
-  ["proxmoxApiToken", "sealingCertificate", "sealingPrivateKey"].map((key) => [
-    `hybrid:${key}`,
-    { value: "set-by-the-owner", secret: true },
-  ]),
+  [
+    "proxmoxApiToken",
+    "sealingCertificate",
+    "sealingPrivateKey",
+    "backupAccessKeyId",
+    "backupSecretKey",
+  ].map((key) => [`hybrid:${key}`, { value: "set-by-the-owner", secret: true }]),
 );
 const added = { type: "kubernetes:core/v1:ConfigMap", name: "new", action: "create" } as const;
 
@@ -55,15 +65,20 @@ function preview(args: readonly string[], { env, stdio }: RunOptions, engine: En
   if (facts !== undefined) appendFileSync(facts, lines(engine.facts ?? []));
 }
 
-async function up(engine: Engine, env: NodeJS.ProcessEnv = {}): Promise<CommandResult> {
+async function up(
+  engine: Engine,
+  env: NodeJS.ProcessEnv = {},
+  ...more: string[]
+): Promise<CommandResult> {
   const stackFile = exampleText("one-vm")
     .replace("192.168.1.2:8006", "127.0.0.1:1")
+    .replace("ops@example.org", "ops@up.test")
     .replace(
       /^config:\n/m,
-      "config:\n  hybrid:apps: [{ use: gitea, hostname: git.example.org }]\n",
+      `config:\n  hybrid:apps: [{ use: gitea, hostname: git.example.org }]\n${engine.sections ?? ""}`,
     );
   const directory = fakeProject({ "Pulumi.main.yaml": stackFile });
-  let { resources = deployed } = engine;
+  let { resources = engine.state ?? deployed } = engine;
   const pulumi = (args: readonly string[], options: RunOptions) => {
     if (args[0] === "config") return { stdout: JSON.stringify(secrets) };
     if (args[0] === "whoami") return { stdout: '{"url": "https://api.pulumi.com"}' };
@@ -73,9 +88,10 @@ async function up(engine: Engine, env: NodeJS.ProcessEnv = {}): Promise<CommandR
     if (engine.changesState) resources = [...deployed, ...deployed];
     return engine.ownError === undefined ? {} : { code: 255, stderr: engine.ownError };
   };
-  const words = ["up", ...skippable.flatMap((check) => ["--skip-check", check])];
+  const skipped = skippable.filter((check) => check !== "bucket" || !engine.sections);
+  const words = ["up", ...skipped.flatMap((check) => ["--skip-check", check]), ...more];
   const input = `${engine.answer ?? "no"}\n`;
-  return runHybrid(words, { directory, input, env, programs: { pulumi } });
+  return runHybrid(words, { directory, input, env, programs: { pulumi, rclone: s3.rclone } });
 }
 
 afterEach(closeFakes);
@@ -136,4 +152,79 @@ it("without a change, reads its own cluster although $KUBECONFIG is of another o
   expect(own.requests).toEqual(expect.arrayContaining(["GET /api/v1", "GET /api/v1/nodes"]));
   expect([own.changes, other.requests]).toEqual([[], []]);
   expect(result.calls.filter((call) => call.includes(" export "))).toHaveLength(1);
+});
+
+describe("for a new cluster", () => {
+  const question = "Deploy this to the stack main";
+  const hoursAgo = (hours: number): Date => new Date(Date.now() - hours * 3_600_000);
+  const seed = {
+    urn: `urn:pulumi:main::hybrid::${resourceType.persistentAuth}$random:index/randomBytes:RandomBytes::auth-seed`,
+    type: "random:index/randomBytes:RandomBytes",
+    outputs: { base64: "c2VlZA==" },
+  };
+  const destroyed = [...deployed, seed];
+  const bootstrap = { urn: "bootstrap", type: "talos:machine/bootstrap:Bootstrap" };
+  const vm = { urn: "vm", type: resourceType.homeVm };
+  const unfinished = [...destroyed, vm, { ...bootstrap, created: hoursAgo(2).toISOString() }];
+  const snapshot = "main/volumes/_repositories/git/snapshots/1";
+  const bucket = (setting: string, prefix = "main"): string =>
+    `  hybrid:${setting}: { bucket: backups, endpoint: "http://127.0.0.1:1", prefix: ${prefix} }\n`;
+  /** The answer to the question is no, and the plan creates an object. */
+  const upOn = (state: readonly StateResource[], sections = bucket("backup"), ...more: string[]) =>
+    up({ state, sections }, {}, ...more);
+
+  beforeEach(() => {
+    s3 = new StoredObjects();
+  });
+
+  it.each([
+    ["backup", snapshot],
+    ["appBackups", "main/git/snapshots/1"],
+  ])(
+    "stops at the backups in hybrid:%s, and goes on with the printed prefix",
+    async (setting, key) => {
+      s3.objects[key] = hoursAgo(3);
+      const result = await upOn(destroyed, bucket(setting));
+      expect(result.stderr).toMatch(/git +3 h ago[^]*Fix: .*, hybrid restore --stack main\n/);
+      expect([result.code, started(result, "preview")]).toEqual([1, []]);
+      const command = `pulumi config set --stack main --path hybrid:${setting}.prefix (.*)`;
+      const [, prefix] = new RegExp(command).exec(result.stderr) ?? [];
+      expect((await upOn(destroyed, bucket(setting, prefix))).stdout).toContain(question);
+    },
+  );
+
+  it.each([
+    ["without the keys", [], "in an empty folder, with the sheet"],
+    ["with machines", unfinished, "hybrid destroy --stack main && hybrid restore --stack main"],
+  ])("offers the restore that works in a state %s", async (_, state, fix) => {
+    s3.objects["main/vault/2026-11-21T02-47-00Z.snap"] = hoursAgo(3);
+    expect((await upOn(state)).stderr).toContain(fix);
+  });
+
+  it.each([
+    ["backups of the state", destroyed, "main/state/hybrid/main/1.age", 3],
+    ["its own backups after a failure", unfinished, snapshot, 1],
+    ["a state that 'hybrid recover' has rebuilt", [...destroyed, bootstrap], snapshot, 3],
+  ])("does not stop at %s", async (_, state, key, hours) => {
+    s3.objects[key] = hoursAgo(hours);
+    expect((await upOn(state)).stdout).toContain(question);
+  });
+
+  it("does not take an unreadable bucket for an empty one, unless the owner says so", async () => {
+    s3.isReadable = false;
+    const { stderr } = await upOn(destroyed, bucket("appBackups"));
+    expect(stderr).toMatch(/hybrid:appBackups: .*cannot be listed[^]*--skip-check bucket/);
+    const skipped = await upOn(destroyed, bucket("appBackups"), "--skip-check", "bucket");
+    expect(skipped.stdout).toContain(question);
+  });
+
+  it("lists no snapshots for a complete cluster", async () => {
+    s3.objects[snapshot] = hoursAgo(3);
+    const gateway = { urn: "gateway", type: "kubernetes:gateway.networking.k8s.io/v1:Gateway" };
+    const { stdout, calls } = await upOn([...unfinished, gateway]);
+    expect([stdout, calls.filter((call) => call.includes("/snapshots/"))]).toEqual([
+      expect.stringContaining(question),
+      [],
+    ]);
+  });
 });

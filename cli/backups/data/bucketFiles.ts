@@ -1,3 +1,5 @@
+import { hasOldRepositories } from "../../../components/backup/pods";
+import { repositoriesFolder } from "../../../config/backups/server";
 import type { BucketSettings } from "../../../config/bucketSchema";
 import type { Backup, BackupContext } from "./holder";
 
@@ -19,4 +21,14 @@ export async function bucketFiles(
     time: time.toISOString(),
     sizeBytes,
   }));
+}
+
+/** The snapshots of all repositories of restic. The id of each is `<repository>/snapshots/<id>`. */
+export async function snapshotFiles(
+  context: Pick<BackupContext, "bucket">,
+  bucket: BucketSettings,
+): Promise<readonly Backup[]> {
+  const folders = [...(hasOldRepositories(bucket) ? [""] : []), repositoriesFolder];
+  const lists = folders.map((folder) => bucketFiles(context, bucket, "/*/snapshots/*", folder));
+  return (await Promise.all(lists)).flat();
 }

@@ -16,6 +16,7 @@ import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
 import { checkRequirements } from "./checks";
 import { canAsk, type UpContext } from "./context";
+import { earlierData, refuseEarlierBackups, refuseUnreadableBuckets } from "./earlierBackups";
 import { featureNotes } from "./featureNotes";
 import { guardPlan } from "./guard";
 import { refreshIncomplete } from "./incomplete";
@@ -110,11 +111,17 @@ export async function prepare(
     await refuseDuringRestore(context);
     const note = await validateMachineConfigs(context.settings, stack);
     if (note !== undefined) progress.say(`note: ${note}`);
-    return Promise.all([
+    const earlier =
+      isSimulated || skipped.includes("bucket") ? [] : await earlierData(context, state);
+    refuseEarlierBackups(context, state, earlier);
+    const results = await Promise.all([
       checkRequirements(context, skipped, interruption),
       silentServers(state),
       findUnrecorded(context, state),
     ]);
+    // The checks name a wrong passphrase or key more exactly.
+    refuseUnreadableBuckets(context, earlier);
+    return results;
   });
   if (!isReopened && (await recoverAccess(context, silent))) {
     return prepare(extended(context, context.open()), skipped, true);

@@ -8,10 +8,14 @@ import { extended } from "../../stack/context";
 import { isRepeated } from "../../stack/state/stateEdits";
 import { canAsk, type UpContext } from "./context";
 
-/** A deployment creates the Gateway late. One that failed even later has left a resource that was never ready. */
+/** A deployment creates the Gateway late, so a cluster without it was never finished. */
+export const hasGateway = ({ deployment }: ExportedState): boolean =>
+  deployment.resources.some(({ type }) => type.endsWith(":Gateway"));
+
+/** A deployment that failed after the Gateway has left a resource that was never ready. */
 export const isFirstDeployment = (directory: string, state: ExportedState): boolean =>
   !existsSync(path.join(directory, "kubeconfig")) ||
-  !state.deployment.resources.some(({ type }) => type.endsWith(":Gateway")) ||
+  !hasGateway(state) ||
   state.deployment.resources.some(
     (one) => one.initErrors !== undefined && !isRepeated(one) && one.created === one.modified,
   );

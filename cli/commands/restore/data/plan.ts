@@ -1,13 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { nodeAnnotation } from "../../../../components/backup/claims/search";
-import { hasOldRepositories } from "../../../../components/backup/pods";
 import { appsIn } from "../../../../config/apps/resolved";
 import { tenantNamespacesOf } from "../../../../config/backups/claims";
 import { inventoryOf } from "../../../../config/backups/inventory";
-import { repositoriesFolder } from "../../../../config/backups/server";
 import { type JsonObject, textAt } from "../../../../config/json";
 import type { Settings } from "../../../../config/schema";
-import { bucketFiles } from "../../../backups/data/bucketFiles";
+import { snapshotFiles } from "../../../backups/data/bucketFiles";
 import { lastUntil } from "../../../backups/loss/files";
 import {
   areLost,
@@ -31,11 +29,7 @@ async function repositoryTimes(
 ): Promise<ReadonlyMap<string, string>> {
   const { appBackups: bucket } = context.settings;
   if (bucket === undefined) return new Map();
-  const folders = [...(hasOldRepositories(bucket) ? [""] : []), repositoriesFolder];
-  const lists = await Promise.all(
-    folders.map((folder) => bucketFiles(context, bucket, "/*/snapshots/*", folder)),
-  );
-  const files = lists.flat();
+  const files = await snapshotFiles(context, bucket);
   // Only restic knows the time of a snapshot, so a later upload can have an earlier one too.
   const early = files.filter(({ time }) => at === undefined || Date.parse(time) <= Date.parse(at));
   return new Map(
