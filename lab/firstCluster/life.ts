@@ -27,6 +27,7 @@ const maxStateExports = 2;
 const withVolume = (name: string): JsonObject =>
   app(name, { site: "vps", volumes: { "/data": 10 }, secrets: { KEY: { generate: 32 } } });
 const [notes, wiki] = [withVolume("notes"), withVolume("wiki")];
+const restore = ["restore", "--stack", stack];
 const healthy = `Cluster ${stack}: healthy`;
 
 /** The stack of the first deployment. */
@@ -146,15 +147,36 @@ async function purge(life: Life): Promise<void> {
 }
 
 async function destruction({ context, owner, bucket }: Life): Promise<void> {
+  // No pod of the lab takes a backup.
+  await bucket.request("PUT", `${stack}/volumes/_repositories/notes/snapshots/x`, "x");
   const [objects, backups] = [atVendors(context), await bucket.keys("")];
   checkEnd(context, await owner.hybrid(["destroy", "--yes"]), 1, "Nothing was deleted");
   context.check("without the name, Hetzner keeps everything", atVendors(context), objects);
   const end = await owner.hybrid(["destroy", "--confirm", stack]);
   requireEnd(context, end, 0, "notes/data", `The cluster ${stack} is destroyed`);
+  context.check("it shows the age", /notes +\d+ min ago/.test(end.output) || end.output, true);
+  context.check(
+    "its last line",
+    end.output.trimEnd().endsWith(`hybrid ${restore.join(" ")}`),
+    true,
+  );
   context.check("objects at Hetzner", atVendors(context), []);
   const kept = await bucket.keys("");
   const lost = backups.filter((key) => !kept.includes(key));
   context.check("backups that are gone", lost, []);
+}
+
+async function afterDestruction({ context, owner }: Life): Promise<void> {
+  const stop = await owner.hybrid(up(true));
+  checkEnd(context, stop, 1, `hybrid ${restore.join(" ")}`, "hybrid:backup.prefix");
+  context.check("objects at Hetzner", atVendors(context), []);
+  const plan = await owner.hybrid(restore);
+  checkEnd(context, plan, 1, "not confirmed");
+  context.check(
+    "the restore plans the volumes",
+    /Returns from its backup\n +notes +volumes/.test(plan.output) || plan.output,
+    true,
+  );
 }
 
 const steps: Readonly<Record<string, (life: Life) => Promise<void>>> = {
@@ -166,6 +188,7 @@ const steps: Readonly<Record<string, (life: Life) => Promise<void>>> = {
   "'hybrid up' removes the application, and keeps its data": removal,
   "'hybrid app purge' deletes the data": purge,
   "'hybrid destroy'": destruction,
+  "'hybrid up' stops at the backups, and 'hybrid restore' finds them": afterDestruction,
 };
 
 export const life: Drill = {

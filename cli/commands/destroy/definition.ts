@@ -5,11 +5,15 @@ export const destroyCommand = defineCommand({
   name: "destroy",
   summary: "delete the servers, VMs and volumes of the cluster, and keep its keys and backups",
   details:
-    "It lists what it deletes and what keeps costing money, asks for the name of the cluster, and backs up the state. " +
+    "It lists what it deletes, what keeps costing money and the age of each backup, and on a terminal offers a last backup. " +
+    "Then it asks for the name of the cluster, and backs up the state. " +
     "It deletes only what the state or the cluster's claims name, and needs no running cluster. After an interruption, run it again.",
   stack: true,
   options: {
-    confirm: { value: "cluster", description: "the name of the cluster, in place of the question" },
+    confirm: {
+      value: "cluster",
+      description: "the name of the cluster, in place of the questions",
+    },
     yes: { ...yesOption, description: "has no effect: only the name confirms" },
     keepVolumes: { description: "keep the volumes of the cluster's claims" },
     skipSite: {

@@ -1,8 +1,11 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
 import { type ExportedState, pendingOperations } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Site } from "../../../config/schema";
-import { removeJournal } from "../../backups/loss/journal";
+import { type StoredData, storedData } from "../../backups/data/stored";
+import { journalName, removeJournal } from "../../backups/loss/journal";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
@@ -10,6 +13,7 @@ import { addressNote } from "../../deploy/adminAddress/note";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { type Destruction, destructionIn, withDestruction } from "../../deploy/removal/record";
 import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
+import { hasGateway } from "../../deploy/up/verification";
 import type { Invocation } from "../../stack/command";
 import { extended } from "../../stack/context";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
@@ -18,8 +22,9 @@ import { logFileOf } from "../../stack/state/runEngine";
 import { claimsInCluster, claimsInState } from "./claims";
 import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } from "./execute";
 import { inventoryOf, requireTokens } from "./inventory";
+import { takeLastBackup } from "./lastBackup";
 import { type DestroyPlan, isEmptyPlan, planOf, survivorsOf } from "./plan";
-import { destructionText, stayingLines } from "./text";
+import { backupsText, destructionText, stayingLines } from "./text";
 
 type DestroyInvocation = Invocation<{
   readonly confirm: string | undefined;
@@ -36,6 +41,8 @@ interface Survey {
   readonly plan: DestroyPlan;
   readonly destruction: Destruction;
   readonly isContinued: boolean;
+  /** Whether the cluster responds, and has its data. The backup of an empty one would become the newest. */
+  readonly canBackUp: boolean;
   readonly warnings: readonly string[];
 }
 
@@ -59,18 +66,21 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   await requireTokens(accounts);
   const started = destructionIn(state);
   const warnings = [...killedCreations(state, stack)];
-  let claims = started?.claims ?? claimsInState(fates.inCluster);
-  if (options.keepVolumes) claims = [];
-  else if (started === undefined && fates.inCluster.length > 0) {
-    const live = await claimsInCluster(invocation);
-    claims = [...(live ?? []), ...claims];
-    if (live === undefined) {
-      const note = await addressNote(invocation);
-      warnings.push(
-        "the Kubernetes API does not respond, so only the claims in the state are known. The volumes of others stay, such as those of databases",
-        ...(note === undefined ? [] : [note]),
-      );
-    }
+  const isRestoring = existsSync(path.join(invocation.directory, journalName(stack)));
+  const hasCluster = started === undefined && fates.inCluster.length > 0;
+  const live = hasCluster ? await claimsInCluster(invocation) : undefined;
+  const claims = options.keepVolumes
+    ? []
+    : [...(live ?? []), ...(started?.claims ?? claimsInState(fates.inCluster))];
+  if (hasCluster && live === undefined) {
+    const note = await addressNote(invocation);
+    const ofClaims = options.keepVolumes
+      ? ""
+      : ", and only the claims in the state are known. The volumes of others stay, such as those of databases";
+    warnings.push(
+      `the Kubernetes API does not respond, so no last backup can be taken${ofClaims}`,
+      ...(note === undefined ? [] : [note]),
+    );
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
   const component = resources.find(({ type }) => type === resourceType.hybridCluster);
@@ -85,10 +95,29 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   return {
     accounts,
     plan,
-    destruction: { cluster, claims: [...claims] },
+    destruction: { cluster, claims },
     isContinued: started !== undefined,
+    canBackUp: live !== undefined && hasGateway(state) && !isRestoring,
     warnings,
   };
+}
+
+/** Shows the age of each backup, and offers a last one. @returns what the buckets have in the end */
+async function reviewBackups(
+  invocation: DestroyInvocation,
+  canBackUp: boolean,
+): Promise<readonly StoredData[]> {
+  const { stack, options, progress, terminal } = invocation;
+  const stored = await progress.phase("reading the backups", () => storedData(invocation));
+  if (stored.length === 0) return stored;
+  progress.say(backupsText(stored));
+  if (!canBackUp || options.confirm !== undefined) return stored;
+  if (!terminal.isInteractive) progress.say(`For a last backup: hybrid backup --stack ${stack}`);
+  else if (await terminal.confirm("Take a last backup of the data now?")) {
+    await takeLastBackup(invocation);
+    return reviewBackups(invocation, false);
+  }
+  return stored;
 }
 
 async function requireName(
@@ -176,6 +205,7 @@ const left = (where: string): string => `This is left ${where}`;
 async function report(
   context: DestroySteps,
   { plan, destruction }: Survey,
+  stored: readonly StoredData[],
   skippedSite?: string,
 ): Promise<number> {
   const { stack, accounts, progress } = context;
@@ -194,7 +224,10 @@ async function report(
       return `Not deleted: ${survivors.join(", ")}. Fix: delete them at their vendor`;
     if (skippedSite !== undefined)
       return `The site ${skippedSite} is not destroyed. When its vendor responds: ${again}`;
-    return `The cluster ${destruction.cluster} is destroyed. 'hybrid up' creates an empty one with the same identities.`;
+    const next = stored.some(({ newest, failure }) => newest ?? failure)
+      ? `To create it again from its backups: hybrid restore --stack ${stack}`
+      : "'hybrid up' creates an empty one with the same identities.";
+    return `The cluster ${destruction.cluster} is destroyed. ${next}`;
   };
   const advice =
     lines.length === 0
@@ -236,10 +269,11 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
   });
   if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
   progress.say(destructionText(destruction.cluster, plan, settings, warnings));
+  const stored = await reviewBackups(invocation, found.canBackUp).catch(beforeStart);
   await requireName(invocation, destruction.cluster)
     .then(() => begin(invocation, context, found))
     .catch(beforeStart);
   removeJournal(invocation);
   await destroy(context, plan, options.skipSite === undefined);
-  return report(context, found, options.skipSite);
+  return report(context, found, stored, options.skipSite);
 }

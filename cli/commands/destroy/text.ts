@@ -6,6 +6,7 @@ import { hetznerPrices } from "../../../config/prices/hetzner";
 import { serverPrice } from "../../../config/prices/lookup";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
+import { ageRows, type StoredData, unreadableBuckets } from "../../backups/data/stored";
 import { backupJobs } from "../../backups/jobs";
 import { printable } from "../../base/terminal/printable";
 import { table } from "../../base/terminal/table";
@@ -145,6 +146,13 @@ function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
     ["names", "domains, delegations and records at your registrar and DNS provider"],
   ];
 }
+
+export const backupsText = (stored: readonly StoredData[]): string =>
+  [
+    "",
+    ...section("The newest backups", ageRows(stored)),
+    ...unreadableBuckets(stored).map((cause) => `warning: ${cause}`),
+  ].join("\n");
 
 /** What the owner reads before the question. */
 export function destructionText(

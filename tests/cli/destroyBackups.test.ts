@@ -1,0 +1,125 @@
+import { writeJournal } from "../../cli/backups/loss/journal";
+import type { StateResource } from "../../config/pulumi/state";
+import { resourceType } from "../../config/resourceTypes";
+import { closeFakes } from "../support/fakeCluster";
+import { pulumiProgram, stateText } from "../support/fakePulumi";
+import type { CommandInput } from "../support/runHybrid";
+import { BackupCluster, wiki } from "./backups/cluster";
+import { StoredObjects } from "./backups/storedObjects";
+import { tokens, useWorld } from "./init/vendors";
+
+/* What `hybrid destroy` says and asks about the backups. The drill `life` follows its last line. */
+
+let s3: StoredObjects;
+
+const world = useWorld();
+
+beforeEach(() => {
+  s3 = new StoredObjects();
+});
+
+afterEach(closeFakes);
+
+const offer = "Take a last backup of the data now?";
+const restore = "To create it again from its backups: hybrid restore --stack main";
+const snapshot = (name: string): string => `apps/_repositories/wiki/snapshots/${name}`;
+const yesterday = new Date(Date.now() - 20.5 * 3_600_000);
+
+async function deployed() {
+  const cluster = await BackupCluster.start({
+    appBackups: { bucket: "backups", endpoint: "http://127.0.0.1:1" },
+    apps: [wiki, { ...wiki, name: "notes" }],
+  });
+  const resource = (types: string, name = "main", inputs = {}): StateResource => ({
+    urn: `urn:pulumi:main::hybrid::${types}::${name}`,
+    inputs,
+    type: types.replace(/.*\$/, ""),
+  });
+  let state = stateText([
+    resource(resourceType.stack),
+    resource("pulumi:providers:hcloud", "hetzner", { token: tokens.hetzner }),
+    resource("pulumi:providers:proxmoxve", "home", {
+      endpoint: world().proxmox,
+      insecure: true,
+      apiToken: `hybrid@pve!pulumi=${tokens.proxmox}`,
+    }),
+    resource(`${resourceType.hybridCluster}$talos:machine/bootstrap:Bootstrap`),
+    resource("kubernetes:gateway.networking.k8s.io/v1:Gateway"),
+    ...cluster.api.resources,
+  ]);
+  const secrets = {
+    "hybrid:backupAccessKeyId": { value: "key-id", secret: true },
+    "hybrid:backupSecretKey": { value: "key-secret", secret: true },
+  };
+  const pulumi = pulumiProgram([{ name: "main" }], ([verb], { input = state }) => ({
+    stdout: verb === "config" ? JSON.stringify(secrets) : (state = input.toString()),
+  }));
+  const events: string[] = [];
+  const isWhole = (): boolean => state.includes("Bootstrap");
+  cluster.run = () => {
+    events.push(isWhole() ? "backup" : "late backup");
+    s3.objects[snapshot("new")] = new Date(Date.now() - 1_000);
+    return "";
+  };
+  const destroy = async (words: string, more: Partial<CommandInput>) => {
+    const result = await cluster.hybrid(`destroy --skip-backup${words}`, {
+      programs: { pulumi, rclone: s3.rclone },
+      env: { HCLOUD_ENDPOINT: world().hetzner },
+      pauseSeconds: 100,
+      ...more,
+    });
+    const lastLine = result.stdout.trimEnd().split("\n").at(-1);
+    return { ...result, lastLine, events, isWhole: isWhole() };
+  };
+  return { cluster, destroy };
+}
+
+it("shows the ages, takes a last backup before the name, and ends with the restore", async () => {
+  s3.objects[snapshot("old")] = yesterday;
+  const end = await (await deployed()).destroy("", { answers: ["yes", "hybrid"] });
+  expect(end.stdout).toMatch(
+    /notes +none\n +wiki +20 h ago\n[^]*last backup[^]*wiki +0 min ago\n[^]*type the name/,
+  );
+  expect(end).toMatchObject({ code: 0, events: ["backup", "backup"], isWhole: false });
+  expect(end.lastLine).toContain(restore);
+});
+
+it("deletes nothing after a last backup that has failed, unless the owner declines the next", async () => {
+  const { cluster, destroy } = await deployed();
+  cluster.run = () => new Error("the bucket is full");
+  const end = await destroy("", { answers: ["yes", "hybrid"] });
+  expect(end).toMatchObject({ code: 1, isWhole: true });
+  expect(end.stderr).toContain(
+    "incomplete: volumes of wiki, volumes of notes. Nothing was deleted",
+  );
+  const declined = await destroy("", { answers: ["no", "hybrid"] });
+  expect(declined).toMatchObject({ code: 0, isWhole: false });
+  expect(declined.lastLine).toContain("'hybrid up' creates an empty one");
+});
+
+it.each<[string, string, Partial<CommandInput>]>([
+  ["without a terminal", "", { input: "hybrid\n" }],
+  ["with --confirm", " --confirm hybrid", { answers: [] }],
+])("offers no backup %s", async (_, words, input) => {
+  const end = await (await deployed()).destroy(words, input);
+  expect([end.code, end.events, end.stdout.includes(offer)]).toEqual([0, [], false]);
+});
+
+it("offers no backup of a cluster whose restore has not ended", async () => {
+  const { cluster, destroy } = await deployed();
+  writeJournal({ directory: cluster.directory, stack: "main" }, {} as never);
+  const end = await destroy("", { answers: ["hybrid"] });
+  expect([end.code, end.stdout.includes(offer)]).toEqual([0, false]);
+});
+
+it("says what it cannot know if the cluster and the bucket do not respond, and destroys", async () => {
+  const { cluster, destroy } = await deployed();
+  cluster.api.down.add(0);
+  s3.isReadable = false;
+  const end = await destroy(" --keep-volumes", { answers: ["hybrid"] });
+  expect(end.stdout).toMatch(
+    /no last backup can be taken[^]*volumes +unknown[^]*warning: hybrid:appBackups: .*cannot be listed/,
+  );
+  expect(end).toMatchObject({ code: 0, isWhole: false });
+  expect(end.lastLine).toContain(restore);
+});
