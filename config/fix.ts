@@ -36,7 +36,7 @@ export interface Fix {
   readonly fix: string;
 }
 
-const shellQuote = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[A-Za-z0-9_./:-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** `pulumi config set` stores digits as an integer, "true" as a boolean, and other numbers as strings. */

@@ -1,3 +1,4 @@
+import { type CopyMark, copyMarkOf, copyPodName, unfinishedJob } from "../../config/apps/copyMark";
 import { restoringAnnotation } from "../../config/apps/stopped";
 import { type Json, textAt, valueAt } from "../../config/json";
 import { type Connection, isNotFound } from "../kubernetes/connection";
@@ -20,29 +21,38 @@ const read = (api: Connection, path: string): Promise<Json> =>
 const hasSuspendedBackups = async (api: Connection, app: string): Promise<boolean> =>
   valueAt(await read(api, cronJobPath(app, "backup")), "spec", "suspend") === true;
 
-const unfinishedRestore = (app: string): Error =>
-  new Error(
-    `application '${app}': its restore is running or was interrupted, so its files may be incomplete. ` +
-      `Fix: complete 'hybrid app restore ${app}', then run 'hybrid up' again`,
-  );
+function unfinished(app: string, mark?: CopyMark): Error {
+  const { cause, next } = unfinishedJob(app, mark);
+  return new Error(`application '${app}': ${cause}. Fix: ${next}; then run 'hybrid up' again`);
+}
+
+/** @throws Error while `hybrid app copy` is not complete */
+async function rejectUnfinishedCopy(api: Connection, app: string, workload: Json): Promise<void> {
+  const mark = copyMarkOf(workload, [
+    await read(api, `/api/v1/namespaces/${app}/pods/${copyPodName}`),
+  ]);
+  if (mark) throw unfinished(app, mark);
+}
 
 /**
  * `hybrid app restore` stops an application and suspends its backups. The provider would overwrite the 0 replicas.
  *
- * @throws Error while a restore is not complete
+ * @throws Error while a restore or a copy is not complete
  */
 export async function rejectUnfinishedRestore(api: Connection, app: string): Promise<void> {
-  if (!(await hasSuspendedBackups(api, app))) return;
-  if (valueAt(await read(api, deploymentPath(app)), "spec", "replicas") !== 0) return;
-  throw unfinishedRestore(app);
+  const own = await read(api, deploymentPath(app));
+  await rejectUnfinishedCopy(api, app, own);
+  if (valueAt(own, "spec", "replicas") === 0 && (await hasSuspendedBackups(api, app)))
+    throw unfinished(app);
 }
 
 /** The same for an application with a schedule, which the provider would resume. */
 export async function rejectSuspendedByRestore(api: Connection, app: string): Promise<void> {
   const own = await read(api, cronJobPath(app, app));
   if (valueAt(own, "spec", "suspend") !== true) return;
+  await rejectUnfinishedCopy(api, app, own);
   const isMarked = textAt(own, "metadata", "annotations", restoringAnnotation) !== "";
-  if (isMarked || (await hasSuspendedBackups(api, app))) throw unfinishedRestore(app);
+  if (isMarked || (await hasSuspendedBackups(api, app))) throw unfinished(app);
 }
 
 /**

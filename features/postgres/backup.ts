@@ -82,11 +82,8 @@ function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
       await archiveNow(session, cluster);
       await createCopies(session, cluster, own, sourceAt(backup));
       return {
-        // The archive has the present moment. This clock is the one of its commits.
-        save: async () => {
-          const now = "SELECT floor(extract(epoch FROM now()) * 1000)";
-          return new Date(Number(await session.sql(cluster.name, [now]))).toISOString();
-        },
+        // The archive has the present moment.
+        save: () => session.now(cluster.name),
         write: () => swapCopies(session, cluster),
         cleanUp: () => dropCopies(session, cluster),
       };

@@ -63,6 +63,12 @@ export class Session {
     return output.split("\n").filter((row) => row !== "");
   }
 
+  /** The present moment in ISO 8601, by the clock of a primary's commits. */
+  public async now(cluster: string): Promise<string> {
+    const now = "SELECT floor(extract(epoch FROM now()) * 1000)";
+    return new Date(Number(await this.sql(cluster, [now]))).toISOString();
+  }
+
   /** @returns whether `isDone` became true in time */
   public waitFor(
     what: string,

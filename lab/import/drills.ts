@@ -88,6 +88,15 @@ const directories: Drill<RealNodeStage> = {
   description: "each directory is copied into its volume, and only into an empty one",
   run: async (context) => {
     const copy = `hybrid app copy git ${oldFolder}/git`;
+    await refuses(context, "mkdir -p none/a; hybrid app copy git none", 2, "which has none");
+    // Its archive has only directories.
+    const ssh = `mkdir -p bin; printf '#!/bin/sh\\nexec sh -c "$3"' >bin/ssh; chmod +x bin/ssh`;
+    await refuses(
+      context,
+      `${ssh}; PATH=$PWD/bin:$PATH; hybrid app copy git old:none`,
+      2,
+      "has none",
+    );
     await shell(context, copy);
     await refuses(context, copy, 1, "expected an empty volume");
     await shell(context, `hybrid app copy pages ${oldFolder}/keys --volume /keys`);
@@ -140,4 +149,30 @@ const served: Drill<RealNodeStage> = {
   },
 };
 
-export const drills = [entries, database, directories, served];
+/** It sends its archive, notes the process of its command, and keeps the connection open until that has ended. */
+const slowSsh = `#!/bin/sh
+sh -c "$3" | head -c 20480; echo $PPID >copying; while kill -0 $PPID 2>/dev/null; do sleep 1; done`;
+
+const killed: Drill<RealNodeStage> = {
+  name: "killed",
+  description: "a second copy is refused, and a restart ends a copy that was killed",
+  run: async (context) => {
+    const start = `(exec >copy.log 2>&1; PATH=$PWD/bin:$PATH; hybrid app copy git old:${oldFolder}/git --replace) &`;
+    const script = `cat >bin/ssh <<'END'\n${slowSsh}\nEND\n${start}`;
+    await shell(context, `${script}\ntimeout 120 sh -c 'until [ -s copying ]; do sleep 1; done'`);
+    await refuses(context, `hybrid app copy git ${oldFolder}/git --replace`, 1, "is running");
+    await shell(context, 'kill -9 "$(cat copying)"');
+    await refuses(context, "hybrid app backup git", 1, "Fix: hybrid app restart git");
+    await shell(context, "hybrid app restart git");
+    const pods = await shell(context, "kubectl -n git get pods");
+    context.check("pods of the copy", pods.includes("hybrid-copy"), false);
+    const files = await shellOf(context, "git", "deployment/git", "git")("ls -A /var/lib/gitea");
+    context.check(
+      "the volume",
+      [files.includes("jwt"), files.includes(".hybrid-copy")],
+      [true, false],
+    );
+  },
+};
+
+export const drills = [entries, database, directories, served, killed];

@@ -253,7 +253,8 @@ describe("restart", () => {
   it("ends if every look at the new pods fails", async () => {
     const { api, hybrid } = await appWith(server);
     api.answer = ({ path }) => {
-      if (path.endsWith("/pods")) throw new ApiError(503, "", "etcd has no leader");
+      const isRestarted = api.changes.length > 0;
+      if (isRestarted && path.endsWith("/pods")) throw new ApiError(503, "", "etcd has no leader");
       return undefined;
     };
     const end = new AbortController();

@@ -1,28 +1,15 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { restoreScript } from "../../components/apps/backupScripts";
 import { ApiError } from "../../components/kubernetes/connection";
-import { objectAt, valueAt } from "../../config/json";
-import {
-  closeFakes,
-  FakeCluster,
-  type FakeClusterOptions,
-  fakeStackFile,
-} from "../support/fakeCluster";
-import type { CommandInput } from "../support/runHybrid";
-import { BackupCluster, bucket, scriptOf, wiki } from "./backups/cluster";
+import { numberAt } from "../../config/json";
+import { closeFakes, FakeCluster, fakeStackFile } from "../support/fakeCluster";
+import { backupCronJob, deployment, project, sections } from "./appProject";
+import { type BackupCluster, scriptOf, wiki } from "./backups/cluster";
 
 /* The commands of applications in the wrong cluster, and with a connection that fails. */
 
 afterEach(closeFakes);
-
-const sections = {
-  appBackups: bucket,
-  apps: [wiki, { name: "git", use: "vaultwarden", hostname: "git.example.org" }],
-};
-const deployment = "/apis/apps/v1/namespaces/wiki/deployments/wiki";
-const backupCronJob = "/apis/batch/v1/namespaces/wiki/cronjobs/backup";
-const ready = { conditions: [{ type: "Ready", status: "True" }] };
 
 const [restore, copy] = [
   "app restore wiki --only volumes --replace",
@@ -37,61 +24,6 @@ const writing = [
   "backup wiki",
 ];
 const all = [...writing, "app logs wiki", "app password git", "app backups wiki", "backups wiki"];
-
-/** It runs the command of `exec` in the folder `volume`. Each file `break-<n>` replaces its n-th call. */
-const kubectl = `#!/bin/sh
-echo >>calls; fault=break-$(wc -l <calls)
-[ ! -e $fault ] || . ./$fault
-until [ "$1" = -- ]; do shift; done; shift; cd volume; exec "$@"`;
-
-async function project(options?: FakeClusterOptions) {
-  const cluster = await BackupCluster.start(sections, options);
-  const { api, directory } = cluster;
-  const write = (name: string, text: string): void => {
-    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
-    writeFileSync(path.join(directory, name), text, { mode: 0o700 });
-  };
-  for (const name of ["old/a", "old/b", "volume/own"]) write(name, name);
-  write(".tools/bin/kubectl", kubectl);
-  const pod = "/api/v1/namespaces/wiki/pods/wiki";
-  api.set(pod, {
-    metadata: { labels: { "app.kubernetes.io/name": "wiki" } },
-    spec: { containers: [{ name: "wiki" }] },
-    status: {
-      ...ready,
-      containerStatuses: [{ name: "wiki", containerID: "1", state: { running: {} } }],
-    },
-  });
-  cluster.answer = ({ path: own }) => {
-    if (own.includes("/git/secrets/")) return {};
-    return own === `${pod}/log` ? "2026-11-21T15:30:00Z hello\n" : undefined;
-  };
-  cluster.afterChange = ({ method, body }, own) => {
-    if (method === "POST" && own.endsWith("/hybrid-copy")) api.set(own, { status: ready });
-    if (own === deployment) api.set(pod, objectAt(body, "spec", "template"));
-  };
-  const snapshots = JSON.stringify([{ id: "a1", time: "2026-01-01T03:00:00Z", hostname: "wiki" }]);
-  cluster.run = () => `${snapshots}\nsnapshot b2 saved`;
-  const hybrid = (line: string, more: Partial<CommandInput> = {}) =>
-    cluster.hybrid(line, {
-      programs: { sh: "real", kubectl: () => ({}) },
-      ...more,
-      env: { PATH: `${directory}/.tools/bin:${process.env["PATH"] ?? ""}`, ...more.env },
-    });
-  return {
-    cluster,
-    api,
-    write,
-    hybrid,
-    files: () => readdirSync(path.join(directory, "volume")).toSorted(),
-    jobs: () => [...api.objects.keys()].filter((one) => one.includes("/jobs/")),
-    runs: () =>
-      [
-        valueAt(api.objects.get(deployment), "spec", "replicas") === 1,
-        valueAt(api.objects.get(backupCronJob), "spec", "suspend") !== true,
-      ].every(Boolean),
-  };
-}
 
 describe("with two clusters whose nodes have the same name", () => {
   async function twoStacks() {
@@ -311,18 +243,20 @@ describe("a copy", () => {
     ["", 1, "expected an empty volume, got files such as own", ["own"]],
     [" --replace", 0, "wiki: copied 2 files, for the user 1000", ["a", "b"]],
   ])("with '%s' runs while the application is stopped", async (option, code, message, expected) => {
-    const { api, hybrid, files, runs } = await project();
+    const { api, cluster, hybrid, files, runs } = await project();
+    const seen: string[] = [];
+    const { afterChange } = cluster;
+    cluster.afterChange = (request, own) => {
+      const replicas = numberAt(api.objects.get(deployment), "spec", "replicas");
+      if (own.includes("/hybrid-copy")) seen.push(`${request.method} at ${replicas} replicas`);
+      afterChange(request, own);
+    };
     expect(await hybrid(`app copy wiki old${option}`)).toMatchObject({
       code,
       output: expect.stringContaining(message) as string,
     });
     expect([files(), runs()]).toEqual([expected, true]);
-    expect(api.changes.filter((one) => /deployments|^(POST|DELETE)/.test(one))).toEqual([
-      "PATCH deployments/wiki",
-      "POST pods/hybrid-copy",
-      "PATCH deployments/wiki",
-      "DELETE pods/hybrid-copy",
-    ]);
+    expect(seen).toEqual(["POST at 0 replicas", "DELETE at 1 replicas"]);
   });
 
   it.each([
@@ -363,7 +297,7 @@ describe("a copy", () => {
     const { code, stdout } = await hybrid(copy);
     expect([code, runs()]).toEqual([1, false]);
     expect(stdout).toContain(
-      "wiki stays stopped, because the volume may be incomplete. Fix: repeat the command with --replace",
+      "wiki stays stopped, because the volume may be incomplete. Fix: hybrid app copy wiki <source> --volume data --replace",
     );
     write("volume/a", "");
     expect([(await hybrid("app copy wiki old")).code, runs()]).toEqual([1, false]);
@@ -375,7 +309,10 @@ it("the copy of a dump reports success only after PostgreSQL has confirmed its e
   const { api, hybrid, write } = await project();
   const spec = { name: "app_wiki", cluster: { name: "postgres" } };
   api.set("/apis/postgresql.cnpg.io/v1/namespaces/databases/databases/wiki", { spec });
-  write("dump", "-- PostgreSQL database dump\n-- PostgreSQL database dump complete\n");
+  write(
+    "dump",
+    "-- PostgreSQL database dump\nCREATE TABLE t ();\n-- PostgreSQL database dump complete\n",
+  );
   write(".tools/bin/psql", `#!/bin/sh\nsed -n "s/^SELECT '\\(.*\\)';/\\1/p"`);
   write("break-1", "exit 0");
   const load = async () => (await hybrid("app copy wiki dump --database")).output;

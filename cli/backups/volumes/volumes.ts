@@ -21,7 +21,7 @@ import type {
   RestoreRequest,
 } from "../data/holder";
 import { withScratchVolume } from "../data/scratchVolume";
-import { Workloads } from "../data/workloads";
+import { refuseUnfinishedJob } from "../data/unfinishedJob";
 import { fetchOldSnapshot } from "../server/oldRepository";
 import { bucketFix, listSnapshots, saveSnapshot } from "./snapshots";
 
@@ -67,6 +67,14 @@ const save = (app: Application, target: Target): Promise<string> =>
     script: saveScript,
     fix: bucketFix,
   });
+
+/** Saves one volume of a stopped application. @returns the id of the snapshot; undefined if it has no backups */
+export async function saveVolume(app: Application, claim: string): Promise<string | undefined> {
+  if ((await appsWithBackups(app, app.name)).length === 0) return undefined;
+  const template = await app.cronJob("restore");
+  if (!claimsOfCronJob(template).includes(claim)) return undefined;
+  return save(app, { template, claims: [claim] });
+}
 
 const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
   isOld ? fetchOldSnapshot(app, id) : id;
@@ -156,11 +164,8 @@ export function volumeHolder(context: ClusterWork, name: string): Holder {
     kind: "volumes",
     list: (log) => listSnapshots(app(log)),
     backUp: async (log) => {
-      if (await new Workloads(app(log), { isApplication: true }).isRunning())
-        return backUpVolumes(app(log));
-      throw new Error(
-        `${name}: its restore is running or was interrupted, so its files may be incomplete. Fix: hybrid app restore ${name}`,
-      );
+      await refuseUnfinishedJob(app(log));
+      await backUpVolumes(app(log));
     },
     prepareRestore: (request) => prepareRestore(app(request.log), request),
   };

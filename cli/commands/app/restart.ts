@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import { unfinishedJobError } from "../../../config/apps/copyMark";
 import { restoringAnnotation } from "../../../config/apps/stopped";
 import {
   type Json,
@@ -10,11 +11,13 @@ import {
 } from "../../../config/json";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
+import { Application } from "../../stack/cluster/application";
 import { isActive, nameOf } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { entryName, stackEntries } from "../../stack/stackEntries";
 import { failureOf, runsOf } from "./containerLog";
 import { containersIn, containerObstacle, type PodContainer } from "./containers";
+import { CopyLock } from "./copy/lock";
 import {
   type DeployedApp,
   findApp,
@@ -71,11 +74,7 @@ async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement>
   const starts = isScaledDown(app);
   const backup = starts && (await cluster.find(pathOf("batch/v1", name, "cronjobs/backup")));
   const isMarked = starts && textAt(app.workload, "metadata", "annotations", restoringAnnotation);
-  if (valueAt(backup, "spec", "suspend") === true || isMarked) {
-    throw new Error(
-      `${name}: its restore is running or was interrupted, so its files may be incomplete. Fix: hybrid app restore ${name}`,
-    );
-  }
+  if (valueAt(backup, "spec", "suspend") === true || isMarked) throw unfinishedJobError(name);
   const workloads = starts
     ? [{ path: pathOf("apps/v1", name, `deployments/${name}`), count: replicas }]
     : await workloadsOf(app);
@@ -153,8 +152,13 @@ async function waitForPods(
 /** Replaces the pods of an application, and waits for the new ones. */
 export async function run(invocation: Invocation): Promise<number> {
   const { directory, stack, progress, interruption } = invocation;
-  const app = await findApp(invocation);
-  const { name, kind } = app;
+  const found = await findApp(invocation);
+  const { name, kind } = found;
+  const lock = new CopyLock(new Application(invocation, name, progress.say));
+  const copy = await lock.endEarlier(() => false, true);
+  if (copy) progress.say(`${name}: its copy is ended, and has changed no file`);
+  if (copy && (kind === "job" || hasStoppedEntry(found))) return 0;
+  const app = copy ? await findApp(invocation) : found;
   if (hasStoppedEntry(app)) throw new Error(withoutPod(app));
   if (kind === "job") throw new Error(`${withoutPod(app)}. Each run starts anew`);
   const awake = kind === "knative" ? (await podsOfApp(app)).filter(isActive) : undefined;

@@ -1,4 +1,5 @@
 import type { App, ResolvedApp } from "../../../config/apps/app";
+import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/apps/copyMark";
 import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/external";
 import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import { keptRelease } from "../../../config/apps/updatePath";
@@ -45,6 +46,11 @@ const stillRuns = (next: string): Problem => ({
   next,
 });
 
+function unfinished({ name }: App, mark?: CopyMark): Problem {
+  const { cause, next } = unfinishedJob(name, mark);
+  return { kind: "scaled", state: "down", cause, next: `unless it is running: ${next}` };
+}
+
 /** `hybrid app restore` stops an application, and suspends its backups. */
 function unfinishedRestore(context: StatusContext, app: App): Problem | undefined {
   const isMarked = (["deployments", "cronJobs"] as const).some((list) =>
@@ -52,12 +58,7 @@ function unfinishedRestore(context: StatusContext, app: App): Problem | undefine
   );
   if (valueAt(named(context, app, "cronJobs", "backup"), "spec", "suspend") !== true && !isMarked)
     return undefined;
-  return {
-    kind: "scaled",
-    state: "down",
-    cause: "its restore is running or was interrupted, so its files may be incomplete",
-    next: `unless it is running: hybrid app restore ${app.name}`,
-  };
+  return unfinished(app);
 }
 
 function scaleProblem(
@@ -197,7 +198,11 @@ function findExternal(context: StatusContext, app: App, all: readonly Workload[]
 function find(context: StatusContext, app: App, workloads: readonly Workload[]): Found {
   if (isExternal(app)) return findExternal(context, app, workloads);
   if (scalesToZero(app)) return findSleeping(context, app, workloads);
-  return app.schedule === undefined ? findServer(context, app, workloads) : findJob(context, app);
+  const isJob = app.schedule !== undefined;
+  const found = isJob ? findJob(context, app) : findServer(context, app, workloads);
+  const workload = named(context, app, isJob ? "cronJobs" : "deployments");
+  const copy = copyMarkOf(workload, context.cluster.in(app.name, "pods"));
+  return copy ? { ...found, problems: [unfinished(app, copy)] } : found;
 }
 
 /** After a deployment, a difference comes from a transformation in `custom/` or from a change by hand. */

@@ -74,6 +74,7 @@ describe("a dump", () => {
     [dump(kept).slice(0, -20), "one without its end"],
     [dump("COPY t (a) FROM stdin;"), "one without its end"],
     ["", "one without its end"],
+    [dump("CREATE EXTENSION a;"), "one without tables"],
     [gzipSync(dump(kept)).subarray(0, -4), "cannot be decompressed"],
     [dump("\\connect other"), "one of pg_dumpall"],
     ["-- MariaDB dump\n/*!40101 SET NAMES utf8 */;", "another file"],

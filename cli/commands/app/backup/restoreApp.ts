@@ -1,5 +1,7 @@
 import { ApiError } from "../../../../components/kubernetes/connection";
+import { claimOfCopy } from "../../../../config/apps/copyMark";
 import { messageOf } from "../../../../config/messageOf";
+import { volumeName } from "../../../../config/planning/appNames";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Holder } from "../../../backups/data/holder";
 import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
@@ -13,6 +15,7 @@ import { Application } from "../../../stack/cluster/application";
 import type { Invocation } from "../../../stack/command";
 import { selectStack } from "../../../stack/selectStack";
 import { wantedOf } from "../../../stack/wantedSettings";
+import { CopyLock } from "../copy/lock";
 import { choose, type RestoreChoice } from "./choice";
 import { restoreParts } from "./restoreParts";
 
@@ -36,7 +39,9 @@ async function confirmsReplacement(terminal: Terminal): Promise<boolean> {
 }
 
 /** Everything but the volumes of an application, which need no stack file. @throws Error if that of `--stack` is unreadable */
-async function otherHolders(invocation: Invocation<AppRestoreOptions>): Promise<FoundHolders> {
+export async function otherHolders(
+  invocation: Invocation<Pick<AppRestoreOptions, "stack">>,
+): Promise<FoundHolders> {
   const { directory, stack, args, options, cluster, interruption } = invocation;
   try {
     await invocation.prepare({ tools: [], passphrase: "stored" });
@@ -83,7 +88,7 @@ function restorable(
 /** @param findOthers the holders besides the volumes of an application */
 export async function run(
   invocation: Invocation<AppRestoreOptions>,
-  findOthers = otherHolders,
+  findOthers: (invocation: Invocation<AppRestoreOptions>) => Promise<FoundHolders> = otherHolders,
 ): Promise<number> {
   const {
     args: [name = ""],
@@ -116,7 +121,16 @@ export async function run(
     { log, confirm: terminal.isInteractive ? terminal.confirm : undefined },
   );
   const command = `hybrid app restore ${name}${stack === undefined ? "" : ` --stack ${shellWord(stack)}`}`;
+  const lock = new CopyLock(app);
+  // The application starts afterwards, so the restore must replace what a copy has left incomplete.
+  const copy = await lock.endEarlier(
+    (incomplete) =>
+      options.replace &&
+      choice.parts.some(({ holder }) => own.includes(holder)) &&
+      (volume === undefined || ["", volumeName(volume)].includes(claimOfCopy(incomplete))),
+  );
   await restoreParts({
+    ...(copy?.incomplete !== undefined && { forgetCopy: () => lock.forget() }),
     command,
     name,
     choice,

@@ -15,6 +15,8 @@ interface Restore {
   readonly isConfirmed: boolean;
   /** Whether the owner wants newer data replaced. @throws Error to cancel */
   readonly confirmsReplacement: () => Promise<boolean>;
+  /** Given if a copy has left the files incomplete. From the first write on, that is the restore's doing. */
+  readonly forgetCopy?: () => Promise<void>;
   readonly log: Log;
   readonly interruption: AbortSignal;
 }
@@ -46,7 +48,7 @@ async function save(
   const undo = commandOf(restore, saved[0] ?? "");
   log(
     isRepeated
-      ? `An earlier restore has not finished. The undo that it has printed still works. To return to the data as it is now: ${undo}`
+      ? `An earlier ${restore.forgetCopy ? "copy" : "restore"} has not finished. The undo that it has printed still works. To return to the data as it is now: ${undo}`
       : `To undo the restore: ${undo}`,
   );
   return replaces;
@@ -76,6 +78,7 @@ async function write(restore: Restore, prepared: readonly PreparedRestore[]): Pr
       throw error;
     },
   );
+  await restore.forgetCopy?.();
   for (const part of prepared)
     await part
       .write(replaces || part.compare === undefined)

@@ -1,5 +1,6 @@
 import { textAt } from "../../../../config/json";
 import { backupTable } from "../../../backups/data/text";
+import { refuseUnfinishedJob } from "../../../backups/data/unfinishedJob";
 import { repairRepository } from "../../../backups/server/repair";
 import { listSnapshots } from "../../../backups/volumes/snapshots";
 import { backUpVolumes } from "../../../backups/volumes/volumes";
@@ -41,6 +42,7 @@ export async function runAppBackup(
     terminal,
   } = invocation;
   const app = new Application(invocation, name, terminal.print);
+  await refuseUnfinishedJob(app);
   if (options.repair && !(await repairRepository(app, terminal, options.yes))) return 0;
   await backUpVolumes(app);
   terminal.print(`${name} is backed up`);

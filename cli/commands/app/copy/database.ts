@@ -11,7 +11,9 @@ import { cnpgApi, namespace } from "../../../../features/postgres/databases";
 import { Session } from "../../../../features/postgres/session";
 import { UsageError } from "../../../base/command/exitCodes";
 import { printable } from "../../../base/terminal/printable";
+import type { Invocation } from "../../../stack/command";
 import type { StackContext } from "../../../stack/context";
+import { otherHolders } from "../backup/restoreApp";
 import { type DeployedApp, pathOf } from "../deployedApp";
 import { asTransaction } from "./dump";
 import {
@@ -25,6 +27,7 @@ import {
   type PipedProgram,
   pipeThrough,
 } from "./streams";
+import { notSaved, type UndoOptions, withStack } from "./undo";
 
 /** Tables, views and sequences, but for those of PostgreSQL and of extensions. */
 const ownRelations = `SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -87,13 +90,35 @@ export async function sqlOf(
   return head === "PGDMP" ? pipeThrough(context, restorer, chunks) : chunks;
 }
 
+/** Makes the present moment restorable. @returns the command that returns to it; undefined without backups */
+async function saveDatabase(
+  context: Invocation<UndoOptions>,
+  app: string,
+  cluster: string,
+): Promise<string | undefined> {
+  const { progress } = context;
+  const { holders, failures } = await otherHolders(context);
+  const flush = holders.find(({ kind }) => kind === "database")?.flush;
+  if (flush === undefined) {
+    for (const cause of failures)
+      progress.say(`warning: the database is not saved first: ${cause}`);
+    return undefined;
+  }
+  await progress.phase("saving the database", () => flush(progress.say)).catch(notSaved(context));
+  const now = await new Session(context).now(cluster);
+  return withStack(
+    `hybrid app restore ${app} --at ${now} --replace --only database`,
+    context.options,
+  );
+}
+
 /** Loads a dump into the empty database of an application, as its role. */
 export async function loadDump(
-  context: StackContext,
+  context: Invocation<UndoOptions>,
   app: DeployedApp,
   dump: () => Chunks,
 ): Promise<void> {
-  const { progress } = context;
+  const { progress, options } = context;
   const read = (api: string, resource: string) =>
     app.cluster.find(pathOf(api, namespace, resource));
   const [database, role] = await Promise.all(
@@ -112,7 +137,9 @@ export async function loadDump(
   const password = Buffer.from(textAt(secret, "data", "password"), "base64").toString();
   const session = new Session(context);
   const existing = await session.sql(cluster, [ownRelations], name);
+  const undo = options.skipBackup ? undefined : await saveDatabase(context, app.name, cluster);
   if (existing.length > 0) {
+    if (undo) progress.say(`The present tables are saved. To return to them: ${undo}`);
     const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
     throw new Error(
       `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the entry with 'stopped: true', and delete them with: kubectl ${empty}`,
@@ -157,6 +184,7 @@ export async function loadDump(
     yield* asTransaction(await sqlOf(context, counted(dump(), progress), restorer));
     yield Buffer.from(`SET client_min_messages = error;\nANALYZE;\nSELECT '${confirmation}';\n`);
   }
+  if (undo) progress.say(`To undo the copy: ${undo}`);
   await progress
     .phase("loading", () => confirmedOutput(context, loader, script()))
     .catch((error: unknown) => {

@@ -50,6 +50,7 @@ export async function* asTransaction(dump: Chunks): Chunks {
       `<source>: expected a complete dump of one PostgreSQL database, got ${got}; nothing was loaded. Fix: ${fix}`,
     );
   let [quote, isData, isSkipping, hasHeader, isComplete] = ["", false, false, false, false];
+  let hasTables = false;
   const isKept = (line: string): boolean => {
     if (isData) {
       isData = !/^\\\.\r?$/.test(line);
@@ -71,6 +72,7 @@ export async function* asTransaction(dump: Chunks): Chunks {
       }
       if (!hasHeader) return false;
       isComplete ||= line.startsWith("-- PostgreSQL database dump complete");
+      hasTables ||= /^(CREATE (\w+ )?TABLE|COPY|INSERT INTO) /.test(line);
       isSkipping = skipped.test(line);
       isData = /^COPY .* FROM stdin;\r?$/.test(line);
     }
@@ -90,5 +92,7 @@ export async function* asTransaction(dump: Chunks): Chunks {
       "one without its end",
       "write the dump again, and check the exit code of pg_dump",
     );
+  // oxlint-disable-next-line typescript/no-unnecessary-condition -- `isKept` sets it.
+  if (!hasTables) throw refusal("one without tables", "give pg_dump the name of the old database");
   yield Buffer.from("COMMIT;\n");
 }

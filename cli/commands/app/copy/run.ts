@@ -11,6 +11,8 @@ interface Options {
   readonly owner: string | undefined;
   readonly replace: boolean;
   readonly database: boolean;
+  readonly skipBackup: boolean;
+  readonly stack?: string | undefined;
 }
 
 function ownerOf(written: string): number {
@@ -27,7 +29,7 @@ function workOf(invocation: Invocation<Options>): (app: DeployedApp) => Promise<
     args: [, source = ""],
     options,
   } = invocation;
-  const { database, volume, replace } = options;
+  const { database } = options;
   if (database) {
     const other = (["volume", "owner", "replace"] as const).find((key) => Boolean(options[key]));
     if (other !== undefined)
@@ -37,7 +39,7 @@ function workOf(invocation: Invocation<Options>): (app: DeployedApp) => Promise<
   }
   const archiver = archiverOf(source);
   const owner = options.owner === undefined ? undefined : ownerOf(options.owner);
-  return (app) => copyIntoVolume(invocation, app, archiver, { volume, owner, replace });
+  return (app) => copyIntoVolume(invocation, app, archiver, { ...options, owner, source });
 }
 
 export async function run(invocation: Invocation<Options>): Promise<number> {

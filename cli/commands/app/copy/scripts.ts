@@ -11,7 +11,7 @@ export const cleanScript = `[ ! -e ${staging} ] || { chmod -R u+rwX ${staging}; 
 /** Prints some of the files in the target. */
 export const listScript = `[ ! -e "$1" ] || ${entriesOf('"$1"')} | head -n 3`;
 
-/** Only root keeps the owners. `$2` is an owner that root sets. */
+/** Only root keeps the owners. `$2` is an owner that root sets. Prints one of the files, if there is any. */
 export const unpackScript = `${cleanScript}
 mkdir ${staging}
 if [ "$(id -u)" = 0 ]; then
@@ -20,7 +20,8 @@ if [ "$(id -u)" = 0 ]; then
 else
   tar -xo -f - -C ${staging}
   find ${staging} -type d -exec chmod u+rwx {} +
-fi`;
+fi
+find ${staging} -path ${staging}/lost+found -prune -o ! -type d -print | head -n 1`;
 
 /**
  * Replaces the files of the target, and prints their number. The root of a volume keeps the mode of `fsGroup`:

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { formatValue } from "../../../../config/problem";
 import { UsageError } from "../../../base/command/exitCodes";
@@ -7,6 +7,23 @@ import type { PipedProgram } from "./streams";
 
 const tar = (directory: string) =>
   ["tar", "--numeric-owner", "-C", directory, "-cf", "-", "."] as const;
+
+/** A disk that is not mounted leaves only its mount point. */
+export const emptySource = (source: string): UsageError =>
+  new UsageError(
+    `<source>: expected a directory with files, got ${formatValue(source)}, which has none. Nothing has changed. Fix: correct the path, or mount its disk`,
+  );
+
+function mayHaveFiles(directory: string): boolean {
+  try {
+    return readdirSync(directory, { withFileTypes: true })
+      .filter(({ name }) => name !== "lost+found")
+      .some((one) => !one.isDirectory() || mayHaveFiles(path.join(directory, one.name)));
+  } catch {
+    // The copy reports it.
+    return true;
+  }
+}
 
 /**
  * The program that writes a directory of this machine, or of another one, as an archive.
@@ -19,6 +36,7 @@ export function archiverOf(source: string): PipedProgram {
       `${source}: cannot be read completely, so nothing has changed: ${reason}\nFix: stop the old container, and copy as a user who can read all files, such as root`,
     );
   if (existsSync(source) && statSync(source).isDirectory()) {
+    if (!mayHaveFiles(source)) throw emptySource(source);
     // Otherwise macOS adds a file with the attributes of each file.
     return { command: tar(path.resolve(source)), env: { COPYFILE_DISABLE: "1" }, failure };
   }

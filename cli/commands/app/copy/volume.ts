@@ -1,10 +1,10 @@
 import path from "node:path";
 import { images } from "../../../../catalog/images";
 import { isReady } from "../../../../components/kubernetes/readiness";
+import { undoCopyCommand, unfinishedJob } from "../../../../config/apps/copyMark";
 import {
   type Json,
   type JsonObject,
-  mergeJson,
   numberAt,
   objectAt,
   objectsAt,
@@ -14,15 +14,20 @@ import {
 import { containerSecurity } from "../../../../config/kubernetes/containerSecurity";
 import { ownersName, volumeName } from "../../../../config/planning/appNames";
 import { formatValue } from "../../../../config/problem";
+import { markedWorkload, refuseUnfinishedJob } from "../../../backups/data/unfinishedJob";
 import { Workloads } from "../../../backups/data/workloads";
+import { saveVolume } from "../../../backups/volumes/volumes";
 import { UsageError } from "../../../base/command/exitCodes";
 import { printable } from "../../../base/terminal/printable";
 import { isTransient, NotYet } from "../../../base/wait";
 import { Application } from "../../../stack/cluster/application";
+import { nameOf } from "../../../stack/cluster/objects";
 import type { StackContext } from "../../../stack/context";
 import { containersIn, containerObstacle } from "../containers";
 import { type DeployedApp, pathOf } from "../deployedApp";
+import { CopyLock } from "./lock";
 import { cleanScript, listScript, moveScript, unpackScript } from "./scripts";
+import { emptySource } from "./source";
 import {
   BrokenStreamError,
   type Chunks,
@@ -33,8 +38,10 @@ import {
   type PipedProgram,
   pipeThrough,
 } from "./streams";
+import { notSaved, type UndoOptions, withStack } from "./undo";
 
-interface VolumeOptions {
+interface VolumeOptions extends UndoOptions {
+  readonly source: string;
   readonly volume: string | undefined;
   readonly owner: number | undefined;
   readonly replace: boolean;
@@ -48,12 +55,9 @@ interface Target {
   readonly user: number;
 }
 
-const podName = "hybrid-copy";
 /** A pod that a killed command has left ends after this time. */
 const lifeSeconds = 7 * 86_400;
 const startSeconds = 600;
-/** On the pod, from the first deletion in the volume until a copy is complete. */
-const incompleteMark = "hybrid.cluster/incomplete";
 const attempts = 3;
 
 const readOnlyFix =
@@ -120,14 +124,18 @@ export function copyTargetOf(
 }
 
 /** A pod on the nodes of the application that mounts only this volume. It has no variable or secret of the application. */
-function podOf(app: DeployedApp, claim: string, user: number): JsonObject {
+function podOf(app: DeployedApp, podName: string, claim: string, user: number): JsonObject {
   const spec = podSpecOf(app);
   const placement = ["affinity", "nodeSelector", "tolerations"];
   const ownGroup = objectAt(spec, "securityContext");
+  const [apiVersion, kind] =
+    app.kind === "job" ? ["batch/v1", "CronJob"] : ["apps/v1", "Deployment"];
+  const uid = textAt(app.workload, "metadata", "uid");
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name: podName },
+    // After the removal of the application, the pod of a killed copy would keep its claim.
+    metadata: { name: podName, ownerReferences: [{ apiVersion, kind, name: app.name, uid }] },
     spec: {
       ...Object.fromEntries(Object.entries(spec).filter(([key]) => placement.includes(key))),
       restartPolicy: "Never",
@@ -160,7 +168,7 @@ async function startPod(
   await cluster.create(pods, body);
   const fix = "'hybrid status' names the cause";
   const look = async (): Promise<NotYet | undefined> => {
-    const pod = objectAt(await cluster.ask({ method: "GET", path: `${pods}/${podName}` }));
+    const pod = objectAt(await cluster.ask({ method: "GET", path: `${pods}/${nameOf(body)}` }));
     if (isReady(pod)) return undefined;
     const obstacle = printable(containersIn(pod).map(containerObstacle).join(""));
     progress.status(obstacle);
@@ -182,7 +190,10 @@ export async function copyIntoVolume(
   archiver: PipedProgram,
   options: VolumeOptions,
 ): Promise<void> {
-  const { cluster, progress } = context;
+  const { progress } = context;
+  const application = new Application(context, app.name, progress.say);
+  const lock = new CopyLock(application);
+  const { podName } = lock;
   const { claim, directory, user } = copyTargetOf(app, options.volume);
   const owner = options.owner ?? (user > 0 ? user : undefined);
   // Where root is allowed, it sets any owner. Elsewhere, the files belong to the user who writes them.
@@ -215,33 +226,22 @@ export async function copyIntoVolume(
     const program = await kubectlProgram(context, [...exec, ...command], failure);
     return confirmedOutput(context, { ...program, ignoresCtrlC }, input);
   };
-  const pod = pathOf("v1", app.name, `pods/${podName}`);
-  const workloads = new Workloads(new Application(context, app.name, progress.say));
-  // A copy that was killed has left its pod, and the same mark as a restore.
-  const leftover = await cluster.find(pod);
-  const wasRunning = await workloads.isRunning();
-  if (leftover === undefined && !wasRunning) {
-    throw new Error(
-      `${app.name}: its restore is running or was interrupted. Fix: hybrid app restore ${app.name}`,
-    );
-  }
-  const mark = { metadata: { annotations: { [incompleteMark]: "true" } } };
-  let isIntact = wasRunning || textAt(leftover, "metadata", "annotations", incompleteMark) === "";
+  const volume = claim + directory.slice(1);
+  if ((await markedWorkload(application)).mark === undefined)
+    await refuseUnfinishedJob(application);
+  const former = await lock.acquire((incomplete) => ["", volume].includes(incomplete));
+  let isIntact = former?.incomplete === undefined;
   let isChecked = options.replace;
+  // The backup of an earlier copy has the files from before its damage.
+  let undo = former?.undo;
 
-  const deletePod = async (): Promise<void> => {
-    await context.cluster.remove(pod);
-    const options = { what: "the end of the pod of the copy", seconds: 60, signal: null };
-    await context.wait.until(async () => (await cluster.find(pod)) && new NotYet(), {
-      ...options,
-      fix: "'hybrid status' shows a node that is down",
-    });
-  };
   /** A new pod ends the processes that a broken connection has left. @returns the number of files */
   const copy = async (): Promise<string> => {
-    await deletePod();
-    const body = mergeJson(podOf(app, claim, writer), isIntact ? {} : mark);
+    await lock.removePods(podName);
+    const body = podOf(app, podName, claim, writer);
     await progress.phase("mounting the volume", () => startPod(context, app.name, body));
+    // A command that takes the mark from now on finds this pod.
+    await lock.hold();
     const existing = isChecked ? "" : await inPod(listScript, "repeat the command");
     if (existing !== "") {
       const names = printable(existing.replaceAll(/^\.\//gm, "").replaceAll("\n", ", "));
@@ -253,43 +253,54 @@ export async function copyIntoVolume(
     const input = counted(pipeThrough(context, archiver), progress);
     const fix = "if the volume is full, enlarge it in the stack file. Nothing has changed";
     await progress
-      .phase("copying", () => inPod(unpackScript, fix, { input }))
+      .phase("copying", async () => {
+        if ((await inPod(unpackScript, fix, { input })) === "") throw emptySource(options.source);
+      })
       .catch(async (error: unknown) => {
         // The next copy removes the files that stay.
         if (!isTransient(error))
           await inPod(cleanScript, "", { ignoresCtrlC: true }).catch(() => "");
         throw error;
       });
-    await cluster.patch(pod, mark);
+    await lock.hold({ incomplete: volume, undo });
     isIntact = false;
     const count = await inPod(moveScript, "repeat it with --replace", { ignoresCtrlC: true });
     isIntact = true;
     return count;
   };
   const repeated = (left: number): Promise<string> =>
-    copy().catch((error: unknown) => {
+    copy().catch(async (error: unknown) => {
+      // Another command may have deleted the pod.
+      if (!isTransient(error)) await lock.hold();
       if (!(error instanceof BrokenStreamError)) throw error;
       const cause = `${app.name}: the connection of the copy has broken: ${error.message}`;
       if (left === 0) throw new Error(`${cause}\nFix: repeat the command`);
       progress.say(`${cause}\nThe copy starts again.`);
       return repeated(left - 1);
     });
-  const staysStopped = (why: string, option = ""): void => {
-    progress.say(`${app.name} stays stopped, because ${why}. Fix: repeat the command${option}`);
+  const staysStopped = (): void => {
+    const { next } = unfinishedJob(app.name, isIntact ? {} : { incomplete: volume, undo });
+    const why = isIntact ? "its start has failed" : "the volume may be incomplete";
+    progress.say(`${app.name} stays stopped, because ${why}. Fix: ${next}`);
   };
   try {
-    await workloads.stop();
+    await lock.removePods();
+    await new Workloads(application).stop();
+    if (options.replace && !options.skipBackup)
+      undo ??= await saveVolume(application, claim).catch(notSaved(context));
+    if (undo)
+      progress.say(
+        `To undo the copy: ${withStack(undoCopyCommand(app.name, volume, undo), options)}`,
+      );
     const count = await repeated(attempts - 1);
     const owners = owner === undefined ? "with their old owners" : `for the user ${owner}`;
     progress.say(`${app.name}: copied ${count} files, ${owners}`);
   } finally {
-    if (isIntact) {
-      // The pod goes last: the next copy knows by it that no restore has stopped the application.
-      await workloads.start().catch((error: unknown) => {
-        staysStopped("its start has failed");
-        throw error;
-      });
-      await deletePod();
-    } else staysStopped("the volume may be incomplete", " with --replace");
+    await lock.release(isIntact).catch((error: unknown) => {
+      staysStopped();
+      throw error;
+    });
+    if (!isIntact) staysStopped();
+    await lock.removePods(podName);
   }
 }

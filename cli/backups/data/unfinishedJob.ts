@@ -1,0 +1,27 @@
+import { type CopyMark, copyMarkOf, unfinishedJobError } from "../../../config/apps/copyMark";
+import { textAt } from "../../../config/json";
+import type { Application } from "../../stack/cluster/application";
+import { Workloads } from "./workloads";
+
+interface MarkedWorkload {
+  readonly path: string;
+  readonly resourceVersion: string;
+  readonly mark: CopyMark | undefined;
+}
+
+/** The Deployment or the CronJob of an application, with the mark of a copy. */
+export async function markedWorkload(app: Application): Promise<MarkedWorkload> {
+  const server = app.path("apps", `deployments/${app.name}`);
+  const deployment = await app.cluster.find(server);
+  const path = deployment ? server : app.path("batch", `cronjobs/${app.name}`);
+  const workload = deployment ?? (await app.cluster.find(path));
+  const resourceVersion = textAt(workload, "metadata", "resourceVersion");
+  return { path, resourceVersion, mark: copyMarkOf(workload, await app.pods()) };
+}
+
+/** @throws Error with the way out, if a restore or a copy has stopped the application */
+export async function refuseUnfinishedJob(app: Application): Promise<void> {
+  const { mark } = await markedWorkload(app);
+  if (mark || !(await new Workloads(app, { isApplication: true }).isRunning()))
+    throw unfinishedJobError(app.name, mark);
+}
