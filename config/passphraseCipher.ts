@@ -8,6 +8,9 @@ const checkText = "pulumi";
 
 const bytes = (base64 = ""): Buffer => Buffer.from(base64, "base64");
 
+/** By passphrase and salt. Each takes half a second. */
+const keys = new Map<string, Buffer>();
+
 /**
  * Encrypts values in the format of Pulumi's passphrase provider. `pulumi config set` takes half a second for each
  * value and rewrites the stack file, and `config set-all` takes values as arguments.
@@ -21,7 +24,9 @@ export class PassphraseCipher {
   public constructor(passphrase: string, encryptionSalt?: string) {
     const salt =
       encryptionSalt === undefined ? randomBytes(8) : bytes(encryptionSalt.split(":")[1]);
-    this.#key = pbkdf2Sync(passphrase, salt, 1_000_000, 32, "sha256");
+    const id = JSON.stringify([passphrase, salt]);
+    this.#key = keys.get(id) ?? pbkdf2Sync(passphrase, salt, 1_000_000, 32, "sha256");
+    keys.set(id, this.#key);
     this.encryptionSalt =
       encryptionSalt ?? `v1:${salt.toString("base64")}:${this.encrypt(checkText)}`;
   }

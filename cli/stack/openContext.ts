@@ -3,7 +3,6 @@ import { MissingProgramError } from "../../config/processes";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { pulumiEnvironment } from "../../config/pulumi/process";
 import type { ExportedState } from "../../config/pulumi/state";
-import { readStackFile } from "../../config/stackFile";
 import type { Machine, RunProgram } from "../base/machine";
 import { once } from "../base/once";
 import { eraseLine, Progress } from "../base/terminal/progress";
@@ -16,6 +15,7 @@ import { Cluster } from "./cluster/cluster";
 import { routeOfFiles } from "./cluster/identity";
 import { openAdministrator } from "./cluster/openAdministrator";
 import type { StackContext } from "./context";
+import { decryptedSecrets } from "./decryptedSecrets";
 import { preparePassphrase } from "./passphrase";
 import { readSettings } from "./settings";
 import { StackState } from "./state/stackState";
@@ -34,14 +34,6 @@ export interface ContextRequest extends Pick<
 
 /** The commands of Pulumi that leave the state as it is. */
 const readsOnly = /^(version|whoami|config|preview|stack (export|output|ls))\b/;
-
-async function secretsOf({ pulumi, directory, stack }: StackContext) {
-  const config = await pulumi.decryptedConfig(readStackFile(directory, stack));
-  const secrets = Object.entries(config).filter(([, { secret }]) => secret);
-  return Object.fromEntries(
-    secrets.map(([key, { value }]) => [key.replace("hybrid:", ""), value ?? ""]),
-  );
-}
 
 /** The context of a stack on a machine. It reads nothing yet. */
 export function openContext(request: ContextRequest, machine: Machine): StackContext {
@@ -107,7 +99,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     get settings() {
       return settings();
     },
-    secrets: once(() => secretsOf(context)),
+    secrets: once(() => decryptedSecrets(context)),
     state,
     get cluster() {
       return cluster();
