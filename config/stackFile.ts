@@ -37,6 +37,9 @@ export function readStackFileAt(file: string, features?: Features): ParsedStackF
   }
 }
 
+/** The last text of `readStackFile`. A command reads its stack file many times, and parsing is slow. */
+let accepted: { readonly bytes: Buffer; readonly text: string } | undefined;
+
 /**
  * Reads the text of a stack file.
  *
@@ -52,5 +55,10 @@ export function readStackFile(root: string, stack: string): string {
       : `use one of the existing stacks: ${names.join(", ") || "none"}`;
     throw new StackFileError(`stack: ${file} does not exist, got "${stack}". Fix: ${fix}`);
   }
-  return readStackFileAt(path.join(root, file)).text;
+  const at = path.join(root, file);
+  if (accepted?.bytes.length === statSync(at).size && accepted.bytes.equals(readFileSync(at)))
+    return accepted.text;
+  const { text } = readStackFileAt(at);
+  accepted = { bytes: Buffer.from(text), text };
+  return text;
 }

@@ -1,3 +1,4 @@
+// @lazyImports
 import type * as k8s from "@pulumi/kubernetes";
 import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";

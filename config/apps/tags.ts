@@ -29,7 +29,8 @@ export function releaseOf(tag: string): Release | undefined {
   };
 }
 
-const compareTexts = new Intl.Collator("en", { numeric: true }).compare;
+const compareTexts = (one: string, other: string): number =>
+  one.localeCompare(other, "en", { numeric: true });
 const buildNumber = ({ build = "" }: Release): number => Number(/^(?:r|ls)(\d+)/.exec(build)?.[1]);
 
 /** Negative if `one` is older. `1.27` stands for each `1.27.x`, so it equals them. */
