@@ -12,7 +12,7 @@
 # identity and prints its public key (age1…). Add each key in a new line below, after two spaces and a dash.
 recipients:
 
-# A backup is deleted if neither rule keeps it. The newest backup is always kept.
+# The newest `count` backups stay. Any other is deleted when a backup that descends from it is `days` old.
 keep:
   count: 30
   days: 90

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { interruptSignals } from "../../config/processes";
 import { projectDirectory } from "../../config/root";
+import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
 import { UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
 import { startLabProgram } from "../base/lab/labProgram";
@@ -106,7 +107,7 @@ function cleanUps(stopsAtOnce: boolean) {
 
 /** Hands a command its stack, and runs it. @returns its exit code */
 export async function invoke(parsed: ParsedCommand<Command>, own: Process): Promise<number> {
-  const { needs, onLab, stopsAtOnce, load } = parsed.definition;
+  const { needs, needsNewestState, onLab, stopsAtOnce, load } = parsed.definition;
   const { atEnd, end } = cleanUps(stopsAtOnce === true);
   const invocation = invocationOf(parsed, own, atEnd);
   const labProgram =
@@ -120,6 +121,7 @@ export async function invoke(parsed: ParsedCommand<Command>, own: Process): Prom
   own.interruption.throwIfAborted();
   if (labProgram !== undefined) return startLabProgram(invocation, ...labProgram);
   if (stopsAtOnce) own.stopAtOnce();
+  if (needsNewestState && invocation.stack !== labStack) await refuseOutdatedState(invocation);
   const { run } = await load();
   return withAddressNote(invocation, () => run(invocation)).finally(end);
 }

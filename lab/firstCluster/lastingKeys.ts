@@ -108,6 +108,8 @@ async function run(home: Home): Promise<void> {
 
   await context.step("an older state changes no key", async () => {
     await pulumi.importState(older);
+    checkEnd(context, await owner.hybrid(up(true)), 1, "the state is outdated");
+    checkEnd(context, await owner.hybrid(["state", "backup", "--supersede"]), 0);
     const end = await owner.hybrid(up(true));
     checkEnd(context, end, 1, "has 1 problem", "would change OLD in the Secret diary/program");
     const { code, output } = await pulumi.run(["up", "--yes", "--skip-preview"]);

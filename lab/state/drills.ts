@@ -1,5 +1,6 @@
 import type { Needs } from "../daemons/prerequisites";
 import { busy, killed } from "./interruptions";
+import { outdated } from "./outdated";
 import { rejected } from "./rejections";
 import { sheetDrill } from "./sheet";
 import { totalLoss } from "./totalLoss";
@@ -12,4 +13,4 @@ export const stateNeeds: Needs = {
 /** Those of `make test-lab`. */
 export const quickDrills = [totalLoss, rejected, busy, killed];
 
-export const drills = [sheetDrill, ...quickDrills];
+export const drills = [outdated, sheetDrill, ...quickDrills];

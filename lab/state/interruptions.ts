@@ -1,8 +1,10 @@
+import { rmSync } from "node:fs";
 import type { DaemonStage } from "../daemons/run";
 import type { Drill } from "../drills/drill";
 import * as state from "./stage";
 
 const up = ["pulumi", "up", "--non-interactive", "--stack", "prod", "--yes", "--skip-preview"];
+const slowUp = ["env", "DRILL_SECONDS=900", ...up];
 const held = /is being changed:\n {2}\S+@\S+ \(pid \d+\) since .*pulumi cancel --yes prod/s;
 
 export const busy: Drill<DaemonStage> = {
@@ -11,7 +13,7 @@ export const busy: Drill<DaemonStage> = {
   run: async (context) => {
     const before = state.backups();
     await context.step("during 'pulumi up'", () =>
-      state.killDuring(["env", "DRILL_SECONDS=900", ...up], async (group) => {
+      state.killDuring(slowUp, async (group) => {
         if (state.lockHolder() === undefined) return undefined;
         context.check(
           "the backup names the holder",
@@ -32,44 +34,28 @@ export const busy: Drill<DaemonStage> = {
   },
 };
 
-/** Retries if the command exits before it can be killed, which happens on a busy machine. */
-async function killInTime(
-  prepare: () => void,
-  ...kill: Parameters<typeof state.killDuring>
-): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    prepare();
-    try {
-      await state.killDuring(...kill);
-      return;
-    } catch (error) {
-      if (attempt === 10) throw error;
-    }
-  }
-}
-
 export const killed: Drill<DaemonStage> = {
   name: "killed",
   description: "a killed backup loses no earlier one, and a killed restore succeeds when repeated",
   run: async (context) => {
     await context.step("backup, killed before it has verified the upload", async () => {
-      let before = state.backups();
-      await killInTime(
-        () => {
-          before = state.backups();
-        },
-        state.backupCommand(),
-        (group) => (state.hasUnverifiedBackup() ? group : undefined),
+      const before = state.backups();
+      // The limit holds the transfer open.
+      await state.killDuring(["env", "RCLONE_BWLIMIT=1K", ...state.backupCommand()], (group) =>
+        state.hasUnverifiedBackup() ? group : undefined,
       );
       context.check("backups", state.backups(), before);
       context.check("exit code of the next backup", (await state.backUp()).code, 0);
     });
-    await context.step("restore, killed while the engine creates the stack", async () => {
+    await context.step("restore, after a kill while the engine created the stack", async () => {
       const expected = await state.decryptedState();
-      // This leaves a lock without a stack, which `pulumi cancel` cannot remove.
-      await killInTime(state.loseEverything, state.restoreCommand(), state.lockHolder);
+      // That moment is too short for a kill. It leaves a lock without a stack, which `pulumi cancel` cannot remove.
+      await state.killDuring(slowUp, (group) => state.lockHolder() && group);
+      rmSync(`${state.places.backend}/.pulumi/stacks`, { recursive: true });
+      rmSync(state.stackFile);
+      context.check("the lock stays", state.lockHolder() !== undefined, true);
       const { code, stderr } = await state.restore();
-      context.check("exit code of the same command", [code, stderr], [0, ""]);
+      context.check("exit code of the restore", [code, stderr], [0, ""]);
       context.check("resources and secrets", await state.decryptedState(), expected);
       context.check("holder of the stack", state.lockHolder(), undefined);
     });

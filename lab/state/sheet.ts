@@ -103,8 +103,9 @@ async function backUp(context: Context): Promise<Archive> {
     const time = new Date(Date.now() - days * 86_400_000);
     return objectPath({ project: "drill", stack: "prod", time, checksum: "0".repeat(64) });
   };
-  const [expired, recent] = [aged(400), aged(2)];
-  for (const name of [expired, recent]) await rclone(["rcat", `${folder}/${name}`], Buffer.of(1));
+  // The third is beyond the minimum count too, but its successor is recent.
+  const earlier = [400, 300, 200, 10, 9, 8, 7, 6, 5, 4, 3, 2].map(aged);
+  for (const name of earlier) await rclone(["rcat", `${folder}/${name}`], Buffer.of(1));
   checkEnd(
     context,
     "the backup",
@@ -112,8 +113,9 @@ async function backUp(context: Context): Promise<Archive> {
     0,
     "drill/home/state and verifying",
   );
-  const [kept, newest = "", ...more] = await stored();
-  context.check("only the expired backup is deleted", [kept, more], [recent, []]);
+  const kept = (await stored()).filter((name) => name.endsWith(".age"));
+  const newest = kept.pop() ?? "";
+  context.check("only the expired backups are deleted", kept, earlier.slice(2));
   const identities = await readIdentities(readFileSync(places.identity, "utf8"));
   return readArchive(
     await decrypt((await rclone(["cat", `${folder}/${newest}`])).bytes, identities),

@@ -137,8 +137,7 @@ export async function killDuring(
       process.kill(pid, "SIGKILL");
       break;
     }
-    // The engine holds its lock only for a moment while it creates a stack.
-    await sleep(1);
+    await sleep(20);
   }
   await exited;
 }

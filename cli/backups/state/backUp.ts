@@ -13,7 +13,10 @@ import { journalName } from "../loss/journal";
 import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
 import { consistentState } from "./consistentState";
+import type { Descent } from "./descent";
 import { type Destination, destinationsOf, stackSettings } from "./destinations";
+import { type Stock, stockAt } from "./newest";
+import { nextGeneration } from "./nextGeneration";
 import { projectContent, projectLimitBytes } from "./projectContent";
 import type { StateBackupSettings } from "./settings";
 import { removeExpired, uploadVerified } from "./upload";
@@ -28,6 +31,10 @@ interface StateBackupRequest {
   readonly log: (line: string) => void;
   /** Ends the transfers. Ctrl-C does not: a deployment that it has ended still needs its backup. */
   readonly signal?: AbortSignal | undefined;
+  /** `settings.remote` replaces the destinations of the stack for this run. */
+  readonly isElsewhere?: boolean;
+  /** Back up an outdated state, as the newest. */
+  readonly supersedes?: boolean;
 }
 
 export interface BackupOutcome {
@@ -52,7 +59,7 @@ function filesBeside(file: string, log: (line: string) => void): Readonly<Record
 }
 
 /** Pulumi.yaml, the stack file, the files that it names and the plan of an unfinished restore, as far as they exist. */
-function projectFiles(directory: string, stack: string, log: (line: string) => void) {
+export function stackFiles(directory: string, stack: string, log: (line: string) => void) {
   const names = [projectFile(directory), stackFileOf(directory, stack)];
   const existing = names.filter((name) => existsSync(path.join(directory, name)));
   for (const name of names.filter((one) => !existing.includes(one))) {
@@ -86,6 +93,7 @@ function warningsOf({ stack, content }: Archive): readonly string[] {
 
 async function store(
   archive: Archive,
+  descent: Descent,
   destination: Destination,
   { settings, log }: StateBackupRequest,
 ) {
@@ -95,23 +103,58 @@ async function store(
     throw new BackupError(`a backup at ${root} ${needsKey}`);
   }
   log(`${stack}: encrypting, uploading to ${root} and verifying …`);
-  log(`${stack}: ${await uploadVerified(archive, destination, settings.recipients)}`);
+  log(`${stack}: ${await uploadVerified(archive, descent, destination, settings.recipients)}`);
   await removeExpired(archive, destination, log);
+}
+
+/** Lists the destinations. One that fails gets no backup, because it may have a newer one. */
+async function survey(context: StateSource, { settings, signal }: StateBackupRequest) {
+  const { all, problems } = await destinationsOf(context, settings, signal);
+  const errors = [...problems];
+  if (all.length + problems.length === 0) {
+    errors.push(
+      `${context.stack}: has no destination. Fix: set hybrid:backup, or 'remote' in backup.yaml`,
+    );
+  }
+  // The other destination still gets its backup.
+  const noteError = (error: unknown): undefined => {
+    if (!(error instanceof BackupError)) throw error;
+    errors.push(error.message);
+  };
+  const stocks: readonly (Stock | undefined)[] = await Promise.all(
+    all.map((one) => stockAt(context, one).catch(noteError)),
+  );
+  const shared = problems.length === 0 ? stocks.at(-1) : undefined;
+  return {
+    reached: all.filter((_, index) => stocks[index] !== undefined),
+    stocks: stocks.filter((one) => one !== undefined),
+    isComplete: shared !== undefined && shared.doubt === undefined,
+    errors,
+    noteError,
+  };
 }
 
 /**
  * Backs up a stack to all destinations. Earlier backups are removed only after the new one was verified.
  *
  * @returns undefined if the stack has no resources
+ * @throws BackupError also if the state is outdated
  */
 export async function backUpStack(
   context: StateSource,
   stack: StackInfo,
   request: StateBackupRequest,
 ): Promise<BackupOutcome | undefined> {
-  const [{ pulumi, directory }, { settings, log, signal }] = [context, request];
+  const [{ pulumi, directory }, { log, isElsewhere = false, supersedes = false }] = [
+    context,
+    request,
+  ];
   const project = projectName(directory);
   log(`${stack.name}: exporting …`);
+  const [{ reached, stocks, isComplete, errors, noteError }, pulumiVersion] = await Promise.all([
+    survey(context, request),
+    pulumi.version(),
+  ]);
   const text = await consistentState(context, project, stack);
   const state = parseState(text);
   if (isEmpty(state)) {
@@ -124,38 +167,30 @@ export async function backUpStack(
     for (const operation of pending) log(`  ${operation}`);
     log(`  Fix: hybrid recover --stack ${stack.name}`);
   }
-  const ofState: Archive = {
+  const exported: Archive = {
     project,
     stack: stack.name,
     time: new Date(),
     state: text,
-    pulumiVersion: await pulumi.version(),
-    files: projectFiles(directory, stack.name, log),
+    pulumiVersion,
+    files: stackFiles(directory, stack.name, log),
+    content: projectContent(directory),
   };
-  const archive =
-    (await authenticated(
-      { ...ofState, content: projectContent(directory) },
-      passphrasesOf(directory, stack.name),
-      pulumi,
-    )) ?? ofState;
+  for (const doubt of stocks.flatMap((stock) => stock.doubt ?? []))
+    log(`warning: ${stack.name}: the state may be outdated: ${doubt}`);
+  const comparison = { stocks, isComplete: isComplete && !isElsewhere, supersedes };
+  const { descent, ...next } = await nextGeneration(pulumi, exported, comparison, log);
+  const whole = { ...exported, ...next };
+  const archive = (await authenticated(whole, passphrasesOf(directory, stack.name), pulumi)) ?? {
+    ...whole,
+    content: undefined,
+  };
   const warnings = warningsOf(archive);
   for (const warning of warnings) log(warning);
-  const { all, problems } = await destinationsOf(context, settings, signal);
-  const errors = [...problems];
-  if (all.length + problems.length === 0) {
-    errors.push(
-      `${stack.name}: has no destination. Fix: set hybrid:backup, or 'remote' in backup.yaml`,
-    );
-  }
-  for (const destination of all) {
-    await store(archive, destination, request).catch((error: unknown) => {
-      // The other destination still gets its backup.
-      if (!(error instanceof BackupError)) throw error;
-      errors.push(error.message);
-    });
-  }
+  for (const destination of reached)
+    await store(archive, descent, destination, request).catch(noteError);
   if (errors.length > 0) throw new BackupError(errors.join("\n"));
-  return { destinations: all.map((one) => one.store.root), warnings };
+  return { destinations: reached.map((one) => one.store.root), warnings };
 }
 
 export const nothingBackedUp = "nothing was backed up: no stack has resources";

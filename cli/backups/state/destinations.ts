@@ -28,7 +28,7 @@ export const bucketDestination = (
   signal?: AbortSignal,
 ): Destination => ({
   store: Remote.ofBucket(client, bucket, signal),
-  keep: { count: 1, days: bucket.settings.retentionDays },
+  keep: { count: 10, days: bucket.settings.retentionDays },
 });
 
 export const remoteDestinations = (

@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { staysInside } from "../../../config/projectFile";
 import { createFile, replaceFile } from "../../base/files/newFile";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
@@ -13,6 +12,7 @@ import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
 import { stackSettings } from "./destinations";
 import { readIdentities } from "./encryption";
+import { filesToWrite, isProjectFile } from "./restoreProject";
 import { readBackup, selectStateBackup } from "./selectBackup";
 import { localRemote } from "./settings";
 
@@ -79,7 +79,7 @@ const ofInstallation = ["package.json", "package-lock.json"];
 /** Writes the project of an authenticated backup, and the keys of the sheet. After an interruption, run it again. */
 export function writeFetchedProject(
   place: Place,
-  { files, content }: Archive,
+  archive: Archive,
   {
     sheet,
     replaces,
@@ -87,20 +87,7 @@ export function writeFetchedProject(
   }: Omit<FetchRequest, "at"> & { readonly beforeWriting?: () => void },
 ): void {
   const [{ directory }, log] = [place, place.terminal.print];
-  const isProjectFile = (name: string): boolean => /^Pulumi\.ya?ml$/.test(name);
-  const wanted = [
-    ...Object.entries(content?.files ?? {}).map(([name, { base64, isExecutable }]) => ({
-      name,
-      bytes: Buffer.from(base64, "base64"),
-      mode: isExecutable ? 0o755 : 0o644,
-    })),
-    ...Object.entries(files)
-      .filter(([name]) => content?.files[name] === undefined)
-      .map(([name, text]) => ({ name, bytes: Buffer.from(text), mode: 0o644 })),
-  ]
-    .filter(({ name }) => staysInside(name))
-    // With this file, the folder is a project.
-    .toSorted((a, b) => Number(isProjectFile(a.name)) - Number(isProjectFile(b.name)));
+  const wanted = filesToWrite(archive);
   const exists = (name: string): boolean => existsSync(path.join(directory, name));
   const isNew = !wanted.some(({ name }) => isProjectFile(name) && exists(name));
   const differing = wanted
@@ -115,7 +102,7 @@ export function writeFetchedProject(
   writeKeys(place, sheet);
   for (const { name, bytes, mode } of wanted) replaceFile(path.join(directory, name), bytes, mode);
   log(`${wanted.length} files are restored, and keys/ has the keys of the sheet`);
-  for (const name of content?.omitted ?? []) log(`warning: ${name}: is not in the backup`);
+  for (const name of archive.content?.omitted ?? []) log(`warning: ${name}: is not in the backup`);
 }
 
 /** Records that the owner has the sheet, and warns of a folder of the lost machine that `hybrid init` has written into `backup.yaml`. */

@@ -1,3 +1,5 @@
+import type { Descent } from "./descent";
+
 /** The facts in the name of a backup. */
 export interface BackupName {
   readonly project: string;
@@ -15,6 +17,23 @@ export const objectPath = ({ project, stack, time, checksum }: BackupName): stri
 
 /** Path of an upload until it was downloaded and decrypted. */
 export const unverifiedPath = (name: BackupName): string => `${objectPath(name)}.unverified`;
+
+/** The start of the path of the file whose name has the descent of a backup. Earlier releases ignore that file. */
+export const descentPrefix = ({ project, stack, time }: Omit<BackupName, "checksum">): string =>
+  `${project}/${stack}/${compactTime(time)}--descent-`;
+
+export const descentPath = (name: BackupName, descent: Descent): string =>
+  descentPrefix(name) +
+  [descent.generation, descent.written, descent.parent, descent.digest].join("-");
+
+/** @returns undefined if it is not the path of a descent */
+export function readDescentPath(path: string): readonly [prefix: string, Descent] | undefined {
+  const [, prefix, generation, written, parent, digest = ""] =
+    /^(.+--descent-)(\d{1,14})-(\d{1,14})-(\d{1,14})-([0-9a-f]{16})$/.exec(path) ?? [];
+  if (prefix === undefined) return undefined;
+  const position = { generation: Number(generation), written: Number(written) };
+  return [prefix, { ...position, parent: Number(parent), digest }];
+}
 
 const pattern =
   /^([^/]+)\/([^/]+)\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-([0-9a-f]{64})\.age(\.unverified)?$/;

@@ -7,16 +7,31 @@ import {
   type KeyedFolder,
   RcloneError,
 } from "../../stack/bucket/bucket";
-import { type BackupName, objectPath, readObjectPath } from "./objectName";
+import type { Descent } from "./descent";
+import {
+  type BackupName,
+  descentPrefix,
+  objectPath,
+  readDescentPath,
+  readObjectPath,
+} from "./objectName";
 
 export type StoredBackup = BackupName & {
   /** Below the remote. */
   readonly path: string;
   readonly sizeBytes: number;
   readonly isVerified: boolean;
+  /** Backups of 0.4.0 or earlier have none. */
+  readonly descent?: Descent | undefined;
 };
 
-const listOptions = ["--recursive", "--files-only", "--no-modtime", "--include", "*/*/*.age*"];
+const listOptions = [
+  "--recursive",
+  "--files-only",
+  "--no-modtime",
+  "--include",
+  "*/*/*{.age,--descent-}*",
+];
 
 /** The backups of the state in a folder. Its methods throw BackupError. */
 export class Remote {
@@ -55,10 +70,12 @@ export class Remote {
       readonly Path: string;
       readonly Size: number;
     }[];
+    const descents = new Map(files.map(({ Path }) => readDescentPath(Path)).filter((one) => !!one));
     return files
       .flatMap(({ Path: path, Size: sizeBytes }) => {
         const name = readObjectPath(path);
-        return name === undefined ? [] : [{ ...name, path, sizeBytes }];
+        if (name === undefined) return [];
+        return { ...name, path, sizeBytes, descent: descents.get(descentPrefix(name)) };
       })
       .sort((a, b) => a.time.getTime() - b.time.getTime());
   }
@@ -82,8 +99,12 @@ export class Remote {
       .catch(this.#fail);
   }
 
-  public async remove(path: string): Promise<void> {
-    await this.folder.call("deletefile", path).catch(this.#fail);
+  /** Deletes those of the files that exist. Another backup may delete them at the same time. */
+  public async remove(paths: readonly string[]): Promise<void> {
+    const filters = paths.flatMap((path) => ["--include", `/${path}`]);
+    const call = () => this.folder.call("delete", "", ...filters);
+    // Without a filter, rclone deletes everything.
+    if (paths.length > 0) await call().catch(call).catch(this.#fail);
   }
 
   readonly #fail = (error: unknown): never => {

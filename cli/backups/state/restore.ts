@@ -11,6 +11,7 @@ import { sheetSources, storedSheet } from "../sheet/sheet";
 import { isAuthentic, passphrasesOf } from "./authentication";
 import { type Destinations, destinationsOf } from "./destinations";
 import { removeStaleLocks } from "./locks";
+import { replaceProject, saveReplaced } from "./restoreProject";
 import {
   type BackupChoice,
   readBackup,
@@ -27,6 +28,8 @@ interface StateRestoreRequest extends BackupChoice {
   readonly sources: Destinations;
   /** Overwrite a stack that has other resources. */
   readonly replaces: boolean;
+  /** Overwrite the files of the project too. */
+  readonly withProject?: boolean;
   /** Drop pending operations, which an import cannot restore. */
   readonly forgetsPending: boolean;
 }
@@ -71,21 +74,30 @@ export async function createStack({
 /**
  * Restores a stack from a backup. After an interruption, run it again to continue.
  *
+ * @returns the files that `withProject` has written
  * @throws BackupError
  */
 export async function restoreState(
   context: StateTarget,
   request: StateRestoreRequest,
-): Promise<void> {
-  const [{ directory, stack, terminal }, { sources }] = [context, request];
+): Promise<readonly string[]> {
+  const [{ directory, stack, terminal }, { sources, replaces, withProject = false }] = [
+    context,
+    request,
+  ];
   const log = terminal.print;
   // The reason of a failed import has several lines.
   const pulumi = context.pulumi.with({ explain: (error) => error });
-  const command = `hybrid state restore --stack ${stack}`;
+  const command = `hybrid state restore --stack ${stack}${replaces ? " --replace" : ""}${withProject ? " --with-project" : ""}`;
   const selection = { ...request, stack, project: projectName(directory), command };
   const backup = await selectStateBackup(selection, sources, log);
   const archive = await readBackup(backup, selection, log);
   if (!isAuthentic(archive, request.keys)) {
+    if (withProject) {
+      throw new BackupError(
+        `${backup.path}: is not authenticated, so it has no project. Nothing was changed. Fix: get the project from Git, and omit --with-project`,
+      );
+    }
     log(
       `warning: the backup is not authenticated. Whoever can write to ${backup.destination.store.root} can have forged it, with code that the preview runs.`,
     );
@@ -101,21 +113,26 @@ export async function restoreState(
       throw new BackupError("not confirmed: nothing was changed");
     }
   }
-  requireRestorable(archive, request.forgetsPending, await pulumi.version());
+  requireRestorable(archive, request.forgetsPending, await pulumi.version(), command);
   const archivedState = parseState(archive.state);
   const expected = comparableState(archivedState);
 
   await removeStaleLocks(context, archive);
   const exists = (await pulumi.stacks()).some(({ name }) => name === stack);
-  const current = exists ? await pulumi.state() : undefined;
+  const currentText = exists ? await pulumi.stateText() : undefined;
+  const current = currentText === undefined ? undefined : parseState(currentText);
   const isRestored = current !== undefined && isDeepStrictEqual(comparableState(current), expected);
-  if (current !== undefined && !isEmpty(current) && !isRestored && !request.replaces) {
+  const overwrites = current !== undefined && !isEmpty(current) && !isRestored;
+  if (overwrites && !replaces) {
     throw new BackupError(
       `the stack '${stack}' has ${current.deployment.resources.length} resources that differ from the ` +
         "backup. Nothing was changed. Fix, to overwrite them:\n" +
-        `  hybrid state restore --stack ${stack} --replace`,
+        `  ${command} --replace`,
     );
   }
+  if (overwrites || withProject) saveReplaced(context, currentText, archive);
+  // Before the state, which stays outdated until both are restored.
+  const written = withProject ? replaceProject(context, archive) : [];
   restoreStackFile(archive, context);
   restoreFilesBeside(archive, context);
   if (!exists) await createStack(context);
@@ -128,4 +145,5 @@ export async function restoreState(
     );
   }
   log(`${stack}: restored to ${archive.time.toISOString()}`);
+  return written;
 }

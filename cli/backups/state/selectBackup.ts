@@ -8,6 +8,7 @@ import { type Archive, readArchive } from "./archive";
 import { isAuthentic, type OwnerKeys } from "./authentication";
 import { type Destinations, listBackups, type ListedBackup } from "./destinations";
 import { decrypt, WrongIdentityError } from "./encryption";
+import { furthestAhead } from "./newest";
 import type { StoredBackup } from "./remote";
 
 export interface BackupChoice {
@@ -28,7 +29,7 @@ interface Selection extends BackupChoice {
 const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;
 
 /**
- * The newest backup of the stack that was created at or before the requested time.
+ * The newest backup of the stack that was created at or before the requested time: by descent, if the last one records it.
  *
  * @throws BackupError that lists the existing backups
  */
@@ -46,7 +47,8 @@ export async function selectStateBackup(
     throw new BackupError(listed.errors.join("\n"));
   for (const error of listed.errors)
     log(`warning: a place that was not searched can have a newer backup: ${error}`);
-  const selected = backups.findLast(({ time }) => time <= at);
+  const earlier = backups.filter(({ time }) => time <= at);
+  const selected = earlier.at(-1)?.descent ? furthestAhead(earlier) : earlier.at(-1);
   if (selected !== undefined) return selected;
   const [oldest] = backups;
   if (oldest !== undefined) {
@@ -121,6 +123,7 @@ export function requireRestorable(
   archive: Archive,
   forgetsPending: boolean,
   installedVersion: string,
+  command: string,
 ): void {
   const { stack, pulumiVersion } = archive;
   if (isOlder(installedVersion, pulumiVersion)) {
@@ -136,7 +139,7 @@ export function requireRestorable(
       "the backup contains pending operations of an interrupted run:",
       ...pending.map((operation) => `  ${operation}`),
       "'pulumi stack import' drops them. 'hybrid recover' then finds resources that exist, so run it before 'hybrid up'. Fix:",
-      `  hybrid state restore --stack ${stack} --forget-pending && hybrid recover --stack ${stack}`,
+      `  ${command} --forget-pending && hybrid recover --stack ${stack}`,
     ].join("\n"),
   );
 }

@@ -46,7 +46,7 @@ const settingsSchema = z.strictObject({
     .strictObject({
       /** Keep this number of the newest backups of each stack. */
       count: integer(1).default(30),
-      /** Keep all backups of this number of days. */
+      /** Keep a backup until a successor is this number of days old. */
       days: integer(0).default(90),
     })
     .prefault({}),

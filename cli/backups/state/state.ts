@@ -1,4 +1,5 @@
 import { type ExportedState, signatureKey } from "../../../config/pulumi/state";
+import { withGeneration } from "../../stack/state/generation";
 
 const withoutCiphertexts = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(withoutCiphertexts);
@@ -15,6 +16,11 @@ const withoutCiphertexts = (value: unknown): unknown => {
 /**
  * The parts of a state that are equal before and after an import. The import encrypts the secrets again and
  * drops pending operations. A changed secret still shows in the modification time of its resource.
+ * The generation does not count.
  */
-export const comparableState = ({ deployment }: ExportedState): unknown =>
-  withoutCiphertexts({ ...deployment, manifest: undefined, pending_operations: undefined });
+export const comparableState = (state: ExportedState): unknown =>
+  withoutCiphertexts({
+    ...withGeneration(state, 0).deployment,
+    manifest: undefined,
+    pending_operations: undefined,
+  });

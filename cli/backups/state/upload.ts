@@ -1,9 +1,10 @@
 import { checksumOf } from "../../base/files/checksum";
 import { BackupError } from "../../stack/bucket/backupError";
 import { type Archive, readArchive, writeArchive } from "./archive";
+import type { Descent } from "./descent";
 import type { Destination } from "./destinations";
 import { decrypt, encrypt } from "./encryption";
-import { objectPath, unverifiedPath } from "./objectName";
+import { descentPath, objectPath, unverifiedPath } from "./objectName";
 import { expiredBackups } from "./retention";
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(2)} MB`;
@@ -16,6 +17,7 @@ const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(2)} MB`;
  */
 export async function uploadVerified(
   archive: Archive,
+  descent: Descent,
   { store: remote }: Destination,
   recipients: readonly string[],
 ): Promise<string> {
@@ -33,6 +35,7 @@ export async function uploadVerified(
     );
   }
   readArchive(text);
+  await remote.upload(descentPath(name, descent), Buffer.from(objectPath(name)));
   await remote.accept(unverified, name);
   const path = objectPath(name);
   const stored = (await remote.list()).find((backup) => backup.path === path);
@@ -65,8 +68,9 @@ export async function removeExpired(
     ({ isVerified, time }) =>
       !isVerified && now.getTime() - time.getTime() > failedUploadMilliseconds,
   );
-  for (const { path } of [...expired, ...failedUploads]) {
-    await remote.remove(path);
-    log(`${stack}: deleted ${path}`);
-  }
+  const removed = [...expired, ...failedUploads];
+  await remote.remove(
+    removed.flatMap((one) => [one.path, ...(one.descent ? [descentPath(one, one.descent)] : [])]),
+  );
+  for (const { path } of removed) log(`${stack}: deleted ${path}`);
 }

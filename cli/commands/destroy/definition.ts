@@ -28,6 +28,7 @@ export const destroyCommand = defineCommand({
   onLab: () => ["lab/makeLabDown.ts"],
   rewritesStackFile: true,
   ignoresCapacity: true,
+  needsNewestState: true,
   examples: ["hybrid destroy", "hybrid destroy --stack test --confirm test"],
   load: () => import("./run"),
 });

@@ -26,6 +26,7 @@ export const replaceNodeCommand = defineCommand({
     `NODE=${node}`,
     ...switchesOf(options).map(({ variable }) => `${variable}=1`),
   ],
+  needsNewestState: true,
   examples: ["hybrid replace-node main-vps-0", "hybrid replace-node main-vps-0 --lost"],
   load: () => import("./run"),
 });

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
 import { program } from "../../../config/root";
 import { stackNames } from "../../../config/stackNames";
@@ -10,7 +10,7 @@ import {
   writeFetchedProject,
   writeKeys,
 } from "../../backups/state/fetchProject";
-import { localRemote } from "../../backups/state/settings";
+import { moveLocalRemote } from "../../backups/state/restoreProject";
 import { UsageError } from "../../base/command/exitCodes";
 import { replaceFile } from "../../base/files/newFile";
 import { maximumTime } from "../../base/time";
@@ -36,17 +36,6 @@ async function installPackages(
       `${output.trim()}\n'npm install' failed. Fix: correct this, then run the command again. With the argument ${path.relative(directory, sheetFile(directory, stack))}, it does not ask for the sheet`,
     );
   }
-}
-
-/** `hybrid init` has written the folder `backups/` of the lost project into `backup.yaml`. */
-function moveLocalRemote(directory: string): void {
-  const file = path.join(directory, "backup.yaml");
-  if (!existsSync(file)) return;
-  const text = readFileSync(file, "utf8");
-  const moved = text.replace(/^remote: "(\/.*\/backups)"$/m, (line, folder: string) =>
-    existsSync(folder) ? line : `remote: ${JSON.stringify(localRemote(directory))}`,
-  );
-  if (moved !== text) replaceFile(file, moved);
 }
 
 /** Repeats the command line where it was typed: the backup can have another release of hybrid. @returns its exit code */

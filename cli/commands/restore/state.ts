@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from "node:fs";
-import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { type PulumiError, withFix } from "../../../config/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
@@ -7,6 +6,7 @@ import { decodeText } from "../../../config/yamlText";
 import { readJournal } from "../../backups/loss/journal";
 import { storedSheet } from "../../backups/sheet/sheet";
 import { backUpStateNow } from "../../backups/state/backUp";
+import { comparePositions, positionOf } from "../../backups/state/descent";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
@@ -45,16 +45,15 @@ async function logIn({
   if (!isCurrent) await pulumi.with({ stack: undefined, explain }).runOrFail(["login", url]);
 }
 
-const writtenAt = ({ deployment }: ExportedState): number =>
-  Date.parse(textAt(deployment as unknown as Json, "manifest", "time"));
-
 /** Why a restore must not build on the state in the backend; undefined if it is as new as the backup. */
 export function stateFault(current: ExportedState, backup: ExportedState): string | undefined {
   const [own, saved] = [current, backup].map(({ deployment }) =>
     kubernetesAuthority(deployment.resources),
   );
   if (saved !== undefined && own !== saved) return "has other authorities than its backup";
-  return writtenAt(current) < writtenAt(backup) ? "is older than its backup" : undefined;
+  return comparePositions(positionOf(current), positionOf(backup)) < 0
+    ? "is older than its backup"
+    : undefined;
 }
 
 /** Restores the state, unless the backend has one. */
@@ -105,7 +104,7 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
   if (fault === undefined) return;
   throw new Error(
     `${stack}: the state in the backend ${fault}. Nothing was changed. ` +
-      `Fix: name another backend with --backend. To overwrite this state: hybrid state restore --stack ${stack} --replace`,
+      `Fix: name another backend with --backend. To overwrite this state: hybrid state restore --stack ${stack} --replace --with-project`,
   );
 }
 

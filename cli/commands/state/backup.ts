@@ -7,7 +7,7 @@ import { BackupError } from "../../stack/bucket/backupError";
 import type { Invocation } from "../../stack/command";
 
 export async function run(
-  invocation: Invocation<{ readonly remote: string | undefined }>,
+  invocation: Invocation<{ readonly remote: string | undefined; readonly supersede: boolean }>,
 ): Promise<number> {
   const { directory, stack, options, pulumi, terminal, open } = invocation;
   const hasBucket = stacksWithBucket(directory).some((name) => [name, ""].includes(stack));
@@ -16,7 +16,12 @@ export async function run(
     { remote: options.remote, hasBucket },
     "backup",
   );
-  const request = { settings, log: terminal.print };
+  const request = {
+    settings,
+    log: terminal.print,
+    isElsewhere: Boolean(options.remote),
+    supersedes: options.supersede,
+  };
   if (stack !== "") {
     await backUpStateNow(invocation, request);
     return exitCodes.success;

@@ -16,7 +16,13 @@ export const stateBackupCommand = defineCommand({
   name: "state backup",
   summary: "back up the state and the project, encrypted",
   stack: "orAll",
-  options: { all: { description: "back up every stack of the backend" }, remote },
+  options: {
+    all: { description: "back up every stack of the backend" },
+    remote,
+    supersede: {
+      description: "make an outdated state the newest; the backup that was ahead of it stays",
+    },
+  },
   needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
   stopsAtOnce: true,
   examples: ["hybrid state backup", "hybrid state backup --all"],
@@ -69,7 +75,10 @@ export const stateRestoreCommand = defineCommand({
     },
     at: { value: "time", description: "use the last backup before this day's end or this time" },
     remote,
-    replace: { description: "overwrite a stack that is not empty" },
+    replace: {
+      description: "overwrite a stack that is not empty, after saving it in keys/replaced/",
+    },
+    withProject: { description: "also overwrite the files of the project, after saving them" },
     forgetPending: { description: "drop the pending operations of a killed run" },
   },
   needs: () => ({ tools: ["pulumi", "gateway-api", "rclone"], passphrase: "optional" }),

@@ -16,6 +16,7 @@ type StateRestore = Invocation<{
   readonly identity: string | undefined;
   readonly at: string | undefined;
   readonly replace: boolean;
+  readonly withProject: boolean;
   readonly forgetPending: boolean;
 }>;
 
@@ -50,14 +51,20 @@ export async function run(invocation: StateRestore): Promise<number> {
       throw new BackupError(`${identity}: ${messageOf(error)}`);
     },
   );
-  await restoreState(invocation, {
+  const written = await restoreState(invocation, {
     ...(await restoreAccess(invocation, settings)),
     identities,
     at,
     replaces: options.replace,
+    withProject: options.withProject,
     forgetsPending: options.forgetPending,
   });
-  return previewRestored(invocation);
+  if (!written.some((name) => /^package(-lock)?\.json$/.test(name)))
+    return previewRestored(invocation);
+  invocation.terminal.note(
+    "package.json: the backup has other packages. Fix: npm ci; in a clone of hybrid, first check out its version",
+  );
+  return exitCodes.incomplete;
 }
 
 /** Runs a preview. It shows what changed in the program or the cluster after the backup. */

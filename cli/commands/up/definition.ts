@@ -34,6 +34,7 @@ export const upCommand = defineCommand({
   }),
   onLab: () => ["lab/makeLab.ts"],
   rewritesStackFile: true,
+  needsNewestState: true,
   examples: ["hybrid up", "hybrid up --stack main --yes"],
   load: () => import("./run"),
 });

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
+import { withNewLine } from "../../stack/state/generation";
 
 const claimSchema = z.object({
   /** `namespace/name` */
@@ -23,14 +24,14 @@ export const destructionIn = ({ deployment }: ExportedState): Destruction | unde
     deployment.resources.find(({ type }) => type === resourceType.stack)?.outputs?.["destroying"],
   ).data;
 
-/** Replaces the stack outputs. */
+/** Replaces the stack outputs. No backup of the resulting state expires one of the destroyed cluster. */
 export function withDestruction(state: ExportedState, destroying?: Destruction): ExportedState {
   const resources = state.deployment.resources.map((one) =>
     one.type === resourceType.stack
       ? { ...one, outputs: { ...(destroying && { destroying }) } }
       : one,
   );
-  return { ...state, deployment: { ...state.deployment, resources } };
+  return withNewLine({ ...state, deployment: { ...state.deployment, resources } });
 }
 
 /** The state no longer has the content of the cluster, so a deployment would bootstrap nodes that still run. */

@@ -6,8 +6,8 @@ import {
   isOnThisMachine,
   stackSettings,
 } from "../../backups/state/destinations";
+import { outdatedBy, stockAt } from "../../backups/state/newest";
 import { BackupError } from "../../stack/bucket/backupError";
-import { projectName } from "../../stack/project/pulumiFiles";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 /** Time of the last deployment; undefined before the first one. @throws UnavailableError */
@@ -25,15 +25,17 @@ const firstLines = (message: string): string =>
 /** The clocks of two machines differ by less. */
 const clockSkewMilliseconds = 3_600_000;
 
-async function compareTimes(
-  { directory, stack }: CheckContext,
-  { store }: Destination,
+async function compareWith(
+  context: CheckContext,
+  destination: Destination,
   updated: Date,
 ): Promise<Finding> {
+  const [{ stack, state }, { store }] = [context, destination];
+  const stock = await stockAt(context, destination);
+  const outdated = stock.newest && outdatedBy(stack, await state.overview(), [stock]);
+  if (outdated) return problem(stack, outdated.seen, outdated.fix.replace("\n", ". "));
   const latest = Math.max(Date.now(), updated.getTime()) + clockSkewMilliseconds;
-  const newest = (await store.list())
-    .filter(({ isVerified, time }) => isVerified && time.getTime() < latest)
-    .findLast((backup) => backup.project === projectName(directory) && backup.stack === stack);
+  const newest = stock.backups.findLast(({ time }) => time.getTime() < latest);
   const fix = `hybrid state backup --stack ${stack}`;
   if (newest === undefined) return problem(stack, `no backup at ${store.root}`, fix);
   const backup = `the backup of ${newest.time.toISOString()} at ${store.root}`;
@@ -61,7 +63,7 @@ export async function checkDestinations(
   const { all, problems } = await destinationsOf(context, settings);
   const findings = await Promise.all(
     all.map((one) =>
-      compareTimes(context, one, updated).catch(
+      compareWith(context, one, updated).catch(
         handle(
           unknown,
           one.store.isBucket ? "check hybrid:backup" : "check 'remote' in backup.yaml",

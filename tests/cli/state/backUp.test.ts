@@ -146,9 +146,11 @@ describe("hybrid state backup", () => {
     });
     const { stderr, calls } = await backUp("--all", {
       answer: ([command]) => (command === "config" ? { stdout: secrets } : state(1)),
+      rclone: (args, options) =>
+        args[1]?.startsWith("store:") ? { stdout: "[]" } : run("rclone", args, options),
     });
     expect(stderr).toContain("needs the stack's passphrase");
-    expect([calls.filter((call) => call.includes("store:")), verifiedStacks()]).toEqual([
+    expect([calls.filter((call) => /(?<!lsjson) store:/.test(call)), verifiedStacks()]).toEqual([
       [],
       ["prod"],
     ]);
@@ -158,15 +160,22 @@ describe("hybrid state backup", () => {
     const uploads = [-0.1, 0.5, 2].map((days) =>
       put(new Date(Date.now() - days * 86_400_000), unverifiedPath),
     );
-    const earlier = put(longAgo);
     await backUp();
-    expect([...uploads, earlier].map((file) => existsSync(file))).toEqual([
-      true,
-      true,
-      false,
-      false,
-    ]);
-    expect(verifiedStacks()).toEqual(["prod"]);
+    expect(uploads.map((file) => existsSync(file))).toEqual([true, true, false]);
+    const [earlier] = stored().filter(({ isVerified }) => isVerified);
+    await backUp();
+    expect([existsSync(earlier?.file ?? "."), verifiedStacks()]).toEqual([false, ["prod"]]);
+    const names = readdirSync(path.join(remote, "hybrid", "prod"));
+    expect(names.filter((name) => name.includes("descent"))).toHaveLength(1);
+  });
+
+  it("succeeds if another backup has just deleted the expired one", async () => {
+    const [expired] = [put(longAgo), put(new Date("2021-01-01"))];
+    const rclone: FakeProgram = (args, options) => {
+      if (args[0]?.startsWith("delete")) rmSync(expired);
+      return run("rclone", args, options);
+    };
+    expect([(await backUp("--all", { rclone })).code, existsSync(expired)]).toEqual([0, false]);
   });
 
   it.each([

@@ -11,6 +11,7 @@ export const appPurgeCommand = defineCommand({
   needs: () => ({ tools: ["pulumi", "kubectl", "rclone"], passphrase: "required" }),
   rewritesStackFile: true,
   ignoresCapacity: true,
+  needsNewestState: true,
   examples: ["hybrid app purge wiki", "hybrid app purge wiki --keep-backups"],
   load: () => import("./run"),
 });

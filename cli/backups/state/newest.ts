@@ -1,0 +1,86 @@
+import { readFileSync } from "node:fs";
+import { messageOf } from "../../../config/messageOf";
+import { type ExportedState, parseState } from "../../../config/pulumi/state";
+import { decodeText } from "../../../config/yamlText";
+import type { StackContext } from "../../stack/context";
+import { identityFile } from "../../stack/passphrase";
+import { projectName } from "../../stack/project/pulumiFiles";
+import { readArchive } from "./archive";
+import { comparePositions, type Descent, digestOf, positionOf } from "./descent";
+import type { Destination } from "./destinations";
+import { decrypt, readIdentities } from "./encryption";
+import type { StoredBackup } from "./remote";
+
+type Place = Pick<StackContext, "directory" | "stack">;
+
+/** What a destination has of one stack. */
+export interface Stock {
+  /** The verified backups, oldest first. */
+  readonly backups: readonly StoredBackup[];
+  readonly newest?:
+    (StoredBackup & { readonly root: string; readonly descent: Descent }) | undefined;
+  /** Why the last backup is not compared. */
+  readonly doubt?: string | undefined;
+}
+
+/** The last of the backups that are furthest ahead, among those that record their descent. */
+export const furthestAhead = <Backup extends Pick<StoredBackup, "descent">>(
+  backups: readonly Backup[],
+): (Backup & { readonly descent: Descent }) | undefined =>
+  backups
+    .filter((one): one is Backup & { readonly descent: Descent } => one.descent !== undefined)
+    .toSorted((a, b) => comparePositions(a.descent, b.descent))
+    .at(-1);
+
+/** A backup of 0.4.0 or earlier records no descent, so this decrypts it. */
+async function descentIn(
+  directory: string,
+  { store }: Destination,
+  { path }: StoredBackup,
+): Promise<Descent> {
+  const identities = await readIdentities(decodeText(readFileSync(identityFile(directory))));
+  const archive = readArchive(await decrypt(await store.download(path), identities));
+  const state = parseState(archive.state);
+  return { ...positionOf(state), parent: 0, digest: digestOf(state, archive) };
+}
+
+/** @throws BackupError if the destination cannot be listed */
+export async function stockAt(
+  { directory, stack }: Place,
+  destination: Destination,
+): Promise<Stock> {
+  const [{ root }, project] = [destination.store, projectName(directory)];
+  const backups = (await destination.store.list()).filter(
+    (one) => one.project === project && one.stack === stack && one.isVerified,
+  );
+  const last = backups.at(-1);
+  const isUnrecorded = last !== undefined && last.descent === undefined;
+  let doubt: string | undefined;
+  const descent = isUnrecorded
+    ? await descentIn(directory, destination, last).catch((error: unknown) => {
+        doubt = `the backup of ${last.time.toISOString()} at ${root} cannot be opened: ${messageOf(error)}`;
+        return undefined;
+      })
+    : undefined;
+  const found = furthestAhead(last && descent ? backups.with(-1, { ...last, descent }) : backups);
+  return { backups, newest: found && { ...found, root }, doubt };
+}
+
+/** Why a state must neither be deployed nor backed up; undefined if it descends from the newest of these backups. */
+export function outdatedBy(
+  stack: string,
+  state: ExportedState,
+  stocks: readonly Stock[],
+): { readonly seen: string; readonly fix: string } | undefined {
+  const newest = furthestAhead(stocks.flatMap((stock) => stock.newest ?? []));
+  if (newest === undefined || comparePositions(positionOf(state), newest.descent) >= 0)
+    return undefined;
+  const time = newest.time.toISOString();
+  const isLast = stocks.every(({ backups }) => backups.every((one) => one.time <= newest.time));
+  return {
+    seen: `the state is outdated: it does not descend from the backup of ${time} at ${newest.root}`,
+    fix:
+      `hybrid state restore --stack ${stack} --replace --with-project${isLast ? "" : ` --at ${time}`}\n` +
+      `To continue with this state and project instead: hybrid state backup --stack ${stack} --supersede`,
+  };
+}

@@ -1,0 +1,88 @@
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import path from "node:path";
+import { staysInside } from "../../../config/projectFile";
+import { replaceFile } from "../../base/files/newFile";
+import { tryRead } from "../../base/files/tryRead";
+import type { StackContext } from "../../stack/context";
+import { createKeysFolder, privateMode } from "../../stack/keysFolder";
+import { keysFolder } from "../../stack/passphrase";
+import { journalName } from "../loss/journal";
+import type { Archive } from "./archive";
+import { stackFiles } from "./backUp";
+import { projectContent } from "./projectContent";
+import { localRemote } from "./settings";
+
+export const isProjectFile = (name: string): boolean => /^Pulumi\.ya?ml$/.test(name);
+
+/** The files of a backup. The last one makes the folder a project. */
+export const filesToWrite = ({ files, content }: Pick<Archive, "files" | "content">) =>
+  [
+    ...Object.entries(content?.files ?? {}).map(([name, { base64, isExecutable }]) => ({
+      name,
+      bytes: Buffer.from(base64, "base64"),
+      mode: isExecutable ? 0o755 : 0o644,
+    })),
+    ...Object.entries(files)
+      .filter(([name]) => content?.files[name] === undefined)
+      .map(([name, text]) => ({ name, bytes: Buffer.from(text), mode: 0o644 })),
+  ]
+    .filter(({ name }) => staysInside(name))
+    .toSorted((a, b) => Number(isProjectFile(a.name)) - Number(isProjectFile(b.name)));
+
+/** `hybrid init` has written the folder `backups/` of the lost project into `backup.yaml`. */
+export function moveLocalRemote(directory: string): void {
+  const file = path.join(directory, "backup.yaml");
+  if (!existsSync(file)) return;
+  const text = readFileSync(file, "utf8");
+  const moved = text.replace(/^remote: "(\/.*\/backups)"$/m, (line, folder: string) =>
+    existsSync(folder) ? line : `remote: ${JSON.stringify(localRemote(directory))}`,
+  );
+  if (moved !== text) replaceFile(file, moved);
+}
+
+/** Copies the exported state, the project, and all else that a backup would overwrite, to a new folder in `keys/`. */
+export function saveReplaced(
+  { directory, stack, terminal }: Pick<StackContext, "directory" | "stack" | "terminal">,
+  state: string | undefined,
+  archive: Archive,
+): void {
+  const time = new Date().toISOString().replaceAll(/[-:]/g, "");
+  const folder = path.join(keysFolder, "replaced", `${path.basename(stack)}-${time}`);
+  const files = stackFiles(directory, stack, () => undefined);
+  createKeysFolder(directory);
+  if (state) replaceFile(path.join(directory, folder, "state.json"), state, privateMode);
+  for (const { name, mode } of [archive, { files, content: projectContent(directory) }].flatMap(
+    filesToWrite,
+  )) {
+    const bytes = tryRead(path.join(directory, name));
+    if (bytes) replaceFile(path.join(directory, folder, "project", name), bytes, mode);
+  }
+  terminal.print(`${stack}: the state and the project of this machine are saved in ${folder}`);
+}
+
+/** Makes the project that of an authenticated backup. @returns the names of the files that it has written */
+export function replaceProject(
+  { directory, stack, terminal }: Pick<StackContext, "directory" | "stack" | "terminal">,
+  archive: Archive,
+): readonly string[] {
+  const wanted = filesToWrite(archive);
+  const known = [...wanted.map(({ name }) => name), ...(archive.content?.omitted ?? [])];
+  const own = Object.keys(projectContent(directory).files).filter((name) =>
+    name.startsWith("custom/"),
+  );
+  for (const name of [...own, journalName(stack)]) {
+    if (known.includes(name) || !existsSync(path.join(directory, name))) continue;
+    rmSync(path.join(directory, name));
+    terminal.print(`${name}: removed`);
+  }
+  const changed = wanted.filter(
+    ({ name, bytes }) => !tryRead(path.join(directory, name))?.equals(bytes),
+  );
+  for (const { name, bytes, mode } of changed) {
+    replaceFile(path.join(directory, name), bytes, mode);
+    terminal.print(`${name}: restored`);
+  }
+  moveLocalRemote(directory);
+  for (const name of archive.content?.omitted ?? []) terminal.warn(`${name}: is not in the backup`);
+  return changed.map(({ name }) => name);
+}

@@ -1,0 +1,27 @@
+import type { ExportedState, StateResource } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+
+/*
+ * The generation of a state is the time `modified` of its root resource, in milliseconds. Pulumi sets that field only
+ * when it creates the resource, and keeps it in every deployment, refresh, export and import.
+ */
+
+const isRoot = ({ type, parent }: StateResource): boolean => type === resourceType.stack && !parent;
+
+/** 0 for a state that has never got one. */
+export function generationOf({ deployment }: ExportedState): number {
+  const { created, modified = "" } = deployment.resources.find(isRoot) ?? {};
+  return modified === created ? 0 : Date.parse(modified) || 0;
+}
+
+export function withGeneration(state: ExportedState, generation: number): ExportedState {
+  const modified = new Date(generation).toISOString();
+  const resources = state.deployment.resources.map((one) =>
+    isRoot(one) ? { ...one, modified } : one,
+  );
+  return { ...state, deployment: { ...state.deployment, resources } };
+}
+
+/** A state that is ahead of its backups, but whose own backups succeed none of them. */
+export const withNewLine = (state: ExportedState): ExportedState =>
+  withGeneration(state, generationOf(state) + 1);

@@ -1,0 +1,139 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { refuseOutdatedState } from "../../../cli/backups/state/refuseOutdatedState";
+import { checkDestinations } from "../../../cli/health/doctor/stateBackup";
+import { pulumiProgram } from "../../support/fakePulumi";
+import { fakeContext, fakeMachine, runHybrid } from "../../support/runHybrid";
+import { deployed, newState } from "./states";
+
+/* Machines with their own backends, and the real rclone on a shared folder. The drill `state` has the engine and S3. */
+
+let [base, remote, identity] = ["", "", ""];
+const inYear = (year: number): Date => new Date(`${year}-01-01`);
+const first = newState(inYear(2020));
+
+beforeEach(async () => {
+  base = mkdtempSync(path.join(tmpdir(), "hybrid-outdated-"));
+  [remote, identity] = [path.join(base, "remote"), await generateX25519Identity()];
+});
+afterEach(() => {
+  rmSync(base, { recursive: true });
+});
+
+async function machine(state: string, place = remote) {
+  const directory = mkdtempSync(path.join(base, "project-"));
+  const files = {
+    "package.json": "{}",
+    "Pulumi.yaml": "name: hybrid\n",
+    "Pulumi.prod.yaml": "config: {}\n",
+    "backup.yaml": JSON.stringify({
+      remote: place,
+      recipients: [await identityToRecipient(identity)],
+    }),
+    "keys/age-identity.txt": identity,
+  };
+  mkdirSync(path.join(directory, "keys"));
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
+  const pulumi = pulumiProgram([{ name: "prod", lastUpdate: "2020-01-01" }], (args, { input }) => {
+    if (args[1] !== "import") return { stdout: own.state };
+    if (own.isReadOnly) return { code: 255, stderr: "error: access denied" };
+    own.state = String(input);
+    return {};
+  });
+  const programs = { pulumi, rclone: "real" } as const;
+  const own = {
+    state,
+    directory,
+    isReadOnly: false,
+    hybrid: (line: string) =>
+      runHybrid(`${line} --stack prod`, {
+        directory,
+        programs,
+        env: { PULUMI_CONFIG_PASSPHRASE: "p" },
+      }),
+    doctor: async () => {
+      const context = fakeContext({ directory, stack: "prod" }, fakeMachine({ programs }));
+      return (await checkDestinations(context)).findings;
+    },
+    /** The comparison before a deployment. @returns its warnings */
+    compare: async (): Promise<string> => {
+      const fake = fakeMachine({ programs });
+      await refuseOutdatedState(fakeContext({ directory, stack: "prod" }, fake));
+      return fake.printed.output;
+    },
+  };
+  return own;
+}
+
+const stored = (): readonly string[] => readdirSync(path.join(remote, "hybrid", "prod"));
+const catchUp = "hybrid state restore --stack prod --replace --with-project";
+
+it("stops an outdated state in each command that deploys or backs up, although it was written later", async () => {
+  const old = await machine(deployed(first, inYear(2030), "old"));
+  await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
+  const before = [stored(), old.state];
+  const lines = ["up --yes", "destroy --skip-backup", "upgrade", "replace-node a", "app purge a"];
+  for (const line of [...lines, "state backup"]) {
+    const { code, stderr } = await old.hybrid(line);
+    expect([line, code, stderr]).toEqual([line, 1, expect.stringContaining(`Fix: ${catchUp}\n`)]);
+  }
+  expect([stored(), old.state]).toEqual(before);
+  expect(await old.doctor()).toMatchObject([
+    { outcome: "problem", fix: expect.stringContaining(catchUp) as string },
+  ]);
+});
+
+it("lets a descendant pass, although its clock is behind", async () => {
+  const laptop = await machine(deployed(first, inYear(2040), "ahead"));
+  await laptop.hybrid("state backup");
+  expect(await (await machine(deployed(laptop.state, inYear(2021), "b"))).compare()).toBe("");
+});
+
+it("opens a backup of 0.4.0, and without the identity only warns", async () => {
+  const newest = deployed(first, inYear(2021), "new");
+  await (await machine(newest)).hybrid(`state backup --remote ${remote}`);
+  for (const name of stored().filter((one) => !one.endsWith(".age")))
+    rmSync(path.join(remote, "hybrid", "prod", name));
+  expect(await (await machine(newest)).compare()).toBe("");
+  const old = await machine(first);
+  await expect(old.compare()).rejects.toThrow("the state is outdated");
+  rmSync(path.join(old.directory, "keys"), { recursive: true });
+  expect(await old.compare()).toMatch(/^warning: prod: the state may be outdated: the backup of/);
+});
+
+it("only warns of a destination that fails, and then leaves the generation", async () => {
+  const own = await machine(first, "nowhere:backups");
+  expect(await own.compare()).toMatch(/^warning: prod: the state may be outdated: the remote/);
+  expect([(await own.hybrid("state backup")).code, own.state]).toEqual([1, first]);
+});
+
+it("backs up a state that it cannot write, and supersedes nothing with one", async () => {
+  const [runner, old] = [await machine(deployed(first, inYear(2021), "a")), await machine(first)];
+  [runner.isReadOnly, old.isReadOnly] = [true, true];
+  expect((await runner.hybrid("state backup")).code).toBe(0);
+  const { code, stderr } = await old.hybrid("state backup --supersede");
+  expect([code, stderr]).toEqual([1, expect.stringContaining("cannot record this backup")]);
+});
+
+it("warns a stack without a state, and restores the backup that is ahead, whatever its time", async () => {
+  const laptop = await machine(first);
+  const now = jest.useFakeTimers({ now: inYear(2040), advanceTimers: true });
+  await laptop.hybrid("state backup").finally(() => now.useRealTimers());
+  laptop.state = deployed(laptop.state, inYear(2021), "later");
+  await laptop.hybrid("state backup");
+  const empty = await machine('{"version": 3, "deployment": {}}');
+  expect(await empty.compare()).toContain("has no state, but backups of one");
+  await empty.hybrid("state restore");
+  expect(empty.state).toBe(laptop.state);
+});
+
+it("saves a state before it overwrites it", async () => {
+  await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
+  const old = await machine(first);
+  const { stdout } = await old.hybrid("state restore --replace");
+  const [, folder = ""] = /saved in (.*)/.exec(stdout) ?? [];
+  expect(readFileSync(path.join(old.directory, folder, "state.json"), "utf8")).toBe(first);
+  expect(await old.compare()).toBe("");
+});
