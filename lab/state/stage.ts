@@ -177,7 +177,10 @@ export async function openStage(): Promise<DaemonStage> {
     writeFileSync(file, text);
   }
   symlinkSync(path.join(root, "node_modules"), "node_modules");
-  spawn(programOf("gofakes3"), ["-host", s3, "-initialbucket", "drill", "-backend", "memory"]);
+  // With a pipe that nobody reads, its log would block it.
+  spawn(programOf("gofakes3"), ["-host", s3, "-initialbucket", "drill", "-backend", "memory"], {
+    stdio: "ignore",
+  });
   const isUp = async (): Promise<boolean> =>
     (await fetch(`http://${s3}/`).catch(() => undefined))?.ok === true;
   if ((await until(isUp, readyTimeoutSeconds)) === undefined) throw new Error("no S3 server");
