@@ -94,7 +94,9 @@ async function twoLaptops(context: Context): Promise<readonly [Machine, Machine]
   old.write("custom/removed.js", "");
   for (const key of ["backupAccessKeyId", "backupSecretKey"])
     await old.run(`pulumi config set --stack prod --secret hybrid:${key} the-${key}`);
+  const listed = await old.run("pulumi stack ls --json");
   await old.run(backUp);
+  context.check("a backup is no update", await old.run("pulumi stack ls --json"), listed);
   const current = new Machine(context, "current", old.project);
   for (const one of [old, current])
     one.write("keys/age-identity.txt", readFileSync(places.identity, "utf8"));
