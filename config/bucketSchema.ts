@@ -35,7 +35,7 @@ export const verifyRuns = z
   .max(256)
   .optional()
   .describe(
-    "Number of runs that together download and verify all stored data of volumes. With 0, a run checks only the index. Default: the runs of a month, so 30 with daily backups.",
+    "Number of runs that together download and verify all stored data of volumes. With 0, a run checks only the index. Default: the runs of a month, so 31 with daily backups.",
   );
 
 /** Bucket and schedule of one kind of backup. */

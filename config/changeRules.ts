@@ -558,6 +558,7 @@ const rules = {
   "apps[].gpu": inPlace,
   ...bucket("backup"),
   "backup.verifyRuns": inPlace,
+  "backup.uploadLimit": { ...inPlace, note: "Restarts the backup servers. Running backups go on." },
   "backup.recipients": { ...inPlace, note: "Old backups need the old keys." },
   ...bucket("appBackups"),
   "appBackups.verifyRuns": inPlace,

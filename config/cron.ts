@@ -66,14 +66,27 @@ export function expectedCron(line: string): string | undefined {
   return undefined;
 }
 
-/** On how many days of an average month a valid schedule runs. */
+/** On how many days of a month of 31 days a valid schedule runs, if it runs in that month. */
 export function daysPerMonth(line: string): number {
   const texts = line.split(" ");
-  const [, , days = 1, months = 1, weekdays = 1] = fields.map(
+  const [, , days = 1, , weekdays = 1] = fields.map(
     (field, index) =>
       new Set(numbersIn(texts[index] ?? "", field)).size / (field.last - field.first + 1),
   );
   // With both a day of the month and of the week, either is enough.
   const share = days < 1 && weekdays < 1 ? days + weekdays - days * weekdays : days * weekdays;
-  return (share * months * 365) / 12;
+  return Number((share * 31).toFixed(6));
+}
+
+/** The last three fields of a valid cron line, one day later. The 28th to the 31st are followed by the 1st. */
+export function nextDays([
+  day = "*",
+  month = "*",
+  weekday = "*",
+]: readonly string[]): readonly string[] {
+  const next = (text: string, field: Field, last: number): string => {
+    const days = numbersIn(text, field)?.map((one) => (one < last ? one + 1 : field.first));
+    return /^[*?]$/.test(text) ? text : [...new Set(days)].join();
+  };
+  return [next(day, fields[2], 28), month, next(weekday, fields[4], 6)];
 }

@@ -3,6 +3,7 @@ import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/backups/server";
+import { bytesPerSecond } from "../../config/backups/uploadLimit";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { placementOf } from "../../config/planning/placement";
 import { isUntainted } from "../../config/planning/topology";
@@ -46,11 +47,20 @@ const bucketAccess = (bucket: VolumeBucket) => [
   { name: "RCLONE_CONFIG", value: "/dev/null" },
 ];
 
+/** All clients share the rate, so the upload of one pack can take longer than the hour that rclone allows a request. */
+const limitOptions = (rate: string | undefined): string =>
+  rate === undefined
+    ? ""
+    : ` --bwlimit ${Math.round(bytesPerSecond(rate))}B:off --server-read-timeout 24h --server-write-timeout 24h`;
+
 /**
  * rclone reads the file of logins again when its time changes. It has no cache, because the maintenance deletes beside
  * it. With the last slash, it starts without a request, so a bucket that is away holds back no run of the program.
  */
-const serverScript = (bucket: VolumeBucket): string => `${trustScript(bucket)}
+const serverScript = (
+  bucket: VolumeBucket,
+  uploadLimit: string | undefined,
+): string => `${trustScript(bucket)}
 merge() {
   awk 1 $(find /logins/*/ -maxdepth 1 ! -type d ! -name '.*' | sort) >/tmp/next || return 0
   cmp -s /tmp/next /tmp/htpasswd || mv /tmp/next /tmp/htpasswd
@@ -58,7 +68,7 @@ merge() {
 merge
 while sleep 5; do merge; done &
 exec rclone serve restic --addr :${serverPort} --htpasswd /tmp/htpasswd --private-repos --append-only \\
-  --cache-objects=false ${bucketFolder(bucket)}/${repositoriesFolder}/
+  --cache-objects=false${limitOptions(uploadLimit)} ${bucketFolder(bucket)}/${repositoriesFolder}/
 `;
 
 /** The placement of a pod at a site, also if all nodes there have a taint. */
@@ -73,7 +83,7 @@ export function nodesOfServer(site: Site, settings: Nodes) {
 export const serverPod = (
   site: Site,
   bucket: VolumeBucket,
-  settings: Nodes,
+  settings: Nodes & Partial<Pick<Settings, "backup">>,
 ): k8s.types.input.core.v1.PodSpec => ({
   ...podBase,
   ...nodesOfServer(site, settings),
@@ -81,7 +91,7 @@ export const serverPod = (
     {
       name: "rclone",
       image: images.rclone,
-      command: ["/bin/sh", "-c", serverScript(bucket)],
+      command: ["/bin/sh", "-c", serverScript(bucket, settings.backup?.uploadLimit)],
       env: bucketAccess(bucket),
       ports: [{ containerPort: serverPort }],
       readinessProbe: { tcpSocket: { port: serverPort }, periodSeconds: 5 },

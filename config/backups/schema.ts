@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { bucketKeys, retentionDays, verifyRuns } from "../bucketSchema";
 import { ageRecipient, cronSchedule, dnsLabel } from "../formats";
+import { uploadLimit } from "./uploadLimit";
 
 /** The folders below the prefix of `hybrid:backup`, with the default schedule of each, in UTC. */
 export const backupSchedules = {
@@ -44,10 +45,11 @@ export const backupSchema = z.strictObject({
   cron: cronSchedule
     .optional()
     .describe(
-      "Schedule as a cron line of five fields, in UTC. etcd keeps its six hours, and the objects their hour. Default: every night between 02:41 and 03:17.",
+      "Schedule as a cron line of five fields, in UTC. etcd keeps its six hours, and the objects their hour. Default: every night, spread between 00:14 and 03:17.",
     ),
   retentionDays,
   verifyRuns,
+  uploadLimit,
   recipients: z
     .array(ageRecipient)
     .max(8)

@@ -1,6 +1,6 @@
 import { appsIn } from "../apps/resolved";
 import type { BucketSettings } from "../bucketSchema";
-import { daysPerMonth } from "../cron";
+import { daysPerMonth, nextDays } from "../cron";
 import { runsWorkloads } from "../planning/topology";
 import type { CoreSettings, Site } from "../schema";
 import type { ValidParts } from "../validParts";
@@ -35,18 +35,19 @@ export const repositoryPath = ({ prefix }: Pick<BucketSettings, "prefix">, name:
 /** Four hours after the backups. A schedule with several hours has one maintenance on each of its days. */
 export function maintenanceCron(cron: string): string {
   const [minute = "", hour = "", ...days] = cron.trim().split(/\s+/);
-  const time = /^\d+ \d+$/.test(`${minute} ${hour}`) ? [minute, (Number(hour) + 4) % 24] : [43, 7];
-  return [...time, ...days].join(" ");
+  if (!/^\d+ \d+$/.test(`${minute} ${hour}`)) return [43, 7, ...days].join(" ");
+  const later = Number(hour) + 4;
+  return [minute, later % 24, ...(later < 24 ? days : nextDays(days))].join(" ");
 }
 
-/** By default, the verification downloads all data once a month. It runs on each day with a backup. */
+/** By default, the verification downloads all data at most once a month. It runs on each day with a backup. */
 export const verifyRunsOf = ({
   cron = "0 0 * * *",
   verifyRuns,
 }: {
   readonly cron?: string | undefined;
   readonly verifyRuns?: number | undefined;
-}): number => verifyRuns ?? Math.max(1, Math.round(daysPerMonth(cron)));
+}): number => verifyRuns ?? Math.ceil(daysPerMonth(cron));
 
 /** The sites that have a backup server, as far as the stack file tells. With `hybrid:backup`, any claim has backups. */
 export function backupSites(

@@ -197,14 +197,17 @@ describe("the preview", () => {
   });
 
   test.each([
-    [{}, "once a month, 15 GiB if these are full"],
-    [{ cron: "0 5 * * 0" }, "1.1 times a month, 17 GiB if these are full"],
-    [{ cron: "0 */6 1,15 * *" }, "once a month, 15 GiB if these are full"],
-    [{ verifyRuns: 7 }, "4.3 times a month, 65 GiB if these are full"],
+    [{}, ["once", "15"]],
+    [{ cron: "0 5 * * 0" }, ["0.89 times", "14"]],
+    [{ cron: "0 */6 1,15 * *" }, ["once", "15"]],
+    [{ cron: "0 5 * 1 *" }, ["once", "15"]],
+    [{ verifyRuns: 7 }, ["4.4 times", "67"]],
+    [{ cron: "0 5 1 * *", verifyRuns: 256 }, ["0.0039 times", "1"]],
     [{ verifyRuns: 0 }, undefined],
   ])("states the download of the verification with %j", (keys, expected) => {
     const text = linesOf({ backup: { ...backup, ...keys } });
-    expect(/^verification: .* volumes (.*) \(verifyRuns\)$/m.exec(text)?.[1]).toBe(expected);
+    const lines = /^verification: .* volumes (.*) a month .*\n {2}at most (\d+) GiB/m;
+    expect(lines.exec(text)?.slice(1)).toEqual(expected);
   });
 
   test("names the one setting without a bucket", () => {

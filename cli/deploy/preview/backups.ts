@@ -52,11 +52,12 @@ function downloadLines(inventory: readonly DataEntry[], { appBackups }: Settings
   const verified = inventory.filter(({ backup }) => backup.by === "restic");
   if (appBackups === undefined || verified.length === 0 || appBackups.verifyRuns === 0) return [];
   const passes = daysPerMonth(appBackups.cron) / verifyRunsOf(appBackups);
-  const times = Number(passes.toFixed(1));
+  const times = Number(passes.toPrecision(2));
   const sizeGiB = verified.reduce((sum, entry) => sum + (entry.sizeGiB ?? 0), 0);
-  const size = sizeGiB > 0 ? `, ${Math.round(sizeGiB * times)} GiB if these are full` : "";
+  const size = `at most ${Math.ceil(sizeGiB * passes)} GiB by the sizes above, plus older versions and data without a size`;
   return [
-    `verification: downloads the backups of volumes ${times === 1 ? "once" : `${times} times`} a month${size} (verifyRuns)`,
+    `verification: downloads the backups of volumes ${times === 1 ? "once" : `${times} times`} a month (verifyRuns)`,
+    ...(sizeGiB > 0 ? [`  ${size}`] : []),
   ];
 }
 
