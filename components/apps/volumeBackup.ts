@@ -4,6 +4,7 @@ import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import { isStopped } from "../../config/apps/stopped";
+import { backupDeadlineSeconds, spreadCron } from "../../config/backups/schedule";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { App } from "../../config/planning/apps";
 import { clientPolicy, clientVariables } from "../backup/client";
@@ -20,9 +21,6 @@ type PodSpec = k8s.types.input.core.v1.PodSpec;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;
 
 export { backupLabel, clientSecret as backupSecret };
-
-/** The first upload of a large volume from home takes hours. */
-const deadlineSeconds = 23 * 3_600;
 
 /** Paths of the volumes that have a backup. */
 export const backedUpPaths = ({ volumes, skipBackup = [] }: App): readonly string[] =>
@@ -101,10 +99,10 @@ export function backupJob(app: App, settings: BucketSettings): CronJobSpec {
   const affinity = { ...affinityOf(app), ...(hasPod && besideApp) };
   // A restore suspends it until the files are complete, which no deployment may undo.
   const { suspend: _suspend, ...job } = snapshotJob(
-    settings.cron,
+    spreadCron(settings.cron, app.name),
     { ...spec, affinity },
     backupLabel,
-    deadlineSeconds,
+    backupDeadlineSeconds,
   );
   return job;
 }
@@ -116,7 +114,7 @@ export function restoreJob(app: App, settings: BucketSettings): CronJobSpec {
     settings.cron,
     { ...spec, affinity: affinityOf(app) },
     backupLabel,
-    deadlineSeconds,
+    backupDeadlineSeconds,
   );
   return { ...job, suspend: true };
 }

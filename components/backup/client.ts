@@ -4,6 +4,7 @@ import {
   serverName,
   serverPort,
 } from "../../config/backups/server";
+import { scriptFile } from "../../config/kubernetes/scriptFile";
 import { dns, podsOf, tcp } from "../../config/networkRules";
 import type { Site } from "../../config/schema";
 import { failedRequest } from "./bucketFaults";
@@ -64,12 +65,23 @@ has_repository() {
 }
 `;
 
+const lockHours = 2;
+
+/** The maintenance locks a repository while it deletes from it. */
+export const retryLock = `--retry-lock ${lockHours}h`;
+
+/** Defines `watched`, and puts each `restic backup` under it: it prints its progress, and fails after an hour without any. */
+export const watchedBackups: string = scriptFile(__dirname, "watch.sh", {
+  STALL_SECONDS: 3_600,
+  LOCK_SECONDS: lockHours * 3_600,
+});
+
 /**
  * The start of a script that writes: creates the repository, and removes the locks of interrupted runs. The server
  * turns a 404 of the bucket into an empty folder. So restic must not retry its first write: after the outage, that
  * would add a second key to an existing repository, which can hide the right one.
  */
-export const openRepository = `${hasRepository}
+export const openRepository = `${hasRepository}${watchedBackups}
 end_at_failed_key() { read -r pid; while read -r line; do echo "$line"; case $line in "Save(<key"*) kill "$pid" ;; esac; done; }
 create_repository() { { timeout 60 restic init --quiet 2>&1 & echo $!; } | end_at_failed_key; }
 has_repository || { created=$(create_repository); echo "$created"; has_repository; } || case $created in
@@ -99,6 +111,3 @@ done
 printf '%s\\n' "$answer" | grep -v '^\\[' | tail -n 3
 server_fails
 `;
-
-/** The maintenance locks a repository while it deletes from it. */
-export const retryLock = "--retry-lock 2h";

@@ -16,7 +16,8 @@ stored_snapshots() {
 }
 forget() {
   ids=$(sed -n "s/^$1 //p" expired)
-  [ -z "$ids" ] || { restic unlock && restic forget --quiet --retry-lock 30m --prune $ids; }
+  [ -z "$ids" ] || { restic unlock && restic forget --quiet --retry-lock "${LOCK_WAIT:-30m}" --prune $ids; } ||
+    { [ $? = 11 ] && echo "a backup is running, so a later run deletes the expired ones"; }
 }
 expire() {
   stored_snapshots >own.json || return

@@ -132,7 +132,7 @@ describe("the volume backup of an application", () => {
 
   it("reads the volumes every night on the node of the application", async () => {
     const [backup = {}] = await jobs();
-    expect(valueAt(backup, "spec", "schedule")).toBe("13 3 * * *");
+    expect(valueAt(backup, "spec", "schedule")).toMatch(/^\d+ [0-3] \* \* \*$/);
     expect(JSON.stringify(templateOf(backup)["affinity"])).toContain("podAffinity");
     const [container] = objectsAt(templateOf(backup), "containers");
     expect(objectsAt(container, "volumeMounts")).toContainEqual({

@@ -3,6 +3,7 @@ import { jobs } from "../../../catalog/containers";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
 import { bucketJobName, bucketRepository } from "../../../config/backups/buckets";
+import { backupDeadlineSeconds, spreadCron } from "../../../config/backups/schedule";
 import type { Site } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { snapshotJob } from "../../platform/snapshotJob";
@@ -30,7 +31,6 @@ export interface BucketBackup {
 
 /** The kubelet evicts pods when 15 % of a node's disk are left. */
 const nodeSparePercent = 20;
-const deadlineSeconds = 23 * 3_600;
 const user = 1_000;
 
 /** The nightly backup of the buckets of one owner, and the template of their restore. */
@@ -102,5 +102,5 @@ export function bucketJob(backup: BucketBackup): k8s.types.input.batch.v1.CronJo
         : { name: "staging", persistentVolumeClaim: { claimName: stagingClaim } },
     ],
   };
-  return snapshotJob(backup.cron, pod, backupLabel, deadlineSeconds);
+  return snapshotJob(spreadCron(backup.cron, secret), pod, backupLabel, backupDeadlineSeconds);
 }

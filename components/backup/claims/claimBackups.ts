@@ -4,6 +4,7 @@ import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
 import { claimsJobName } from "../../../config/backups/claims";
 import { reportsConfigMap } from "../../../config/backups/reports";
+import { spreadCron } from "../../../config/backups/schedule";
 import { backupNamespace, backupSites } from "../../../config/backups/server";
 import type { PlannedObject } from "../../../config/features/plan";
 import type { Settings, Site } from "../../../config/schema";
@@ -52,7 +53,7 @@ function cronJob(settings: Settings, site: Site, cron: string): PlannedObject {
     ],
     volumes: [{ name: "tmp", emptyDir: {} }],
   };
-  const spec = snapshotJob(cron, pod, jobLabels, deadlineSeconds);
+  const spec = snapshotJob(spreadCron(cron, claimsJobName(site)), pod, jobLabels, deadlineSeconds);
   // Each attempt backs up all claims again.
   const jobTemplate = { spec: { ...(spec.jobTemplate as { spec: object }).spec, backoffLimit: 1 } };
   const metadata = { name: claimsJobName(site), namespace: backupNamespace };

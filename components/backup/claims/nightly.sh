@@ -2,9 +2,10 @@
 #
 # api <method> <path> [<type of the body on the input>]: prints the answer, or fails and prints the refusal.
 # admit <namespace>: gives it its login. A patch that creates is the only way to limit the right to one name.
-# run_pod <namespace> <item>: returns the exit code of the pod, and prints why it failed.
+# follow <path of a pod>: returns its exit code, and prints why it failed. One that outlasts the wait goes on alone.
+# run_pod <namespace> <item>: the same for a new pod, which starts after that of an earlier run.
 # report <item> <reason for a failure>: records the result, and prints it.
-# tidy: deletes the pods that a killed run has left, and stops the reports of what is gone from counting as failures.
+# tidy: deletes the pods that an earlier run has left, and stops the reports of what is gone from counting as failures.
 
 set -uo pipefail
 __CREDENTIAL_FUNCTIONS__
@@ -30,30 +31,47 @@ admit() {
     data: {__LOGIN_KEY__: (env.LOGIN | @base64), __PASSWORD_KEY__: (env.PASSWORD | @base64)}}' |
     api PATCH "namespaces/$1/secrets/__CLIENT_NAME__" apply-patch+yaml) || { echo "$answer"; return 1; }
 }
-run_pod() {
-  local pod path mark phase code reason started=$SECONDS
-  pod=$(jq "$POD_PROGRAM" <<<"$2" | api POST "namespaces/$1/pods" json) || { echo "$pod"; return 1; }
-  path=namespaces/$1/pods/$(jq -r .metadata.name <<<"$pod")
-  mark=$(mktemp -p pods) && echo "$path" >"$mark"
+follow() {
+  local pod phase code reason started=$SECONDS heard=$SECONDS
   while :; do
     sleep $((SECONDS - started < 60 ? 2 : 15))
-    pod=$(api GET "$path") || { code=1 reason=$pod; break; }
+    pod=$(api GET "$1") || {
+      code=1 reason=$pod
+      [[ $pod != *"not found"* ]] && ((SECONDS - heard < __SILENCE_SECONDS__)) && continue
+      break
+    }
     { read -r phase; read -r code; reason=$(cat); } < <(jq -r '
 [.status | .initContainerStatuses[]?, .containerStatuses[]? | .state] as $states
 | ([$states[].terminated | select((.exitCode // 0) != 0)][0]) as $failed
-| .status.phase, $failed.exitCode // 1,
+| if .status.phase == "Running" and any(.status.conditions[]?; .type == "Ready" and .status == "False") then "Silent" else .status.phase end,
+  $failed.exitCode // 1,
   .status.message // $failed.message // ([$states[].waiting.message | strings][0])
     // ([.status.conditions[]? | select(.type == "PodScheduled").message | strings][0]) // $failed.reason // "it cannot mount the volume, or pull its image"' <<<"$pod")
     case $phase in
       Succeeded) code=0 reason=; break ;;
       Failed) break ;;
       Pending) ((SECONDS - started < __START_SECONDS__)) || { reason="its pod does not start: $reason"; break; } ;;
+      Running) heard=$SECONDS; ((SECONDS < __WAIT_SECONDS__)) || return __GOES_ON_CODE__ ;;
     esac
-    ((SECONDS - started < __SILENCE_SECONDS__)) || { code=1 reason="its node does not answer"; break; }
+    ((SECONDS - heard < __SILENCE_SECONDS__)) || { code=1 reason="its node does not answer"; break; }
   done
-  api DELETE "$path" >/dev/null; rm "$mark"
   echo "$reason"
   return "$code"
+}
+run_pod() {
+  local pod path mark code
+  for pod in $(jq -r --argjson item "$2" '.items[] | select(.status.phase == "Running").metadata
+    | select(.labels["__CLIENT_LABEL__"] and .ownerReferences[0].uid == $item.claim.uid and .deletionTimestamp == null).name' pods.json); do
+    follow "namespaces/$1/pods/$pod" >/dev/null
+    [ $? != __GOES_ON_CODE__ ] || return __GOES_ON_CODE__
+  done
+  pod=$(jq "$POD_PROGRAM" <<<"$2" | api POST "namespaces/$1/pods" json) || { echo "$pod"; return 1; }
+  path=namespaces/$1/pods/$(jq -r .metadata.name <<<"$pod")
+  mark=$(mktemp -p pods) && echo "$path" >"$mark"
+  follow "$path"; code=$?
+  [ $code = __GOES_ON_CODE__ ] || api DELETE "$path" >/dev/null
+  rm "$mark"
+  return $code
 }
 report() {
   local entry
@@ -75,14 +93,19 @@ back_up() {
         item=$(jq -c ". + {user: ${BASH_REMATCH[1]}, group: ${BASH_REMATCH[2]}}" <<<"$item")
         reason=$(run_pod "$1" "$item"); code=$?
       fi
+      if [ $code = __GOES_ON_CODE__ ]; then
+        echo "$1/$(jq -r .name <<<"$item"): its backup goes on. 'hybrid status' shows the progress"
+        [ -z "${ONLY:-}" ] || touch failed
+        continue
+      fi
       [ $code = 0 ] || reason=${reason:-exit code $code}
     fi
     report "$item" "$reason"
   done < <(jq -c --arg name "$1" '.[] | select(.namespace == $name)' items.json)
 }
 tidy() {
-  jq -r '.items[].metadata | select(.labels["__CLIENT_LABEL__"] != null and .ownerReferences[0].kind != "Job"
-    and now - (.creationTimestamp | fromdate) > __DEADLINE_SECONDS__) | "namespaces/\(.namespace)/pods/\(.name)"' pods.json |
+  jq -r '.items[] | select(.status.phase != "Running").metadata | select(.labels["__CLIENT_LABEL__"] != null and .ownerReferences[0].kind != "Job"
+    and now - (.creationTimestamp | fromdate) > __WAIT_SECONDS__) | "namespaces/\(.namespace)/pods/\(.name)"' pods.json |
     while read -r path; do api DELETE "$path" >/dev/null; done
   jq --slurpfile found found.json '{data: (.data // {} | with_entries(select(.key | IN($found[0][].key) | not)
     | .value = (.value | fromjson? // {} | del(.error) + {isGone: true} | tojson)))}' reports.json |

@@ -4,7 +4,7 @@ import { fieldManager } from "../../../config/fieldManager";
 import { scriptFile } from "../../../config/kubernetes/scriptFile";
 import { credentialFunctions } from "../credentials";
 import { admittedConfigMap, clientSecret } from "../names";
-import { claimClientLabel, claimClientName, podDeadlineSeconds } from "./pods";
+import { claimClientLabel, claimClientName } from "./pods";
 import { otherUserCode } from "./podScripts";
 
 const startSeconds = 600;
@@ -25,8 +25,10 @@ export const nightlyScript: string = scriptFile(__dirname, "nightly.sh", {
   LOGIN_KEY: clientSecret.login,
   PASSWORD_KEY: clientSecret.password,
   START_SECONDS: startSeconds,
-  DEADLINE_SECONDS: podDeadlineSeconds,
-  SILENCE_SECONDS: podDeadlineSeconds + startSeconds,
+  // The job ends before the next night, so that a long backup holds back no other claim.
+  WAIT_SECONDS: 20 * 3_600,
+  SILENCE_SECONDS: 3_600,
+  GOES_ON_CODE: 176,
   OTHER_USER_CODE: otherUserCode,
   PARALLEL_NAMESPACES: 3,
 }).trimEnd();

@@ -2,6 +2,7 @@ import { jobs } from "../../../catalog/containers";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
 import { scratchGiB } from "../../../config/backups/claims";
+import { backupDeadlineSeconds } from "../../../config/backups/schedule";
 import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
 import type { Site } from "../../../config/schema";
 import { clientVariables } from "../client";
@@ -15,9 +16,6 @@ import { claimBackupScript, claimPath, databaseBackupScript } from "./podScripts
 export const claimClientName = "hybrid-backup-claims";
 
 export const claimClientLabel = { "hybrid.cluster/claim-backup": "true" } as const;
-
-/** The first upload of a large volume from home takes hours. The next run continues it. */
-export const podDeadlineSeconds = 20 * 3_600;
 
 /** Lets root read the files of all users. The Pod Security Standard `baseline` allows it. */
 export const readsAll = "DAC_OVERRIDE";
@@ -55,9 +53,9 @@ const pod = <Spec extends object>(isRoot: boolean, spec: Spec, volumes: readonly
   metadata: { labels: { ...backupLabel, ...claimClientLabel } },
   spec: {
     restartPolicy: "Never",
-    activeDeadlineSeconds: podDeadlineSeconds,
-    // The shell ignores SIGTERM.
-    terminationGracePeriodSeconds: 1,
+    activeDeadlineSeconds: backupDeadlineSeconds,
+    // For restic to remove its lock.
+    terminationGracePeriodSeconds: 10,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext: {

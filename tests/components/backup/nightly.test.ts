@@ -7,6 +7,7 @@ import path from "node:path";
 import { text } from "node:stream/consumers";
 import { nightlyScript } from "../../../components/backup/claims/nightlyScript";
 import { otherUserCode } from "../../../components/backup/claims/podScripts";
+import { claimClientLabel } from "../../../components/backup/claims/pods";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
 import { clientCredentials } from "../../../components/backup/credentials";
 import { reportsOf } from "../../../config/backups/reports";
@@ -35,6 +36,8 @@ const ended = (exitCode: number, message: string): Json => ({
   },
 });
 
+type Answer = (method: string, url: string, body: Json) => readonly [number, Json];
+
 function stub() {
   const state = {
     reports: {
@@ -43,12 +46,12 @@ function stub() {
     secrets: new Map<string, Json>(),
     pods: new Map<string, Json>(),
   };
-  const answer = (method: string, url: string, body: Json): readonly [number, Json] => {
+  const answer: Answer = (method, url, body) => {
     const [resource = "", namespace = "", kind = "", name = ""] = url.split(/[/?]/).slice(3);
     if (resource === "persistentvolumeclaims") {
       const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
       const claim = (one: string) => ({
-        metadata: { namespace: one, name: "data" },
+        metadata: { namespace: one, name: "data", uid: one },
         spec,
         status: { phase: "Bound" },
       });
@@ -74,8 +77,8 @@ function stub() {
   return { state, answer };
 }
 
-it("backs up the other claims when one fails, reports each, and leaves no pod", async () => {
-  const { state, answer } = stub();
+/** Each pause takes `PAUSE` seconds of the script's clock. */
+async function runNightly(answer: Answer, variables: Readonly<Record<string, string>> = {}) {
   const tls = await selfSigned({ subject: "CN=api", names: ["127.0.0.1"] });
   const server = createServer(
     { cert: tls.certificatePem, key: tls.privateKeyPem },
@@ -105,12 +108,18 @@ it("backs up the other claims when one fails, reports each, and leaves no pod", 
     PODS: JSON.stringify(podTemplates("home")),
     SEARCH_PROGRAM: searchProgram,
     POD_PROGRAM: podProgram,
+    ...variables,
   };
-  const script = `sleep() { :; }\n${nightlyScript.replace(/^account=.*/m, 'account="$TMPDIR"')}`;
-  const { code, output } = await run("bash", ["-c", script], { env }).finally(() => {
+  const script = `sleep() { ((SECONDS += PAUSE)); }\n${nightlyScript.replace(/^account=.*/m, 'account="$TMPDIR"')}`;
+  return run("bash", ["-c", script], { env }).finally(() => {
     server.close();
     rmSync(directory, { recursive: true });
   });
+}
+
+it("backs up the other claims when one fails, reports each, and leaves no pod", async () => {
+  const { state, answer } = stub();
+  const { code, output } = await runNightly(answer);
   expect(output.trim().split("\n").sort()).toEqual([
     "claim broken/data: first; second [2J",
     "claim full/data: exceeded quota",
@@ -130,4 +139,70 @@ it("backs up the other claims when one fails, reports each, and leaves no pod", 
   expect(atob(textAt(state.secrets.get("idle"), "data", "login"))).toBe(
     clientCredentials("key", "idle").login,
   );
+});
+
+describe("a backup of several days", () => {
+  const key = "volumes.idle.data";
+  const running = (status = "True"): Json => ({
+    status: { phase: "Running", conditions: [{ type: "Ready", status }] },
+  });
+  const succeeded = { status: { phase: "Succeeded" } };
+
+  /** @param looks the answers for the pods of `idle`; the last one repeats */
+  async function night(looks: readonly Json[], variables: object, pods: readonly Json[] = []) {
+    const { state, answer } = stub();
+    const calls: string[] = [];
+    const { code, output } = await runNightly(
+      (method, url, body) => {
+        if (url.startsWith("/api/v1/pods")) return [200, { items: pods }];
+        if (!url.includes("/idle/pods")) return answer(method, url, body);
+        const look = looks[calls.filter((one) => one === "GET").length] ?? looks.at(-1) ?? {};
+        calls.push(method);
+        if (method !== "GET") return answer(method, url, body);
+        return typeof look === "string" ? [403, { message: look }] : [200, look];
+      },
+      { PAUSE: String(7 * 3_600), ...variables },
+    );
+    const report = reportsOf(state.reports).find(({ owner }) => owner === "idle");
+    return { code, output, report, changes: calls.filter((one) => one !== "GET") };
+  }
+
+  const left = mergeJson(running(), {
+    metadata: {
+      namespace: "idle",
+      name: "left",
+      labels: claimClientLabel,
+      creationTimestamp: "2020-01-01T00:00:00Z",
+      ownerReferences: [{ kind: "PersistentVolumeClaim", uid: "idle" }],
+    },
+  });
+
+  it("goes on after the job, which a command does not take for a backup", async () => {
+    const { code, output, report, changes } = await night([running()], { ONLY: key });
+    expect([code, report, changes]).toEqual([1, undefined, ["POST"]]);
+    expect(output).toContain("idle/data: its backup goes on");
+  });
+
+  it("gets no second pod in the next night, and holds back no other claim", async () => {
+    const { output, report, changes } = await night([running()], {}, [left]);
+    expect([report, changes]).toEqual([undefined, []]);
+    expect(output).toContain("claim full/data");
+  });
+
+  it("is followed by a new backup when it ends", async () => {
+    const { code, changes } = await night([running(), succeeded], { ONLY: key }, [left]);
+    expect([code, changes]).toEqual([0, ["POST", "DELETE"]]);
+  });
+
+  it.each([
+    [["no answer", "no answer", succeeded], undefined],
+    [["no answer"], "no answer"],
+    [['pods "pod" not found', succeeded], 'pods "pod" not found'],
+    [[running("False")], "its node does not answer"],
+  ])("after %j, has the error %s", async (looks, error) => {
+    const { report } = await night(looks, { ONLY: key, PAUSE: "1000" });
+    expect(report).toEqual(
+      expect.objectContaining(error ? { error } : { lastSuccess: expect.any(String) as string }),
+    );
+  });
 });
