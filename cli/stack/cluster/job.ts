@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { isNotFound } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
+import { backupDeadlineSeconds } from "../../../config/backups/schedule";
 import {
   type Json,
   type JsonObject,
@@ -15,7 +16,7 @@ import { messageOf } from "../../../config/messageOf";
 import { printable } from "../../base/terminal/printable";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Application } from "./application";
-import { conditionOf, isActive, nameOf, nodeNameOf } from "./objects";
+import { conditionOf, controllerOf, isActive, nameOf, nodeNameOf } from "./objects";
 
 /** One run of restic in the cluster. */
 export interface JobStep {
@@ -64,12 +65,12 @@ function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
   const pod = objectAt(jobSpec(template), "template");
   const unused = claimsOfCronJob(template).filter((claim) => !claims.includes(claim));
   const isUsed = (volume: Json): boolean => !unused.includes(textAt(volume, "name"));
-  const values = { ...variables, RESTIC_PROGRESS_FPS: "0.1" };
+  const values = { RESTIC_PROGRESS_FPS: "0.1", ...variables };
   const spec = {
     ...objectAt(pod, "spec"),
     affinity,
-    // The shell ignores SIGTERM.
-    terminationGracePeriodSeconds: 1,
+    // A backup removes its lock at SIGTERM. The shell of a restore ignores that signal.
+    terminationGracePeriodSeconds: script === undefined ? 10 : 1,
     volumes: objectsAt(pod, "spec", "volumes").filter(isUsed),
     initContainers: objectsAt(pod, "spec", "initContainers").map((container) => ({
       ...container,
@@ -139,12 +140,15 @@ async function watch(
     const [succeeded, failed] = ["succeeded", "failed"].map((key) => numberAt(job, "status", key));
     const [pod] = await app.pods(`batch.kubernetes.io/job-name=${name}`);
     const path = app.path("core", `pods/${nameOf(pod)}/log`);
-    const log = await cluster
-      .askText({ method: "GET", path, query: { container: failedContainer(pod) } })
-      .catch((error: unknown) => {
-        if (succeeded && step.results !== undefined) throw error;
-        return "";
-      });
+    // The log of a backup grows for days.
+    const query = {
+      container: failedContainer(pod),
+      tailLines: succeeded || failed ? undefined : "200",
+    };
+    const log = await cluster.askText({ method: "GET", path, query }).catch((error: unknown) => {
+      if (succeeded && step.results !== undefined) throw error;
+      return "";
+    });
     const lines = log.split("\n").slice(0, -1);
     for (const line of [obstacleOf(pod), ...lines]) {
       if (!printed.has(line) && !isResult(line)) app.log(`  ${printable(line)}`);
@@ -176,6 +180,46 @@ async function watch(
 }
 
 /**
+ * Two backups at once would upload the same data, so this waits for the Jobs of the CronJob that run. It deletes one
+ * whose pod has found no node: that holds back the schedule, and may have an outdated template.
+ */
+async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> {
+  for (const job of await app.cluster.list(app.path("batch", "jobs"))) {
+    if (textAt(controllerOf(job), "name") !== nameOf(step.template)) continue;
+    const name = nameOf(job);
+    const pod =
+      numberAt(job, "status", "active") > 0 &&
+      (await app.pods(`batch.kubernetes.io/job-name=${name}`)).find(isActive);
+    if (!pod) continue;
+    if (nodeNameOf(pod) === "") {
+      await app.cluster.remove(app.path("batch", `jobs/${name}`), {
+        propagationPolicy: "Background",
+      });
+    } else if (hasStarted(pod)) {
+      app.log(
+        `  waiting for the running Job ${name}. To end it: kubectl -n ${app.name} delete job ${name}`,
+      );
+      await watch(app, step, name).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
+    }
+  }
+}
+
+/** A CronJob starts no Job while its status lists one. A role without this right only risks a second upload. */
+async function holdSchedule(app: Application, { template }: JobStep, job: Json): Promise<void> {
+  const active = {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    namespace: app.name,
+    name: nameOf(job),
+    uid: textAt(job, "metadata", "uid"),
+  };
+  const path = app.path("batch", `cronjobs/${nameOf(template)}/status`);
+  await app.cluster.patch(path, { status: { active: [active] } }).catch(() => undefined);
+}
+
+/**
  * Runs a step to its end, and prints its log meanwhile. Ctrl-C ends its pod, and an error of the connection does not.
  *
  * @returns the lines that match `results`
@@ -186,6 +230,10 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   interruption.throwIfAborted();
   await app.cluster.announce();
   app.log(`${step.title} …`);
+  const isLong =
+    step.script === undefined &&
+    numberAt(jobSpec(step.template), "activeDeadlineSeconds") === backupDeadlineSeconds;
+  if (isLong) await awaitEarlierJobs(app, step);
   // Ctrl-C can come before the response that would have the name.
   const name = `${nameOf(step.template)}-${randomBytes(4).toString("hex")}`;
   const job = jobOf(step, name, await affinityOf(app, step));
@@ -195,8 +243,9 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   let isCreated = false;
   const result = await app.cluster
     .create(app.path("batch", "jobs"), job)
-    .then(() => {
+    .then(async (created) => {
       isCreated = true;
+      if (isLong) await holdSchedule(app, step, created);
       return watch(app, step, name);
     })
     .catch(async (error: unknown) => {

@@ -374,7 +374,7 @@ describe("the volumes of an application", () => {
     await expect((await volumesIn(cluster)).backUp(ignore)).rejects.toThrow(
       "has not started after 300 s",
     );
-    expect(cluster.api.changes).toEqual(
+    expect(cluster.api.changes.filter((one) => one.includes(" jobs/"))).toEqual(
       ["POST", "DELETE"].map((verb): unknown => expect.stringMatching(`^${verb} jobs/backup-`)),
     );
   });
