@@ -177,6 +177,13 @@ function quorumAlerts(core: CoreSettings): readonly Alert[] {
 const lastSuccess = (selector: string, by = "namespace"): string =>
   `max by (${by}) (kube_cronjob_status_last_successful_time{${selector}} or kube_cronjob_created{${selector}})`;
 
+const backupRuns = 'kube_pod_container_status_running{container=~"restic|claims"}';
+
+/** restic fails after an hour without movement, so a pod that runs for longer moves data. It has its CronJob's name. */
+const lastUnlessRunning = (selector: string, by = "namespace"): string =>
+  `max by (${by}) (${lastSuccess(selector, "namespace, cronjob")} unless on (namespace, cronjob)
+    label_replace(${backupRuns} == 1 and ${backupRuns} offset 90m == 1, "cronjob", "$1", "pod", "(.+)-[^-]+-[^-]+"))`;
+
 const lastGaleraBackup = lastSuccess('namespace="dns",cronjob="galera-backup"');
 
 function backupAlerts(core: CoreSettings): readonly Alert[] {
@@ -187,7 +194,7 @@ function backupAlerts(core: CoreSettings): readonly Alert[] {
     ["the DNS database", lastGaleraBackup, hasGalera(core) ? core.dns.backup : undefined],
     [
       "the volumes of {{ $labels.namespace }}",
-      lastSuccess(`namespace=~"${apps}",cronjob="backup"`),
+      lastUnlessRunning(`namespace=~"${apps}",cronjob="backup"`),
       core.appBackups,
     ],
     [
@@ -197,12 +204,12 @@ function backupAlerts(core: CoreSettings): readonly Alert[] {
     ],
     [
       "every claim of the job {{ $labels.cronjob }}",
-      lastSuccess(`namespace="${backupNamespace}",cronjob=~"claims-.+"`, "cronjob"),
+      lastUnlessRunning(`namespace="${backupNamespace}",cronjob=~"claims-.+"`, "cronjob"),
       core.backup && core.appBackups,
     ],
     [
       "every bucket of the job {{ $labels.cronjob }}",
-      lastSuccess(`namespace="${bucketsNamespace}",cronjob=~"backup-.+"`, "cronjob"),
+      lastUnlessRunning(`namespace="${bucketsNamespace}",cronjob=~"backup-.+"`, "cronjob"),
       core.backup && core.appBackups,
     ],
   ] as const;

@@ -9,6 +9,7 @@ import { consistency } from "./consistency";
 import { damage } from "./damage";
 import { isolation } from "./isolation";
 import { resticProgram } from "./kubelet";
+import { besideOthers, slowLine, stall } from "./longBackups";
 import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
 import { kindsOfDamage, stepsOfRepair } from "./repairs";
@@ -113,12 +114,15 @@ export const drills = [
   isolation,
   damage,
   consistency,
+  stall,
   ...(options.soak ? [interruptions] : []),
 ];
 
 /** Those of `--long`, which `make test-clusters` runs. */
 export const longDrills = [
   successors,
+  slowLine,
+  besideOthers,
   secondKey,
   loneKey,
   noAnswer,

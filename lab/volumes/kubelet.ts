@@ -35,7 +35,7 @@ const node = {
 };
 
 /** The files of the programs of each image that really runs. The applications' image has only BusyBox. */
-const programsOf = (image: string): Readonly<Record<string, string>> =>
+export const programsOf = (image: string): Readonly<Record<string, string>> =>
   ({
     [images.restic]: { restic: programOf(resticProgram), jq: "/usr/bin/jq" },
     [images.rclone]: { rclone: rcloneProgram },

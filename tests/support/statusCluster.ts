@@ -28,7 +28,7 @@ export class StatusCluster implements ClusterReader {
   public readonly requests: string[] = [];
   /** By the name of a pod. */
   public readonly logs = new Map<string, string>();
-  /** Lists that fail with this status. */
+  /** Lists and logs that fail with this status. */
   public readonly refused = new Map<string, number>();
   /** Values of a Secret in every namespace. */
   public secrets: Readonly<Record<string, string>> = {};
@@ -114,14 +114,18 @@ export class StatusCluster implements ClusterReader {
 
   public askText({ path }: { readonly path: string }): Promise<string> {
     this.requests.push(path);
+    const status = this.refused.get(path);
+    if (status !== undefined) return Promise.reject(new ApiError(status, "", "it is forbidden"));
     return Promise.resolve(this.logs.get(textAt(path.split("/").at(-2))) ?? "");
   }
 
   /** Serves the lists through an API server with the mark of the stack `main`. */
   public async serve(options?: FakeClusterOptions): Promise<FakeCluster> {
     const fake = await FakeCluster.start(options);
-    fake.answer = (request) =>
-      request.path.includes("/kube-public/") ? undefined : this.ask(request);
+    fake.answer = (request) => {
+      if (request.path.includes("/kube-public/")) return undefined;
+      return request.path.endsWith("/log") ? this.askText(request) : this.ask(request);
+    };
     return fake;
   }
 }

@@ -8,7 +8,7 @@ import { lastEndOf } from "../../backups/server/maintenance";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import { checkMaintenance } from "./backupMaintenance";
 import { deployedCluster } from "./deployedCluster";
-import { checkCronJob, checkOtherBackups } from "./otherBackups";
+import { checkCronJob, checkOtherBackups, runningKeys, underWay } from "./otherBackups";
 
 /** Reads the Jobs, not the bucket: a failed run can also have written a snapshot. */
 export async function checkAppBackup(
@@ -42,20 +42,24 @@ export const appBackups: Check = {
     const connection = await deployedCluster(context);
     const notDeployed = (name: string): Finding => ok(name, "its backup is not deployed yet");
     if (connection === undefined) return names.map(notDeployed);
+    // The checks below report a cluster that cannot be read.
+    const running = await runningKeys(connection).catch((): readonly string[] => []);
     const findings = await Promise.all([
-      ...names.map((name) =>
-        checkAppBackup(connection, name, now).catch((error: unknown) =>
-          isNotFound(error)
-            ? notDeployed(name)
-            : unknown(name, messageOf(error), `kubectl -n ${name} get jobs`),
-        ),
+      ...names.map(async (name) =>
+        running.includes(`${name}/backup`)
+          ? ok(name, underWay)
+          : checkAppBackup(connection, name, now).catch((error: unknown) =>
+              isNotFound(error)
+                ? notDeployed(name)
+                : unknown(name, messageOf(error), `kubectl -n ${name} get jobs`),
+            ),
       ),
       checkMaintenance(connection, now).catch((error: unknown) =>
         unknown("verification", messageOf(error), `kubectl -n ${backupNamespace} get jobs`),
       ),
       settings.backup === undefined
         ? []
-        : checkOtherBackups(connection, now).catch((error: unknown) =>
+        : checkOtherBackups(connection, now, running).catch((error: unknown) =>
             unknown("claims and buckets", messageOf(error), "hybrid status"),
           ),
     ]);

@@ -1,3 +1,4 @@
+import { backupLabel } from "../../../components/backup/names";
 import { ownerLabel } from "../../../config/backups/buckets";
 import { claimsJobName } from "../../../config/backups/claims";
 import { type Report, reportsOf, reportsPath } from "../../../config/backups/reports";
@@ -7,8 +8,9 @@ import { namespace as bucketsNamespace } from "../../../features/buckets/request
 import { maximumAgeHours } from "../../backups/age";
 import { printable } from "../../base/terminal/printable";
 import type { Cluster } from "../../stack/cluster/cluster";
-import { nameOf } from "../../stack/cluster/objects";
+import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import { type Finding, ok, problem } from "../checks/check";
+import { claimKey, runningBackups } from "../runningBackups";
 
 /* The backups that only `hybrid:backup` takes: buckets, and the claims that no application declares. */
 
@@ -19,6 +21,18 @@ const limitOf = (cronJob: Json, now: Date): number =>
   maximumAgeHours(textAt(cronJob, "spec", "schedule"), now) ?? 0;
 
 const ageText = (hours: number): string => `the newest backup is ${hours.toFixed(1)} hours old`;
+
+export const underWay = "a backup is running. 'hybrid status' shows its progress";
+
+/** The keys of the backups that are under way. They are neither failed nor too old. */
+export async function runningKeys(cluster: Cluster): Promise<readonly string[]> {
+  const labelSelector = Object.keys(backupLabel).join();
+  const [pods, jobs] = await Promise.all([
+    cluster.list("/api/v1/pods", { labelSelector }),
+    cluster.list("/apis/batch/v1/jobs"),
+  ]);
+  return (await runningBackups(cluster, { pods, jobs })).map(({ key }) => key);
+}
 
 /** Judges the age of a CronJob's newest backup, whose time is "" if there is none. */
 export function checkCronJob(
@@ -43,7 +57,11 @@ function checkReport(report: Report, limit: number, now: Date): readonly Finding
 }
 
 /** Reports each claim, and the buckets of each owner, without a recent backup. */
-export async function checkOtherBackups(cluster: Cluster, now: Date): Promise<readonly Finding[]> {
+export async function checkOtherBackups(
+  cluster: Cluster,
+  now: Date,
+  running: readonly string[] = [],
+): Promise<readonly Finding[]> {
   const cronJobsIn = (namespace: string): Promise<readonly Json[]> =>
     cluster.findAll(`/apis/batch/v1/namespaces/${namespace}/cronjobs`);
   const [ofServer, ofBuckets, reports] = await Promise.all([
@@ -57,7 +75,11 @@ export async function checkOtherBackups(cluster: Cluster, now: Date): Promise<re
   const faults = claimJobs
     .slice(0, 1)
     .flatMap((job) =>
-      reportsOf(reports).flatMap((one) => checkReport(one, limitOf(job, now), now)),
+      reportsOf(reports).flatMap((one) =>
+        running.includes(claimKey(one))
+          ? ok(`${one.owner}/${one.name}`, underWay)
+          : checkReport(one, limitOf(job, now), now),
+      ),
     );
   // One claim that fails makes its whole job fail.
   const claims =
@@ -71,6 +93,7 @@ export async function checkOtherBackups(cluster: Cluster, now: Date): Promise<re
   const buckets = ofBuckets.flatMap((job) => {
     const owner = textAt(job, "metadata", "labels", ownerLabel);
     if (owner === "") return [];
+    if (running.includes(qualifiedName(job))) return ok(`buckets of ${owner}`, underWay);
     return checkCronJob(job, `buckets of ${owner}`, `hybrid backup ${owner}`, now);
   });
   return [...claims, ...buckets];

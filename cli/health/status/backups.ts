@@ -17,6 +17,7 @@ import {
   namespaceOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
+import { claimKey, type RunningBackup } from "../runningBackups";
 import type { StatusContext } from "./context";
 import { platformParts } from "./platformParts";
 import {
@@ -33,6 +34,8 @@ import type { Snapshot } from "./snapshot";
 interface Found extends Omit<BackupStatus, "ageSeconds"> {
   /** Its name for `hybrid backup`: a namespace, or a part of the platform. */
   readonly owner: string;
+  /** That of its `RunningBackup`. */
+  readonly key?: string;
 }
 
 /** The owners of the platform's CronJobs, by `<namespace>/<name>`. */
@@ -90,7 +93,7 @@ function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[
   const state = latest(ends("Failed")) > time ? "failed" : isOld ? "overdue" : "ok";
   // A maintenance that succeeds is no backup.
   if (subject.kind === maintenanceName && state === "ok") return [];
-  return [{ ...subject, state, ...(time && { time }) }];
+  return [{ ...subject, key: qualifiedName(cronJob), state, ...(time && { time }) }];
 }
 
 /** One CronJob backs up the claims of many namespaces, and reports the result for each. */
@@ -106,7 +109,14 @@ function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
       const isOld =
         time !== undefined && cluster.secondsSince(time) > limitSeconds(cron, cluster.time);
       const state = error === undefined ? (isOld ? "overdue" : "ok") : "failed";
-      return { owner, kind, name, state, ...(time && { time }) };
+      return {
+        owner,
+        kind,
+        name,
+        key: claimKey({ owner, kind, name }),
+        state,
+        ...(time && { time }),
+      };
     });
 }
 
@@ -159,23 +169,41 @@ function byRow(
 ): ReadonlyMap<string, readonly Found[]> {
   const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
   const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
-  return groupBy(all, ({ owner, state }) => {
+  return groupBy(all, ({ owner, state, progress }) => {
     if (rows.has(owner) || isOfTenant(cluster, owner)) return owner;
     if (owner === "etcd") return "kubernetes";
     if (owner === "objects") return backupNamespace;
     const part = parts.find(({ namespaces }) => namespaces.includes(owner));
-    return part?.name ?? (["failed", "overdue"].includes(state) ? backupNamespace : owner);
+    return (
+      part?.name ?? (progress || ["failed", "overdue"].includes(state) ? backupNamespace : owner)
+    );
   });
 }
 
-/** Adds the backups to the rows. One that has failed or is overdue is a problem. */
-export function withBackups(context: StatusContext, report: Report): Report {
+/** A claim has no report before the end of its first backup. */
+function withProgress(all: readonly Found[], running: readonly RunningBackup[]): readonly Found[] {
+  const first = running.flatMap(({ key, claim }): readonly Found[] =>
+    claim && !all.some((one) => one.key === key) ? [{ ...claim, key, state: "ok" }] : [],
+  );
+  return [...all, ...first].map((one) => {
+    const { progress } = running.find(({ key }) => key === one.key) ?? {};
+    return progress ? { ...one, progress, state: one.state === "ok" ? "ok" : "running" } : one;
+  });
+}
+
+/** Adds the backups to the rows. One that has failed or is overdue is a problem, unless the next one is under way. */
+export function withBackups(
+  context: StatusContext,
+  report: Report,
+  running: readonly RunningBackup[],
+): Report {
   const { cluster } = context;
-  const found = byRow(context, report, [
+  const all = [
     ...cluster.lists.cronJobs.flatMap((one) => ofCronJob(context, one)),
     ...ofDatabases(context),
     ...ofReports(context),
-  ]);
+  ];
+  const found = byRow(context, report, withProgress(all, running));
   const add = (service: ServiceStatus): ServiceStatus => {
     const own = found.get(service.name);
     if (own === undefined) return service;
@@ -184,10 +212,11 @@ export function withBackups(context: StatusContext, report: Report): Report {
       ...service,
       state: problems.length > 0 ? worstOf([service.state, "degraded"]) : service.state,
       problems: [...service.problems, ...problems],
-      backups: own.map(({ kind, name, state, time }) => ({
+      backups: own.map(({ kind, name, state, time, progress }) => ({
         kind,
         ...(name !== undefined && { name }),
         state,
+        ...(progress && { progress }),
         ...(time !== undefined && {
           time,
           ageSeconds: Math.max(0, Math.floor(cluster.secondsSince(time))),

@@ -1,5 +1,6 @@
 import type { Wanted } from "../../stack/wantedSettings";
 import type { ClusterReader } from "../pods/podReport";
+import { runningBackups } from "../runningBackups";
 import { withBackups } from "./backups";
 import { judge } from "./judge";
 import { withQuotes } from "./quotes";
@@ -17,5 +18,6 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
-  return { cluster, report: await withQuotes(api, withBackups(context, judge(context))) };
+  const report = withBackups(context, judge(context), await runningBackups(api, cluster.lists));
+  return { cluster, report: await withQuotes(api, report) };
 }

@@ -1,4 +1,5 @@
 import { exitCodes } from "../../base/command/exitCodes";
+import type { ResticProgress } from "../../stack/cluster/resticProgress";
 
 /* The judgement of a cluster. `hybrid status --json` prints it, and docs/status.md describes it. */
 
@@ -76,8 +77,10 @@ export interface BackupStatus {
   readonly kind: string;
   /** Of a claim or a database, if the row can have several. */
   readonly name?: string;
-  /** `ok` without a time: none has run yet. `continuous`: the changes since the last one are saved too. */
-  readonly state: "ok" | "continuous" | "overdue" | "failed";
+  /** `ok` without a time: none has run yet. `continuous`: the changes since the last one are saved too. `running` replaces the last two. */
+  readonly state: "ok" | "continuous" | "running" | "overdue" | "failed";
+  /** Of the backup that runs now. Empty if its log cannot be read. */
+  readonly progress?: Partial<ResticProgress>;
   /** The end of the last one that has succeeded. */
   readonly time?: string;
   readonly ageSeconds?: number;

@@ -1,6 +1,7 @@
-import { ageText } from "../../backups/data/text";
+import { ageText, sizeText } from "../../backups/data/text";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
+import type { ResticProgress } from "../../stack/cluster/resticProgress";
 import {
   isOfOwner,
   type NodeStatus,
@@ -31,6 +32,7 @@ function backupText({ backups = [] }: ServiceStatus): string {
   const has = (state: string): boolean => backups.some((one) => one.state === state);
   if (has("failed")) return "backup FAILED";
   if (has("overdue")) return "backup OVERDUE";
+  if (backups.some(({ progress }) => progress)) return "backup running";
   if (!has("ok")) return has("continuous") ? "backup continuous" : "";
   const ages = backups
     .filter(({ state }) => state === "ok")
@@ -53,6 +55,28 @@ function serviceTables({ platform, applications }: Report): readonly string[] {
     ...(platform.length > 0 ? ["", "Platform", ...lines.slice(0, platform.length)] : []),
     ...(applications.length > 0 ? ["", "Applications", ...lines.slice(platform.length)] : []),
   ];
+}
+
+function progressText({
+  bytes,
+  totalBytes,
+  bytesPerSecond,
+  secondsLeft,
+}: Partial<ResticProgress>): string {
+  if (bytes === undefined) return "its log cannot be read";
+  const left = secondsLeft && ageText(secondsLeft + 59).replace("ago", "left");
+  const rate = bytesPerSecond && `${(bytesPerSecond / 125_000).toFixed(1)} Mbit/s`;
+  const done = sizeText(bytes) + (totalBytes ? ` of ${sizeText(totalBytes)}` : "");
+  return [done, rate, left].filter(Boolean).join(", ");
+}
+
+function runningSection({ platform, applications }: Report): readonly string[] {
+  const rows = [...platform, ...applications].flatMap(({ name: row, backups = [] }) =>
+    backups.flatMap(({ kind, name = "", progress }) =>
+      progress ? [[row, `${kind} ${name}`.trim(), progressText(progress)]] : [],
+    ),
+  );
+  return rows.length === 0 ? [] : ["", "Running backups", table(rows)];
 }
 
 const problemText = ({ cause, detail, lastLines = [] }: Problem): string =>
@@ -89,6 +113,7 @@ export const statusScreen = (report: Report): string =>
     "Nodes",
     table(report.nodes.map(nodeRow)),
     ...serviceTables(report),
+    ...runningSection(report),
     ...problemSection(report, "Problems", true),
     ...problemSection(report, "Waiting", false),
     ...(report.unread.length > 0 ? ["", "Not checked"] : []),

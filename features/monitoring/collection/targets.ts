@@ -94,6 +94,7 @@ export const probeMetrics = named(
 const stateMetrics = named(
   "kube",
   `node_info node_status_condition node_status_allocatable pod_info pod_status_phase
+  pod_container_status_running
   pod_container_status_restarts_total pod_container_resource_requests pod_container_resource_limits
   deployment_spec_replicas deployment_status_replicas_available statefulset_created statefulset_replicas
   statefulset_status_replicas_ready persistentvolumeclaim_info

@@ -1,4 +1,5 @@
-import { checkOtherBackups } from "../../../cli/health/doctor/otherBackups";
+import { checkOtherBackups, runningKeys } from "../../../cli/health/doctor/otherBackups";
+import { backupLabel } from "../../../components/backup/names";
 import { reportsPath } from "../../../config/backups/reports";
 import type { Json, JsonObject } from "../../../config/json";
 import { closeFakes } from "../../support/fakeCluster";
@@ -19,7 +20,10 @@ const cronJob = (name: string, lastSuccessfulTime: string, labels: JsonObject = 
 async function findings(objects: Readonly<Record<string, JsonObject>>) {
   const cluster = await BackupCluster.start({ backup: bucket });
   for (const [path, object] of Object.entries(objects)) cluster.api.set(path, object);
-  const all = await checkOtherBackups(cluster.context().cluster, now);
+  cluster.answer = ({ path }) =>
+    path.endsWith("/log") ? "[1:00] 3 files 5 B, 0 errors\n" : undefined;
+  const api = cluster.context().cluster;
+  const all = await checkOtherBackups(api, now, await runningKeys(api));
   return all.map(({ outcome, subject, seen, fix = "" }) => [outcome, subject, seen, fix].join("|"));
 }
 
@@ -71,5 +75,19 @@ it("reports the buckets of each owner", async () => {
   expect(await findings({ ...ofBuckets("wiki", today), ...ofBuckets("shop", old) })).toEqual([
     expect.stringMatching(/^ok\|buckets of wiki\|/),
     expect.stringMatching(/^problem\|buckets of shop\|.*\|hybrid backup shop$/),
+  ]);
+});
+
+it("does not call a claim failed whose next backup is under way", async () => {
+  const ownerReferences = [{ kind: "PersistentVolumeClaim", controller: true }];
+  const pod = {
+    metadata: { labels: backupLabel, ownerReferences },
+    spec: { containers: [{ env: [{ name: "NAME", value: "media" }] }] },
+    status: { conditions: [{ type: "Ready", status: "True" }] },
+  };
+  const objects = ofClaims(old, { name: "media", error: "no data" }, { name: "b", error: "full" });
+  expect(await findings({ ...objects, "/api/v1/namespaces/blog/pods/backup": pod })).toEqual([
+    expect.stringMatching(/^ok\|blog\/media\|a backup is running/),
+    expect.stringMatching(/^problem\|blog\/b\|/),
   ]);
 });

@@ -25,6 +25,8 @@ const cron = (metric: string, namespace: string, name: string): string =>
 const success = "status_last_successful_time";
 /** The last backup was 40 hours before the start of the test. */
 const stale = ["time", "-144000"] as const;
+const runs = (namespace: string, pod: string, container = "restic"): string =>
+  `kube_pod_container_status_running{namespace="${namespace}",pod="${pod}-29000000-abcde",container="${container}"}`;
 const age = "for 1d 19h 55m 0s.";
 const atRisk = "has 2 of 3 members, and tolerates no further failure.";
 const ofCluster = ',namespace="databases",created_by_kind="Cluster"';
@@ -283,6 +285,8 @@ export const scenarios: readonly Scenario[] = [
     series: {
       [cron(success, "wiki", "backup")]: stale,
       [cron("created", "wiki", "restore")]: ["-999999"],
+      [runs("wiki", "restore")]: ["1"],
+      [runs("wiki", "backup")]: ["0"],
     },
     summary: `No backup of the volumes of wiki ${age}`,
   },
@@ -295,7 +299,8 @@ export const scenarios: readonly Scenario[] = [
     rule: ["BackupTooOld", "claims-"],
     series: {
       [cron(success, "hybrid-backup", "claims-home")]: stale,
-      [cron(success, "hybrid-backup", "claims-vps")]: ["time"],
+      [cron(success, "hybrid-backup", "claims-vps")]: stale,
+      [runs("hybrid-backup", "claims-vps", "claims")]: ["1"],
     },
     summary: `No backup of every claim of the job claims-home ${age}`,
   },
@@ -304,6 +309,8 @@ export const scenarios: readonly Scenario[] = [
     series: {
       [cron(success, "seaweedfs", "backup-wiki")]: stale,
       [cron(success, "seaweedfs", "backup-blog")]: ["time"],
+      [cron("created", "seaweedfs", "backup-my-photos")]: stale,
+      [runs("seaweedfs", "backup-my-photos")]: ["1"],
     },
     summary: `No backup of every bucket of the job backup-wiki ${age}`,
   },

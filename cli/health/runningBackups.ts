@@ -1,0 +1,72 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { backupLabel } from "../../components/backup/names";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
+import {
+  conditionOf,
+  controllerOf,
+  isActive,
+  labelOf,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../stack/cluster/objects";
+import { progressIn, type ResticProgress } from "../stack/cluster/resticProgress";
+import type { ClusterReader } from "./pods/podReport";
+
+/** A backup with restic that is under way. */
+export interface RunningBackup {
+  /** Its CronJob as `<namespace>/<name>`, or `claimKey`. */
+  readonly key: string;
+  /** Only of a claim or database without a CronJob of its own. */
+  readonly claim?: { readonly owner: string; readonly kind: string; readonly name: string };
+  /** Empty if the log cannot be read. */
+  readonly progress: Partial<ResticProgress>;
+}
+
+export const claimKey = ({ owner, kind, name }: NonNullable<RunningBackup["claim"]>): string =>
+  [owner, kind, name].join("/");
+
+const [label = ""] = Object.keys(backupLabel);
+/** Ten minutes of progress. */
+const query = { tailLines: "60", limitBytes: "65536" };
+const logMilliseconds = 5_000;
+
+/** The pods of restores have the same label, and a Job without a CronJob. */
+function subjectOf(pod: Json, jobs: readonly Json[]): Omit<RunningBackup, "progress"> | undefined {
+  const [owner, controller] = [namespaceOf(pod), controllerOf(pod)];
+  if (textAt(controller, "kind") === "PersistentVolumeClaim") {
+    const variables = objectsAt(objectsAt(pod, "spec", "containers")[0], "env");
+    const value = (key: string) =>
+      textAt(
+        variables.find(({ name }) => name === key),
+        "value",
+      );
+    const kind = value("SERIES") === "database" ? "database" : "volumes";
+    const claim = { owner, kind, name: value("NAME") };
+    return { key: claimKey(claim), claim };
+  }
+  const job = jobs.find((one) => qualifiedName(one) === `${owner}/${textAt(controller, "name")}`);
+  const cronJob = job && controllerOf(job);
+  return cronJob ? { key: `${owner}/${textAt(cronJob, "name")}` } : undefined;
+}
+
+/** Sends one request for the log of each running backup. One whose log shows no progress yet does not count. */
+export async function runningBackups(
+  api: Pick<ClusterReader, "askText">,
+  { pods, jobs }: Readonly<Record<"pods" | "jobs", readonly JsonObject[]>>,
+): Promise<readonly RunningBackup[]> {
+  const found = pods
+    .filter((pod) => labelOf(pod, label) !== "" && isActive(pod))
+    .filter((pod) => textAt(conditionOf(pod, "Ready"), "status") === "True")
+    .map(async (pod) => {
+      const subject = subjectOf(pod, jobs);
+      if (subject === undefined) return [];
+      const path = `/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}/log`;
+      const progress = await Promise.race([
+        api.askText({ method: "GET", path, query }).then(progressIn, () => ({})),
+        sleep(logMilliseconds, {}, { ref: false }),
+      ]);
+      return progress === undefined ? [] : [{ ...subject, progress }];
+    });
+  return (await Promise.all(found)).flat();
+}

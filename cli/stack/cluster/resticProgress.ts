@@ -1,0 +1,39 @@
+/** How far a run of restic is. It counts the bytes that it has processed, also those that need no transfer. */
+export interface ResticProgress {
+  readonly bytes: number;
+  readonly totalBytes?: number;
+  readonly bytesPerSecond?: number;
+  readonly secondsLeft?: number;
+}
+
+const size = String.raw`(\d+(?:\.\d+)?) ([KMGT]i)?B`;
+
+/** Such as `[1:02:03] 5.00%  7 files 1.500 GiB, total 90 files 30.000 GiB, 0 errors`. */
+const linePattern = new RegExp(
+  String.raw`^\[([\d:]{4,12})\] [^,]*? files\S* ?,? ${size}(?:, total \d+ files\S* ${size})?`,
+  "gm",
+);
+
+const bytesOf = (number = "0", prefix = ""): number =>
+  Math.round(Number(number) * 1_024 ** (["Ki", "Mi", "Gi", "Ti"].indexOf(prefix) + 1));
+
+/** Reads the end of a log. The rate is that of these lines. Undefined if none of them states a progress. */
+export function progressIn(log: string): ResticProgress | undefined {
+  const lines = [...log.matchAll(linePattern)].map(([, time = "", ...sizes]) => ({
+    seconds: time.split(":").reduce((sum, part) => sum * 60 + Number(part), 0),
+    bytes: bytesOf(sizes[0], sizes[1]),
+    totalBytes: bytesOf(sizes[2], sizes[3]),
+  }));
+  // One log can have several runs.
+  const first = lines.findLast(({ seconds }, at) => seconds < (lines[at - 1]?.seconds ?? Infinity));
+  const last = lines.at(-1);
+  if (first === undefined || last === undefined) return undefined;
+  const { bytes, totalBytes } = last;
+  const rate = Math.round((bytes - first.bytes) / Math.max(1, last.seconds - first.seconds));
+  return {
+    bytes,
+    ...(totalBytes > bytes && { totalBytes }),
+    ...(rate > 0 && { bytesPerSecond: rate }),
+    ...(rate > 0 && totalBytes > bytes && { secondsLeft: Math.ceil((totalBytes - bytes) / rate) }),
+  };
+}
