@@ -11,7 +11,8 @@ import { settings } from "../../tests/support/settings";
 import { waitFor } from "../daemons/command";
 import { podDirectory, startContainer } from "../daemons/container";
 import type { Drill } from "../drills/drill";
-import { addSnapshot, appBackups, folderOf, restic, storedObjects } from "./bucket";
+import { addSnapshot, appBackups, deleteObject, folderOf, restic, storedObjects } from "./bucket";
+import type { Fault } from "./faultyProxy";
 import { programsOf, project } from "./kubelet";
 import { commands, type Context, pages, write } from "./owner";
 import type { VolumeStage } from "./stage";
@@ -52,21 +53,35 @@ async function backUp(context: Context, app: string, variables: Readonly<Record<
 }
 
 const locksOf = (app: string) => storedObjects(app, `${folderOf(app)}/locks`);
-const holdsUploads = (app: string) => (line: string) =>
-  line.startsWith(`PUT /drill/${folderOf(app)}/data/`) ? ("silence" as const) : undefined;
+
+/** Never answers an upload of the wiki's data, and adds it to `held`. */
+const holdsUploads =
+  (held: string[] = []): Fault =>
+  (line) =>
+    line.startsWith(`PUT /drill/${folderOf("wiki")}/data/`) && held.push(line)
+      ? "silence"
+      : undefined;
 
 export const stall: Drill<VolumeStage> = {
   name: "stall",
   description: "a backup to a silent bucket fails after its time, and leaves no lock",
   run: async (context) => {
     await write(pages("wiki"), "film", randomBytes(2 ** 20));
-    const { code, log } = await context.stage.proxy.during(holdsUploads("wiki"), () =>
-      backUp(context, "wiki", { STALL_SECONDS: "2" }),
-    );
+    const lines: string[] = [];
+    // On a busy machine, a short time ends restic before its upload.
+    for (let seconds = 2; lines.length === 0 && seconds < 200; seconds *= 4) {
+      const before = (await locksOf("wiki")).length;
+      const { code, log } = await context.stage.proxy.during(holdsUploads(lines), () =>
+        backUp(context, "wiki", { STALL_SECONDS: String(seconds) }),
+      );
+      if (lines.length === 0) continue;
+      context.check("exit code", code, 1);
+      context.check("last line", log.trim().split("\n").at(-1)?.slice(0, 17), "No data has moved");
+      context.check("new locks", (await locksOf("wiki")).length - before, 0);
+    }
+    context.check("an upload was held", lines.length > 0, true);
+    for (const { key } of await locksOf("wiki")) await deleteObject(key);
     rmSync(`${pages("wiki")}/film`);
-    context.check("exit code", code, 1);
-    context.check("last line", log.trim().split("\n").at(-1)?.slice(0, 17), "No data has moved");
-    context.check("locks", (await locksOf("wiki")).length, 0);
   },
 };
 
@@ -131,7 +146,7 @@ export const besideOthers: Drill<VolumeStage> = {
     await wiki.backUp();
     for (const days of [33, 32]) await addSnapshot("wiki", days);
     await write(pages("wiki"), "film", randomBytes(2 ** 20));
-    const commandsRun = await stage.proxy.during(holdsUploads("wiki"), async () => {
+    const commandsRun = await stage.proxy.during(holdsUploads(), async () => {
       const first = wiki.backUp();
       await waitFor(
         async () => (await locksOf("wiki")).length > 0,

@@ -108,6 +108,7 @@ async function runNightly(answer: Answer, variables: Readonly<Record<string, str
     PODS: JSON.stringify(podTemplates("home")),
     SEARCH_PROGRAM: searchProgram,
     POD_PROGRAM: podProgram,
+    PAUSE: "0",
     ...variables,
   };
   const script = `sleep() { ((SECONDS += PAUSE)); }\n${nightlyScript.replace(/^account=.*/m, 'account="$TMPDIR"')}`;
