@@ -65,9 +65,10 @@ export function createVolume(directory: string, group: number, isDisk = true): s
   return directory;
 }
 
-/** Arguments: user, then source, target and mode of each mount, then `--` and the command. */
+/** Arguments: user, then source, target and mode of each mount, then `--` and the command. `HOSTNAME_OF_POD` replaces the host's name. */
 const enter = `set -e
 user=$1; shift
+[ -z "$HOSTNAME_OF_POD" ] || busybox hostname "$HOSTNAME_OF_POD"
 mkdir bin usr dev proc && mkdir -m 1777 tmp && chmod 755 . && cp -r ${etc} etc
 for one in usr dev; do mount --rbind /$one $one; done
 mount -t proc proc proc && ln -s usr/lib usr/lib64 . && busybox --install -s bin
@@ -130,7 +131,7 @@ export function startContainer(plan: ContainerPlan): ChildProcess {
   );
   const log = openSync(logFile, "a");
   // The outer shell stays root: the kernel forgets --kill-child for a process that changes its user.
-  const isolated = ["--mount", "--pid", "--kill-child", "sh", "-c", '"$@"; exit $?', "sh"];
+  const isolated = ["--mount", "--uts", "--pid", "--kill-child", "sh", "-c", '"$@"; exit $?', "sh"];
   return spawn(
     "unshare",
     [...isolated, "sh", "-c", enter, "sh", user, ...mounts, "--", ...command],

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync, rmSync } from "node:fs";
+import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { backupScript } from "../../components/apps/backupScripts";
 import { serverPod } from "../../components/backup/pods";
@@ -97,9 +97,11 @@ export const slowLine: Drill<VolumeStage> = {
     const htpasswd = context.stage.objects
       .map((one) => textAt(one, "stringData", "htpasswd"))
       .join("");
-    const logins = { program: project(`${podDirectory}/logins`, { data: { htpasswd } }) };
+    const program = project(`${podDirectory}/logins`, { data: { htpasswd } });
+    const tmp = project(`${podDirectory}/limited`, {});
+    chmodSync(tmp, 0o777);
     const onPort = script.replace(`:${serverPort}`, `:${port}`);
-    const { child } = start(context, backupNamespace, pod, onPort, {}, logins);
+    const { child } = start(context, backupNamespace, pod, onPort, {}, { program, tmp });
     try {
       await waitFor(
         async () => (await fetch(`http://127.0.0.1:${port}/`)).status === 401,
@@ -154,7 +156,9 @@ export const besideOthers: Drill<VolumeStage> = {
       );
       const second = wiki.backUp();
       await schedule("* * * * *");
-      context.check("findings of the maintenance", await stage.maintain("wiki", "1s"), []);
+      // restic takes a lock of its own host for stale if it does not see the process.
+      const variables = { LOCK_WAIT: "1s", HOSTNAME_OF_POD: "maintenance" };
+      context.check("findings of the maintenance", await stage.maintain("wiki", variables), []);
       await sleep(65_000);
       context.check("Jobs that run", (await jobs()).length, 1);
       context.check("locks", (await locksOf("wiki")).length, 1);

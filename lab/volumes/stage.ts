@@ -151,13 +151,16 @@ export class VolumeStage implements DaemonStage {
   }
 
   /** Runs the maintenance as its schedule would, or for one repository. @returns the doctor's findings afterwards */
-  public async maintain(only = "", LOCK_WAIT = ""): Promise<readonly string[]> {
+  public async maintain(
+    only = "",
+    variables: Readonly<Record<string, string>> = {},
+  ): Promise<readonly string[]> {
     const app = this.application(backupNamespace);
     const { job: before } = (await readMaintenance(this.api)) ?? {};
     await runStep(app, {
       title: "maintenance",
       fix: "",
-      variables: { REPOSITORY: only, LOCK_WAIT },
+      variables: { REPOSITORY: only, ...variables },
       template: await serverTemplate(app),
     }).catch((error: unknown) => {
       app.log(messageOf(error));
