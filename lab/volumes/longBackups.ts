@@ -68,18 +68,19 @@ export const stall: Drill<VolumeStage> = {
   run: async (context) => {
     await write(pages("wiki"), "film", randomBytes(2 ** 20));
     const lines: string[] = [];
+    const isHeld = (): boolean => lines.length > 0;
     // On a busy machine, a short time ends restic before its upload.
-    for (let seconds = 2; lines.length === 0 && seconds < 200; seconds *= 4) {
+    for (let seconds = 2; !isHeld() && seconds < 200; seconds *= 4) {
       const before = (await locksOf("wiki")).length;
       const { code, log } = await context.stage.proxy.during(holdsUploads(lines), () =>
         backUp(context, "wiki", { STALL_SECONDS: String(seconds) }),
       );
-      if (lines.length === 0) continue;
+      if (!isHeld()) continue;
       context.check("exit code", code, 1);
       context.check("last line", log.trim().split("\n").at(-1)?.slice(0, 17), "No data has moved");
       context.check("new locks", (await locksOf("wiki")).length - before, 0);
     }
-    context.check("an upload was held", lines.length > 0, true);
+    context.check("an upload was held", isHeld(), true);
     for (const { key } of await locksOf("wiki")) await deleteObject(key);
     rmSync(`${pages("wiki")}/film`);
   },

@@ -37,8 +37,19 @@ describe("uploadLimit", () => {
     backupSchema.shape.uploadLimit.safeParse(rate).error?.issues[0]?.message;
 
   it.each([
-    ...["20 Mbit/s", "20Mbps", "20 mbps", "20 MBit", " 20 Mb/s", "20 MBPS", "20000 kbit/s"],
-    ...["0.02 Gbit/s", "2.5 MB/s", "2,5 MB/s", "2.5MBps", "2.5 MByte/s", "2500 KB/s"],
+    "20 Mbit/s",
+    "20Mbps",
+    "20 mbps",
+    "20 MBit",
+    " 20 Mb/s",
+    "20 MBPS",
+    "20000 kbit/s",
+    "0.02 Gbit/s",
+    "2.5 MB/s",
+    "2,5 MB/s",
+    "2.5MBps",
+    "2.5 MByte/s",
+    "2500 KB/s",
   ])("reads '%s'", (rate) => {
     expect([problemOf(rate), bytesPerSecond(rate)]).toEqual([undefined, 2_500_000]);
   });
