@@ -23,7 +23,11 @@ ${literal}
 # Only root may be able to read lost+found.
 set -- --exclude '${volumeDirectory}/*/lost+found'
 [ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
-  for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done
+  # A copy of a whole volume leaves its mount point in the snapshot.
+  case \${line#* } in
+    ${volumeDirectory}/*/*) for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${line#* }$suffix")"; done ;;
+    *) set -- "$@" --exclude "\${line#* }/*" ;;
+  esac
 done <${copyDirectory}/index
 [ ! -e ${copyDirectory}/failed ] || set -- "$@" --tag ${failedRun}
 for volume in ${volumeDirectory}/*; do add_volume "$volume"; done
