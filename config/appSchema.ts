@@ -340,7 +340,7 @@ const entry = z.strictObject({
     .record(directoryPath, z.string().min(1))
     .optional()
     .describe(
-      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, and a restore puts the copy in place.",
+      "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/apps.md#databases-on-volumes).",
     ),
   shared: z
     .record(directoryPath, sharedDirectory)

@@ -1,11 +1,22 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
 import { isStopped } from "../../config/apps/stopped";
+import {
+  type DatabaseServer,
+  databaseServersOf,
+  withBackupUser,
+} from "../../config/backups/databaseServers";
 import { volumeOf } from "../../config/backups/volumeOf";
+import { scriptFile } from "../../config/kubernetes/scriptFile";
 import type { App } from "../../config/planning/apps";
+import { visibleVariables, withReferenced } from "../../config/planning/appVariables";
 import { copyDirectory, volumeDirectory } from "./backupScripts";
+import { environment } from "./container";
+import { copyService, hostVariable, variablesInScript } from "./copyAccess";
 import { escapeDollars } from "./expansion";
+import { appVolumes, filledVolume, volumeMounts } from "./mounts";
 import { pullSecret, volumeName } from "./names";
+import { templateStep } from "./templates";
 
 /*
  * Files that a running program keeps writing are copied by that program's own means before restic reads the volumes.
@@ -72,9 +83,45 @@ else
 fi
 `;
 
+const hostOf = (app: App): string => `${copyService(app)}.${app.name}`;
+
+/** Runs databaseCopy.sh with the server's image, the variables of its login, and the files that they name. */
+function serverStep(app: App, server: DatabaseServer, id: string, mounts: readonly Mount[]) {
+  const { container, engine, port, login, places } = server;
+  const env = environment(withReferenced(login, visibleVariables(app, container)));
+  const rootOf = (volume: string): string => `${volumeDirectory}/${volumeName(volume)}`;
+  const directories = places.map(({ path, volume }) => rootOf(volume) + path.slice(volume.length));
+  const script = scriptFile(__dirname, "databaseCopy.sh", { COPIES: copyDirectory });
+  return {
+    name: id,
+    image: container.image,
+    command: ["/bin/sh", "-c", script, "sh"],
+    args: [id, engine, hostOf(app), String(port), ...directories],
+    env,
+    volumeMounts: [
+      ...mounts,
+      ...[...new Set(places.map(({ volume }) => volume))].map((volume) => ({
+        name: volumeName(volume),
+        mountPath: rootOf(volume),
+        readOnly: true,
+      })),
+      ...volumeMounts(app, container).filter(
+        ({ mountPath, readOnly }) => readOnly && env.some(({ value }) => value === mountPath),
+      ),
+    ],
+  };
+}
+
+/** The variables of the application that a script of `backupCopies` names. */
+function scriptVariables(app: App, script: string): Pick<Container, "env"> {
+  const visible = [...visibleVariables(app), { name: hostVariable, value: hostOf(app) }];
+  const env = environment(withReferenced(variablesInScript(script), visible));
+  return env.length > 0 ? { env } : {};
+}
+
 /**
- * The parts of a backup's pod that copy `sqlite` and `backupCopies`. Undefined if there is nothing to copy: the files
- * of a stopped application are consistent.
+ * The parts of a backup's pod that copy `sqlite`, `backupCopies` and the data of database servers. Undefined if there is
+ * nothing to copy: the files of a stopped application are consistent.
  *
  * @param paths of the volumes that have a backup
  */
@@ -92,6 +139,14 @@ export function copySteps(
   };
   // No claim has two hyphens in a row.
   const mount = { name: "consistent--copies", mountPath: copyDirectory };
+  // In a pod that is root for a server's sake, the other copies still belong to the application.
+  const asApp = withBackupUser(app).user !== app.user && {
+    securityContext: {
+      ...(common.securityContext as object),
+      runAsUser: app.user,
+      runAsGroup: app.user,
+    },
+  };
   const databases = (app.sqlite ?? []).flatMap(located);
   const sqlite: Container = {
     name: "sqlite",
@@ -99,6 +154,7 @@ export function copySteps(
     command: ["python3", "-I", "-c", sqliteProgram],
     args: databases.flatMap(({ root, below }) => [root, escapeDollars(below)]),
     ...common,
+    ...asApp,
     // A reader of SQLite writes to the shared memory file.
     volumeMounts: [
       temporary,
@@ -114,7 +170,9 @@ export function copySteps(
       image: app.image,
       command: ["/bin/sh", "-c", scriptRunner, "sh"],
       args: [`copy-${index}`, `${root}/${below}`, script].map((text) => escapeDollars(text)),
+      ...scriptVariables(app, script),
       ...common,
+      ...asApp,
       volumeMounts: [
         ...(paths.includes("/tmp") ? [] : [temporary]),
         mount,
@@ -122,9 +180,26 @@ export function copySteps(
       ],
     })),
   );
-  const initContainers = [...(databases.length > 0 ? [sqlite] : []), ...scripts];
+  const servers = databaseServersOf(app).map((server, index) => ({
+    ...serverStep(app, server, `server-${index}`, [temporary, mount]),
+    ...common,
+  }));
+  const files = servers.flatMap((step) => step.volumeMounts.map(({ name }) => name));
+  const templates = files.includes(filledVolume) ? templateStep(app) : undefined;
+  const initContainers = [
+    ...(templates?.containers ?? []),
+    ...(databases.length > 0 ? [sqlite] : []),
+    ...scripts,
+    ...servers,
+  ];
   if (initContainers.length === 0 || isStopped(app)) return undefined;
-  const pulls = scripts.length > 0 &&
+  const pulls = scripts.length + servers.length > 0 &&
     app.pullSecret && { imagePullSecrets: [{ name: pullSecret }] };
-  return { pod: { initContainers, ...pulls }, mount, volume: { name: mount.name, emptyDir: {} } };
+  const volume = { name: mount.name, emptyDir: {} };
+  const volumes = [
+    volume,
+    ...(templates?.volumes ?? []),
+    ...appVolumes(app).filter((one) => !one.persistentVolumeClaim && files.includes(one.name)),
+  ];
+  return { pod: { initContainers, ...pulls }, mount, volume, volumes };
 }

@@ -5,6 +5,7 @@ import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import { isStopped } from "../../config/apps/stopped";
 import { backupDeadlineSeconds, spreadCron } from "../../config/backups/schedule";
+import { withBackupUser } from "../../config/backups/databaseServers";
 import type { BucketSettings } from "../../config/bucketSchema";
 import type { App } from "../../config/planning/apps";
 import { clientPolicy, clientVariables } from "../backup/client";
@@ -27,7 +28,7 @@ export const backedUpPaths = ({ volumes, skipBackup = [] }: App): readonly strin
   Object.keys(volumes).filter((path) => !skipBackup.includes(path));
 
 function podSpec(app: App, script: string, isReadOnly: boolean): PodSpec {
-  const { name, user, site } = app;
+  const { name, user, site } = withBackupUser(app);
   const claims = backedUpPaths(app).map(volumeName);
   // No claim has two hyphens in a row.
   const scratch = claims.includes("tmp") ? "tmp--job" : "tmp";
@@ -43,7 +44,7 @@ function podSpec(app: App, script: string, isReadOnly: boolean): PodSpec {
     enableServiceLinks: false,
     securityContext: {
       runAsNonRoot: user !== 0,
-      ...runsAs(app),
+      ...runsAs(withBackupUser(app)),
       seccompProfile: { type: "RuntimeDefault" },
     },
     containers: [
@@ -75,7 +76,7 @@ function podSpec(app: App, script: string, isReadOnly: boolean): PodSpec {
     ],
     volumes: [
       { name: scratch, emptyDir: {} },
-      ...(copies ? [copies.volume] : []),
+      ...(copies?.volumes ?? []),
       ...claims.map((claim) => ({ name: claim, persistentVolumeClaim: { claimName: claim } })),
     ],
   };

@@ -12,6 +12,7 @@ import {
   createBackupServer,
   type ServerSettings,
 } from "../backup/server";
+import { copyAccess } from "./copyAccess";
 import { backedUpPaths, backupJob, restoreJob } from "./volumeBackup";
 
 export type BackupSecrets = Readonly<Record<BackupSecretKey | "password", pulumi.Output<string>>>;
@@ -48,6 +49,7 @@ export function volumeBackups(
     );
   }
   const dependsOn = clientObjects(name, { namespace: app.name, site: app.site }, server, opts);
+  copyAccess(name, app, opts);
   for (const [job, spec] of [
     ["backup", backupJob(app, settings)],
     ["restore", restoreJob(app, settings)],

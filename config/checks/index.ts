@@ -1,3 +1,4 @@
+import { databaseBackups } from "../backups/databaseWarnings";
 import { addresses } from "./addresses";
 import { adminNetworks } from "./adminNetworks";
 import { appAttachments } from "./appAttachments";
@@ -131,6 +132,7 @@ const inOrder: readonly Check[] = [
   appHardware,
   appVpn,
   appImageTraps,
+  databaseBackups,
   appVersions,
   appConnectionTraps,
   mailFromVps,

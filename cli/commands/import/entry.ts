@@ -1,3 +1,4 @@
+import { seemsToUseSqlite, sqlitePatterns } from "../../../config/backups/sqliteUsers";
 import { marked } from "../../../config/checks/markedValues";
 import { textOrEmpty, valueAt } from "../../../config/values";
 import type { Entries } from "./composeFile";
@@ -95,6 +96,18 @@ function databaseOf({ pod: { database }, site }: AppDraft): unknown {
   return (locale ?? extensions) === undefined ? "postgres" : { extensions, locale };
 }
 
+/** The key `sqlite`, for the volumes of the services that seem to have such a database. */
+function sqliteOf({ pod }: AppDraft, { mounts, volumes }: StorageKeys): readonly string[] {
+  const directories = servicesOfPod(pod).flatMap((service) => {
+    const variables = [...service.env].map((pair) => pair.join("="));
+    const settings = [...service.command, ...variables, pod.database ? "PGHOST" : ""].join("\n");
+    return seemsToUseSqlite(service.image, settings)
+      ? Object.values(mounts.get(service) ?? {})
+      : [];
+  });
+  return sqlitePatterns([...new Set(directories)].filter((at) => typeof volumes[at] === "number"));
+}
+
 /** The entry of `hybrid:apps` for a pod. Its keys without a value are undefined or empty. */
 export function entryOf(draft: AppDraft): Entries {
   const { pod, site } = draft;
@@ -166,6 +179,7 @@ export function entryOf(draft: AppDraft): Entries {
     ),
     vpn,
     volumes: storage.volumes,
+    sqlite: sqliteOf(draft, storage),
     scratch: storage.scratch,
     files: storage.files,
     templates: storage.templates,

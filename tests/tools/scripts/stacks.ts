@@ -24,8 +24,16 @@ const stackFile = (sections: Sections): string =>
 
 const backup = { bucket: "backups", endpoint: "https://s3.example.org" };
 
+const database = {
+  name: "db",
+  image: "mariadb:11.8",
+  site: "home",
+  user: 999,
+  volumes: { "/db": 1 },
+};
+
 const readyMade = (services: Sections): string => {
-  const apps = entries.map(([use, entry]) => safe(use, entry, "login" in services));
+  const apps = [...entries.map(([use, entry]) => safe(use, entry, "login" in services)), database];
   return stackFile(settingsInput({ nodes, sharedStorage, apps, ...services }));
 };
 

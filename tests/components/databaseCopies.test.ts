@@ -1,0 +1,281 @@
+import { execFile, spawn } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { promisify } from "node:util";
+import { backupJob, restoreJob } from "../../components/apps/volumeBackup";
+import { type AppInput, appSchema } from "../../config/appSchema";
+import { databaseServersOf } from "../../config/backups/databaseServers";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { scriptFile } from "../../config/kubernetes/scriptFile";
+import { completeApp } from "../../config/planning/apps";
+import { root } from "../../config/root";
+import { validate } from "../../config/validate";
+import { features } from "../../features";
+import { packViolations } from "../features/packViolations";
+import { CiliumPolicies } from "../support/ciliumPolicies";
+import { recordStack } from "../support/featureExamples";
+import { settings, settingsInput } from "../support/settings";
+import { workloadsIn } from "../support/workloads";
+
+const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
+const generated = { generate: 32 };
+const common = { name: "db", site: "home", user: 999, volumes: { "/data": 1 } } as const;
+const mariadb: AppInput = {
+  ...common,
+  image: "mariadb:11.8",
+  volumes: { "/var/lib/mysql": 1 },
+  secrets: { MARIADB_ROOT_PASSWORD: generated, OTHER: generated },
+};
+const side = {
+  name: "pg",
+  image: "postgis/postgis:18-3.6",
+  user: 999,
+  env: { POSTGRES_PASSWORD_FILE: "/run/secrets/db" },
+  mounts: { "/var/lib/postgresql": "/data/pg", "/run/secrets/db": "/run/secrets/db" },
+};
+const maps: AppInput = {
+  ...common,
+  name: "maps",
+  image: "example.org/maps:1",
+  user: 1_000,
+  port: 8_080,
+  podSecurity: "baseline",
+  sqlite: ["/data/*.db"],
+  secrets: { PASSWORD: generated },
+  templates: { "/run/secrets/db": "$(PASSWORD)" },
+  containers: [side],
+};
+const mongo: AppInput = { ...common, name: "mongo", image: "mongo:8", ports: [{ port: 27_017 }] };
+const dumped: AppInput = {
+  ...mongo,
+  secrets: { PASSWORD: generated, OTHER: generated },
+  backupCopies: { "/data/dump": 'echo "${PASSWORD}" | dump --host "$HYBRID_POD" >"$COPY"' },
+};
+
+const resolved = (app: AppInput) => completeApp(appSchema.parse(app));
+
+function podOf(app: AppInput, job = backupJob): JsonObject {
+  const bucket = settings({ appBackups: backup }).appBackups;
+  const spec = bucket && (job(resolved(app), bucket) as unknown as JsonObject);
+  return objectAt(spec, "jobTemplate", "spec", "template", "spec");
+}
+
+describe("a database server", () => {
+  it.each([
+    ["mysql:8.4", "mysql"],
+    ["lscr.io/linuxserver/mariadb:11.4.8", "mysql"],
+    ["bitnamilegacy/mariadb:11", "mysql"],
+    ["postgres:18-alpine", "postgres"],
+    ["pgvector/pgvector:pg17", "postgres"],
+    [`ghcr.io/immich-app/postgres:14-vectorchord0.4.3@sha256:${"0".repeat(64)}`, "postgres"],
+    ["tensorchord/pgvecto-rs:pg14-v0.2.0", "postgres"],
+    ["prometheuscommunity/postgres-exporter:v0.17.1", undefined],
+  ])("in %s is %s", (image, engine) => {
+    expect(databaseServersOf(resolved({ ...common, image }))[0]?.engine).toBe(engine);
+  });
+
+  it.each<[Partial<AppInput>, number]>([
+    [{}, 5_432],
+    [{ env: { PGPORT: 5_433 } }, 5_433],
+    [{ args: ["-c", "port=5434"] }, 5_434],
+    [{ args: ["-p", "5435"] }, 5_435],
+    [{ ports: [{ port: 5_436 }] }, 5_436],
+    [{ env: { REPORT: "1" }, ports: [{ port: 9_187 }, { port: 5_432 }] }, 5_432],
+  ])("with %j has the port %d", (keys, port) => {
+    const [server] = databaseServersOf(resolved({ ...common, image: "postgres:17", ...keys }));
+    expect(server?.port).toBe(port);
+  });
+
+  it.each<[Partial<AppInput>, string[]]>([
+    [{ env: { PGDATA: "/data/pgdata/" } }, ["/data/pgdata"]],
+    [{ env: { PGDATA: "/tmp/queue" } }, []],
+    [{ skipBackup: ["/data"] }, []],
+  ])("with %j has its data in %j", (keys, paths) => {
+    const servers = databaseServersOf(resolved({ ...common, image: "postgres:17", ...keys }));
+    expect(servers.flatMap(({ places }) => places.map((one) => one.path))).toEqual(paths);
+  });
+});
+
+describe("the pod of a backup", () => {
+  it("runs the server's image with its login alone, unless the application is stopped", () => {
+    expect(podOf(mariadb)["initContainers"]).toMatchObject([
+      {
+        image: "mariadb:11.8",
+        args: ["server-0", "mysql", "db-backup.db", "3306", "/volumes/var-lib-mysql"],
+        env: [{ name: "MARIADB_ROOT_PASSWORD", valueFrom: { secretKeyRef: { name: "program" } } }],
+      },
+    ]);
+    expect(podOf({ ...mariadb, stopped: true })["initContainers"]).toBeUndefined();
+  });
+
+  it("has the file with the password of a side container", () => {
+    const pod = podOf(maps);
+    const steps = objectsAt(pod, "initContainers");
+    expect(steps.map(({ name }) => name)).toEqual(["templates", "sqlite", "server-0"]);
+    expect(steps[2]?.["args"]).toContain("/volumes/data/pg");
+    const mounts = steps.flatMap((step) => objectsAt(step, "volumeMounts"));
+    expect(mounts.map(({ mountPath }) => mountPath)).toContain("/run/secrets/db");
+    const volumes = objectsAt(pod, "volumes").map(({ name }) => name);
+    expect(volumes).toEqual(expect.arrayContaining(mounts.map(({ name }) => name)));
+  });
+
+  it("is root for a server with another user, but not for the application's own copies", () => {
+    for (const job of [backupJob, restoreJob])
+      expect(podOf(maps, job)["securityContext"]).toMatchObject({ runAsUser: 0 });
+    const [, sqlite] = objectsAt(podOf(maps), "initContainers");
+    expect(sqlite?.["securityContext"]).toMatchObject({ runAsUser: 1_000 });
+    expect(podOf(mariadb)["securityContext"]).toMatchObject({ runAsUser: 999 });
+  });
+
+  it("gives a script the variables that it names", () => {
+    expect(objectsAt(podOf(dumped), "initContainers")[0]?.["env"]).toMatchObject([
+      { name: "PASSWORD", valueFrom: {} },
+      { name: "HYBRID_POD", value: "mongo-backup.mongo" },
+    ]);
+  });
+
+  it("passes the policy pack, and alone reaches the ports of its own application's servers", async () => {
+    const sections = settingsInput({ backup, apps: [mariadb, maps, dumped] });
+    const { requests } = await recordStack(sections, features);
+    expect(await packViolations(sections, requests)).toEqual([]);
+    const objects = requests.map(({ properties }) => properties);
+    const network = new CiliumPolicies(objects.filter((one) => "kind" in one));
+    const connects = (from: string, to: string, port: number): boolean | undefined => {
+      const [client, server] = [from, to].map((id) =>
+        workloadsIn(objects).find((one) => one.id === id),
+      );
+      return client && server && network.connects(client, server, port);
+    };
+    expect(connects("db/backup", "db/db", 3_306)).toBe(true);
+    expect(connects("maps/backup", "maps/maps", 5_432)).toBe(true);
+    expect(connects("mongo/backup", "mongo/mongo", 27_017)).toBe(true);
+    expect(connects("maps/backup", "maps/maps", 8_080)).toBe(false);
+    expect(connects("maps/backup", "db/db", 3_306)).toBe(false);
+    expect(connects("maps/maps", "db/db", 3_306)).toBe(false);
+    const services = objects.filter(({ kind }) => kind === "Service");
+    expect(services.map((one) => textAt(one, "metadata", "name"))).toContain("maps-backup");
+  }, 120_000);
+});
+
+describe("the preview", () => {
+  const warningsOf = (app: AppInput, sections: object = { backup }) => {
+    const { problems, warnings } = validate(settingsInput({ ...sections, apps: [app] }), features);
+    expect(problems).toEqual([]);
+    return warnings.filter(({ message }) => message.includes("may be unusable"));
+  };
+  const own = { ...common, image: "example.org/app:1" };
+  const kuma = { ...common, image: "louislam/uptime-kuma:2" };
+  const redis = { ...common, image: "redis:8" };
+
+  it.each<[string, AppInput, string, string]>([
+    ["MongoDB", mongo, "image", "'backupCopies'"],
+    ["Bitnami's PostgreSQL", { ...own, image: "bitnami/postgresql:17" }, "image", "'backupCopies'"],
+    ["an own image", { ...own, volumes: { "/var/lib/mysql": 1 } }, "image", "'backupCopies'"],
+    ["Redis with a log", { ...redis, args: ["--appendonly", "yes"] }, "image", "'backupCopies'"],
+    [
+      "a side container",
+      { ...own, containers: [{ name: "mongo", image: "mongo:8" }] },
+      "containers[0].image",
+      "'backupCopies'",
+    ],
+    ["no password", { ...mariadb, secrets: {} }, "secrets", "MYSQL_ROOT_PASSWORD"],
+    ["another user", { ...maps, podSecurity: "restricted" }, "containers[0].user", "baseline"],
+    ["a program with SQLite", kuma, "sqlite", "'sqlite: [/data/**/*.db, /data/**/*.sqlite*]'"],
+    ["a URL of SQLite", { ...own, env: { DB: "sqlite:///data/x" } }, "sqlite", "'sqlite: ["],
+    ["a file of SQLite", { ...own, args: ["--store", "/data/x.db"] }, "sqlite", "'sqlite: ["],
+  ])("warns of %s, if there are backups", (_, app, key, fix) => {
+    const warnings = warningsOf(app);
+    expect(warnings.map((one) => one.path)).toEqual([`apps[0].${key}`]);
+    expect(JSON.stringify(warnings)).toContain(fix);
+    expect(warningsOf(app, {})).toEqual([]);
+  });
+
+  it.each<AppInput>([
+    mariadb,
+    maps,
+    dumped,
+    own,
+    redis,
+    { ...mongo, skipBackup: ["/data"] },
+    { ...mongo, stopped: true },
+    { ...kuma, sqlite: [] },
+    { ...kuma, database: "postgres" } as AppInput,
+    { ...kuma, env: { UPTIME_KUMA_DB_TYPE: "mariadb" } },
+  ])("is silent for %j", (app) => {
+    expect(warningsOf(app)).toEqual([]);
+  });
+});
+
+describe("databaseCopy.sh without a server", () => {
+  const scratch = mkdtempSync(path.join(tmpdir(), "copy-"));
+  afterAll(() => {
+    rmSync(scratch, { recursive: true });
+  });
+
+  /** A volume with a data directory of PostgreSQL. */
+  function volume() {
+    const base = mkdtempSync(path.join(scratch, "case-"));
+    const [live, copies] = [`${base}/my data/docker`, `${base}/copies`];
+    for (const one of ["global", "pg_wal", "pg_tblspc"])
+      mkdirSync(`${live}/${one}`, { recursive: true, mode: 0o700 });
+    mkdirSync(copies);
+    for (const file of ["global/pg_control", "pg_wal/01", "PG_VERSION", "postmaster.pid"])
+      writeFileSync(`${live}/${file}`, "18");
+    const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", { COPIES: copies });
+    const args = ["-c", script, "sh", "s", "postgres", `${base}/no-socket`, "1", `${base}/my data`];
+    const copy = async () => {
+      await promisify(execFile)("sh", args);
+      const read = (name: string) =>
+        existsSync(`${copies}/${name}`) ? readFileSync(`${copies}/${name}`, "utf8") : undefined;
+      return { index: read("index"), failed: read("failed") };
+    };
+    return { live, copied: `${copies}/s-1/docker`, copy };
+  }
+
+  it.concurrent(
+    "copies files at rest",
+    async () => {
+      const { live, copied, copy } = volume();
+      expect(await copy()).toEqual({ index: `s-1 ${live}\n` });
+      expect(readFileSync(`${copied}/pg_wal/01`, "utf8")).toBe("18");
+      expect(statSync(`${copied}/pg_tblspc`).mode & 0o777).toBe(0o700);
+      expect(existsSync(`${copied}/postmaster.pid`)).toBe(false);
+    },
+    60_000,
+  );
+
+  it.concurrent(
+    "reports files that change, and keeps no copy",
+    async () => {
+      const { live, copied, copy } = volume();
+      writeFileSync(`${live}/pg_wal/01`, "");
+      const writer = spawn("sh", ["-c", "while echo >>pg_wal/01; do sleep 0.1; done"], {
+        cwd: live,
+      });
+      const result = await copy().finally(() => writer.kill());
+      expect(result).toEqual({ failed: expect.stringContaining("POSTGRES_PASSWORD") as string });
+      expect(existsSync(copied)).toBe(false);
+    },
+    60_000,
+  );
+
+  it.concurrent(
+    "reports tables in another directory",
+    async () => {
+      const { live, copy } = volume();
+      symlinkSync("/elsewhere", `${live}/pg_tblspc/16384`);
+      expect(await copy()).toEqual({ failed: expect.stringContaining("all its tables") as string });
+    },
+    60_000,
+  );
+});
