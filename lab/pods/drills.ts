@@ -2,6 +2,7 @@ import type { Needs } from "../daemons/prerequisites";
 import { container, jobs, probes, stop } from "./apps";
 import { backups } from "./backups";
 import { commands } from "./commands";
+import { databases } from "./databases";
 import { externalPods } from "./externalPods";
 import { nameServers } from "./nameServers";
 import type { PodDrill } from "./podDrill";
@@ -27,6 +28,7 @@ export const drills: readonly PodDrill[] = [
   qbittorrent,
   commands,
   backups,
+  databases,
   nameServers,
   vault,
 ];
