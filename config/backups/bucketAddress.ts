@@ -5,6 +5,7 @@ const vendorHosts = [
   String.raw`([a-z0-9]+)\.your-objectstorage\.com`,
   String.raw`(?:s3\.amazonaws|s3\.wasabisys|storage\.googleapis)\.com`,
   String.raw`[a-z0-9-]+\.(?:(?:cdn\.)?digitaloceanspaces|linodeobjects)\.com`,
+  String.raw`s3[.-][a-z0-9-]+\.ionoscloud\.com|sos-[a-z0-9-]+\.exo\.io`,
   String.raw`[0-9a-f]{32}\.(?:[a-z]+\.)?r2\.cloudflarestorage\.com`,
 ].map((host) => new RegExp(String.raw`^(?:(.+?)\.)??(${host})$`));
 

@@ -36,6 +36,9 @@ it.each<[endpoint: string, bucket: string, host: string, region?: string]>([
   [`https://${r2}/photos`, `https://${r2}/photos`, r2],
   ["https://photos.fra1.digitaloceanspaces.com", "photos", "fra1.digitaloceanspaces.com"],
   ["https://photos.fra1.cdn.digitaloceanspaces.com", "photos", "fra1.digitaloceanspaces.com"],
+  ["https://photos.s3.eu-central-3.ionoscloud.com", "photos", "s3.eu-central-3.ionoscloud.com"],
+  ["https://photos.s3-eu-central-1.ionoscloud.com", "photos", "s3-eu-central-1.ionoscloud.com"],
+  ["https://photos.sos-ch-gva-2.exo.io", "photos", "sos-ch-gva-2.exo.io"],
   ["https://nas.example.net:9000/photos/", "photos", "nas.example.net:9000"],
 ])("the fixes of %s and %s lead to the right values", (...[endpoint, bucket, host, region]) => {
   expect(afterFixes({ endpoint, bucket })).toEqual({
