@@ -5,6 +5,7 @@ import { decodeText } from "../../../config/yamlText";
 import type { StackContext } from "../../stack/context";
 import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
+import { creationOf } from "../../stack/state/generation";
 import { readArchive } from "./archive";
 import { comparePositions, type Descent, digestOf, positionOf } from "./descent";
 import type { Destination } from "./destinations";
@@ -77,10 +78,18 @@ export function outdatedBy(
     return undefined;
   const time = newest.time.toISOString();
   const isLast = stocks.every(({ backups }) => backups.every((one) => one.time <= newest.time));
+  const backup = `the backup of ${time} at ${newest.root}`;
+  const restore = `hybrid state restore --stack ${stack} --replace --with-project${isLast ? "" : ` --at ${time}`}`;
+  const supersede = `hybrid state backup --stack ${stack} --supersede`;
+  // After `pulumi stack rm`, the restore would overwrite the keys of the new cluster with those of a destroyed one.
+  if (creationOf(state) > newest.time.getTime()) {
+    return {
+      seen: `the stack was created anew after ${backup}, and does not descend from it`,
+      fix: `for a new cluster, ${supersede}\nIf the cluster of that backup still runs, return to its state instead: ${restore}`,
+    };
+  }
   return {
-    seen: `the state is outdated: it does not descend from the backup of ${time} at ${newest.root}`,
-    fix:
-      `hybrid state restore --stack ${stack} --replace --with-project${isLast ? "" : ` --at ${time}`}\n` +
-      `To continue with this state and project instead: hybrid state backup --stack ${stack} --supersede`,
+    seen: `the state is outdated: it does not descend from ${backup}`,
+    fix: `${restore}\nTo continue with this state and project instead: ${supersede}`,
   };
 }

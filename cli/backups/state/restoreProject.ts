@@ -1,11 +1,13 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { staysInside } from "../../../config/projectFile";
+import { stackNames } from "../../../config/stackNames";
 import { replaceFile } from "../../base/files/newFile";
 import { tryRead } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { keysFolder } from "../../stack/passphrase";
+import { stackFileOf } from "../../stack/project/pulumiFiles";
 import { journalName } from "../loss/journal";
 import type { Archive } from "./archive";
 import { stackFiles } from "./backUp";
@@ -63,15 +65,17 @@ export function saveReplaced(
 /** Makes the project that of an authenticated backup. @returns the names of the files that it has written */
 export function replaceProject(
   { directory, stack, terminal }: Pick<StackContext, "directory" | "stack" | "terminal">,
-  archive: Archive,
+  archive: Pick<Archive, "files" | "content">,
 ): readonly string[] {
   const wanted = filesToWrite(archive);
   const known = [...wanted.map(({ name }) => name), ...(archive.content?.omitted ?? [])];
   const own = Object.keys(projectContent(directory).files).filter((name) =>
     name.startsWith("custom/"),
   );
-  for (const name of [...own, journalName(stack)]) {
-    if (known.includes(name) || !existsSync(path.join(directory, name))) continue;
+  const removed = [...own, journalName(stack)].filter(
+    (name) => !known.includes(name) && existsSync(path.join(directory, name)),
+  );
+  for (const name of removed) {
     rmSync(path.join(directory, name));
     terminal.print(`${name}: removed`);
   }
@@ -84,5 +88,15 @@ export function replaceProject(
   }
   moveLocalRemote(directory);
   for (const name of archive.content?.omitted ?? []) terminal.warn(`${name}: is not in the backup`);
-  return changed.map(({ name }) => name);
+  const written = changed.map(({ name }) => name);
+  const ofStack = [stackFileOf(directory, stack), journalName(stack), "backup.yaml"];
+  const shared = [...removed, ...written].filter((name) => !ofStack.includes(name));
+  const others = stackNames(directory).filter((name) => name !== stack);
+  if (shared.length > 0 && others.length > 0) {
+    const names = shared.slice(0, 3).join(", ") + (shared.length > 3 ? ", …" : "");
+    terminal.warn(
+      `${names}: changed for the stack ${others.join(" and ")} too. Fix: if this machine had newer files, copy them back from ${keysFolder}/replaced/`,
+    );
+  }
+  return written;
 }

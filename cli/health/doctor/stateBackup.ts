@@ -1,5 +1,6 @@
 import { messageOf } from "../../../config/messageOf";
 import { sheetProblem } from "../../backups/sheet/record";
+import { positionOf } from "../../backups/state/descent";
 import {
   type Destination,
   destinationsOf,
@@ -28,12 +29,16 @@ const clockSkewMilliseconds = 3_600_000;
 async function compareWith(
   context: CheckContext,
   destination: Destination,
-  updated: Date,
+  listed: Date,
 ): Promise<Finding> {
   const [{ stack, state }, { store }] = [context, destination];
   const stock = await stockAt(context, destination);
-  const outdated = stock.newest && outdatedBy(stack, await state.overview(), [stock]);
+  const own = stock.newest && (await state.overview());
+  const outdated = own && outdatedBy(stack, own, [stock]);
   if (outdated) return problem(stack, outdated.seen, outdated.fix.replace("\n", ". "));
+  // Pulumi Cloud also lists an import as an update, such as the one with which a backup raises the generation.
+  const written = own ? positionOf(own).written : 0;
+  const updated = written > 0 && written < listed.getTime() ? new Date(written) : listed;
   const latest = Math.max(Date.now(), updated.getTime()) + clockSkewMilliseconds;
   const newest = stock.backups.findLast(({ time }) => time.getTime() < latest);
   const fix = `hybrid state backup --stack ${stack}`;

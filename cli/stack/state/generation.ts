@@ -14,6 +14,10 @@ export function generationOf({ deployment }: ExportedState): number {
   return modified === created ? 0 : Date.parse(modified) || 0;
 }
 
+/** When the first deployment of a stack began; NaN without one. */
+export const creationOf = ({ deployment }: ExportedState): number =>
+  Date.parse(deployment.resources.find(isRoot)?.created ?? "");
+
 export function withGeneration(state: ExportedState, generation: number): ExportedState {
   const modified = new Date(generation).toISOString();
   const resources = state.deployment.resources.map((one) =>

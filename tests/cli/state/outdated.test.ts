@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { refuseOutdatedState } from "../../../cli/backups/state/refuseOutdatedState";
+import { replaceProject } from "../../../cli/backups/state/restoreProject";
 import { checkDestinations } from "../../../cli/health/doctor/stateBackup";
-import { pulumiProgram } from "../../support/fakePulumi";
+import { type Answer, pulumiProgram } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, runHybrid } from "../../support/runHybrid";
 import { deployed, newState } from "./states";
 
@@ -36,17 +37,23 @@ async function machine(state: string, place = remote) {
   };
   mkdirSync(path.join(directory, "keys"));
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
-  const pulumi = pulumiProgram([{ name: "prod", lastUpdate: "2020-01-01" }], (args, { input }) => {
+  const listed = { name: "prod", lastUpdate: "2020-01-01" };
+  const answer: Answer = (args, { input }) => {
     if (args[1] !== "import") return { stdout: own.state };
     if (own.isReadOnly) return { code: 255, stderr: "error: access denied" };
     own.state = String(input);
+    if (own.countsImports) listed.lastUpdate = new Date(Date.now() + 1).toISOString();
     return {};
-  });
+  };
+  const pulumi: Answer = (...call) => pulumiProgram([listed], answer)(...call);
   const programs = { pulumi, rclone: "real" } as const;
   const own = {
     state,
     directory,
+    listed,
     isReadOnly: false,
+    /** As Pulumi Cloud does. */
+    countsImports: false,
     hybrid: (line: string) =>
       runHybrid(`${line} --stack prod`, {
         directory,
@@ -129,6 +136,26 @@ it("warns a stack without a state, and restores the backup that is ahead, whatev
   expect(empty.state).toBe(laptop.state);
 });
 
+it("tells a new cluster under the former name to supersede, and not to restore the former one", async () => {
+  await (await machine(deployed(first, inYear(2021), "former"))).hybrid("state backup");
+  const anew = await machine(deployed(newState(inYear(2040)), inYear(2041), "new"));
+  const { code, stderr } = await anew.hybrid("state backup");
+  const [, fix = ""] = /Fix: .*?hybrid (.*) --stack prod --supersede\n/.exec(stderr) ?? [];
+  expect([code, fix, stderr]).toEqual([1, "state backup", expect.stringContaining(catchUp)]);
+  expect((await anew.hybrid(`${fix} --supersede`)).code).toBe(0);
+  expect(await anew.compare()).toBe("");
+});
+
+it("is current in a backend that lists the import of the generation as an update", async () => {
+  const own = await machine(deployed(first, inYear(2021), "a"));
+  own.countsImports = true;
+  await own.hybrid("state backup");
+  expect(await own.doctor()).toMatchObject([{ outcome: "ok" }]);
+  own.state = deployed(own.state, inYear(2040), "later");
+  own.listed.lastUpdate = "2040-01-01";
+  expect(await own.doctor()).toMatchObject([{ outcome: "problem" }]);
+});
+
 it("saves a state before it overwrites it", async () => {
   await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
   const old = await machine(first);
@@ -136,4 +163,21 @@ it("saves a state before it overwrites it", async () => {
   const [, folder = ""] = /saved in (.*)/.exec(stdout) ?? [];
   expect(readFileSync(path.join(old.directory, folder, "state.json"), "utf8")).toBe(first);
   expect(await old.compare()).toBe("");
+});
+
+it("warns if catching up changes files that another stack uses too", async () => {
+  const { directory } = await machine(first);
+  const catchUpWith = (...names: readonly string[]): string => {
+    for (const name of names) writeFileSync(path.join(directory, name), "own");
+    const fake = fakeMachine({});
+    const files = { "Pulumi.prod.yaml": "config: {}\n", "index.ts": "" };
+    replaceProject(fakeContext({ directory, stack: "prod" }, fake), { files });
+    return fake.printed.output;
+  };
+  mkdirSync(path.join(directory, "custom"));
+  expect(catchUpWith("custom/a.ts", "index.ts")).not.toContain("warning");
+  expect(catchUpWith("Pulumi.test.yaml", "Pulumi.prod.yaml")).not.toContain("warning");
+  expect(catchUpWith("custom/a.ts", "index.ts")).toMatch(
+    /warning: custom\/a.ts, index.ts: .* the stack test .*keys\/replaced/,
+  );
 });
