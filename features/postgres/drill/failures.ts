@@ -1,13 +1,9 @@
-import { readFileSync } from "node:fs";
 import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { extended } from "../../../cli/stack/context";
-import { openContext } from "../../../cli/stack/openContext";
-import { thisMachine } from "../../../cli/base/machine";
-import { type Call, Connection } from "../../../components/kubernetes/connection";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { seconds } from "../../../lab/daemons/command";
-import { atExit } from "../../../lab/drills/commandContext";
+import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
 import type { Drill } from "../../../lab/drills/drill";
 import { type Context, shellOf } from "../../../lab/pods/podDrill";
 import { nodesDirectory } from "../../../lab/realNode/node";
@@ -59,16 +55,13 @@ const primaryNode = async (context: Context): Promise<string> =>
 
 /** The parts of a stack that a drain uses. */
 function stackOf({ stage }: Context): NodeContext {
-  const connection = Connection.fromKubeconfig(readFileSync(stage.kubeconfigFile, "utf8"));
-  const cluster = {
-    server: () => Promise.resolve(connection.server),
-    ask: (call: Call) => connection.ask(call),
-    list: async (path: string) => objectsAt(await connection.ask({ method: "GET", path }), "items"),
-  };
-  const credentialFiles = { KUBECONFIG: stage.kubeconfigFile, HOME: nodesDirectory };
-  const place = { directory: ".", stack: "drill", interruption: stage.signal, atEnd: atExit };
-  const parts = { settings: settingsWith(), cluster, credentialFiles };
-  return extended(openContext(place, thisMachine), parts) as unknown as NodeContext;
+  const context = contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal });
+  return extended(context, {
+    settings: settingsWith(),
+    cluster: context.cluster.impatient,
+    credentialFiles: { KUBECONFIG: stage.kubeconfigFile, TALOSCONFIG: "", HOME: nodesDirectory },
+    command: "hybrid upgrade",
+  }) as unknown as NodeContext;
 }
 
 /** The target of the switchover is behind when the drain begins: the other standby has confirmed the last commits. */
