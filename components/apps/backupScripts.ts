@@ -1,4 +1,5 @@
 import { listSnapshotsScript } from "../backup/client";
+import { failedRun } from "../backup/series";
 import {
   copyDirectory,
   journals,
@@ -20,7 +21,7 @@ export {
 
 /** Prints no JSON if no backup has run yet. The repository also has the other data of the namespace. */
 export const listScript = listSnapshotsScript(
-  `--host ${snapshotHosts.backup} --host ${snapshotHosts.beforeRestore}`,
+  `--host ${snapshotHosts.backup} --host ${snapshotHosts.beforeRestore} --host ${failedRun}`,
 );
 
 /**

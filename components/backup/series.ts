@@ -21,7 +21,7 @@ export const failedRun = "failed";
  * lasting id, but XFS gives each inode a random generation.
  *
  * restic saves a snapshot even if it cannot read some files, and a client cannot change it afterwards. So a second,
- * empty snapshot records the failure. Its time keeps it from being `latest`.
+ * empty snapshot of the same path, the last option, records the failure. Its time keeps it from being `latest`.
  */
 const snapshotFunctions = `
 disks=
@@ -41,7 +41,8 @@ add_volume() {
 take_snapshot() {
   run=${snapshotTags.run}$(random_id) code=0
   restic backup ${retryLock} --tag "$run$disks" "$@" || code=$?
-  [ $code != 3 ] || echo | restic backup ${retryLock} --quiet --stdin --host ${failedRun} --tag "$run,${failedRun}" --time '2000-01-01 00:00:00'
+  for saved_path; do :; done
+  [ $code != 3 ] || echo | restic backup ${retryLock} --quiet --stdin --stdin-filename "$saved_path" --host ${failedRun} --tag "$run,${failedRun}" --time '2000-01-01 00:00:00'
   return $code
 }
 `;
@@ -64,5 +65,5 @@ export const useCopiedPrograms = 'export PATH="$PATH:/tmp/bin"';
 /** Prints the snapshots of the path `$SERIES_PATH` as JSON, but not before the first backup. */
 export const listSeriesScript = (kind: SeriesKind): string =>
   listSnapshotsScript(
-    `--host ${kind} --host ${undoHost(kind)} \${SERIES_PATH:+--path "$SERIES_PATH"}`,
+    `--host ${kind} --host ${undoHost(kind)} --host ${failedRun} \${SERIES_PATH:+--path "$SERIES_PATH"}`,
   );

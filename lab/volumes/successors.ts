@@ -16,7 +16,7 @@ export const successors: Drill<VolumeStage> = {
   name: "successors",
   description: "neither a failed run nor a new disk expires the last complete backup of a disk",
   run: async (context) => {
-    const { backUp } = commands(context, app);
+    const { backUp, list } = commands(context, app);
     const titles = new Map<string, string>();
     const take = async (title: string, code = 0): Promise<JsonObject | undefined> => {
       await backUp(code);
@@ -44,6 +44,12 @@ export const successors: Drill<VolumeStage> = {
     await newDisk();
     await take("first of the new disk");
     await take("last of the new disk");
+    const marked: readonly string[] = (await list()).match(/\w{8}(?= .*incomplete)/g) ?? [];
+    context.check(
+      "the backups that the list marks",
+      [...titles].filter(([id]) => marked.includes(id.slice(0, 8))).map(([, title]) => title),
+      ["failed copy", ...partial],
+    );
 
     // The retention counts from the newest backup.
     await addSnapshot(app, -31, -31, "later");

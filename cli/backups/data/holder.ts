@@ -19,7 +19,7 @@ export interface Backup {
   readonly sizeBytes?: number;
   /** A restore has saved it, for its undo. */
   readonly isBeforeRestore?: boolean;
-  /** A repair has removed damaged data from it. */
+  /** Its run could not read a file or copy a database, or a repair has removed damaged data from it. */
   readonly isIncomplete?: boolean;
   /** The backup is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
   readonly isOld?: boolean;

@@ -1,8 +1,8 @@
 import { listSeriesScript, type SeriesKind, undoHost } from "../../../components/backup/series";
-import { isList, type JsonObject, templateText, valueAt } from "../../../config/json";
+import { type JsonObject, templateText, valueAt } from "../../../config/json";
 import type { Application } from "../../stack/cluster/application";
 import type { JobStep } from "../../stack/cluster/job";
-import { backupOfSnapshot, readSnapshots, saveSnapshot } from "../volumes/snapshots";
+import { backupOfSnapshot, readSnapshots, saveSnapshot, tagsOf } from "../volumes/snapshots";
 import type { Backup } from "./holder";
 
 /* The snapshots of one claim, database or bucket, in a repository that it shares with others. */
@@ -13,12 +13,10 @@ export interface TaggedBackup extends Backup {
 }
 
 function backupOf(snapshot: JsonObject, kind: SeriesKind): TaggedBackup {
-  const written = valueAt(snapshot, "tags");
-  const tags = isList(written) ? written.filter((tag) => typeof tag === "string") : [];
   return {
     ...backupOfSnapshot(snapshot, undoHost(kind)),
     path: templateText([valueAt(snapshot, "paths")].flat()[0]),
-    tags,
+    tags: tagsOf(snapshot),
   };
 }
 

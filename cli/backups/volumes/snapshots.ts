@@ -1,4 +1,5 @@
 import { listScript, snapshotHosts } from "../../../components/apps/backupScripts";
+import { failedRun, snapshotTags } from "../../../components/backup/series";
 import {
   type Json,
   type JsonObject,
@@ -15,7 +16,10 @@ import { withOldSnapshots } from "../server/oldRepository";
 export const bucketFix =
   "check the bucket's setting, hybrid:backupAccessKeyId and hybrid:backupSecretKey. 'hybrid doctor' reports a failing bucket and damaged backups. The lock of an interrupted run expires after 30 minutes";
 
-/** Runs a script that prints snapshots of restic as JSON. */
+export const tagsOf = (snapshot: JsonObject): readonly string[] =>
+  [valueAt(snapshot, "tags")].flat().filter((tag) => typeof tag === "string");
+
+/** Runs a script that prints snapshots of restic as JSON. The record of a failed run becomes a tag of its snapshot. */
 export async function readSnapshots(
   app: Application,
   step: Pick<JobStep, "template" | "script" | "claims" | "variables">,
@@ -27,7 +31,15 @@ export async function readSnapshots(
     results: /^\[[{\]]/,
     givesUp: true,
   });
-  return objectsAt(JSON.parse(json) as Json);
+  const all = objectsAt(JSON.parse(json) as Json);
+  const isRecord = (one: JsonObject): boolean => textAt(one, "hostname") === failedRun;
+  const failed = new Set(all.filter(isRecord).flatMap(tagsOf));
+  const hasFailed = (tag: string): boolean => tag.startsWith(snapshotTags.run) && failed.has(tag);
+  return all
+    .filter((one) => !isRecord(one))
+    .map((one) =>
+      tagsOf(one).some(hasFailed) ? { ...one, tags: [...tagsOf(one), failedRun] } : one,
+    );
 }
 
 /** Runs a script that takes a snapshot. @returns the id of the snapshot */
@@ -48,7 +60,7 @@ export const backupOfSnapshot = (snapshot: JsonObject, undoHost: string): Backup
   time: new Date(textAt(snapshot, "time")).toISOString(),
   sizeBytes: numberAt(snapshot, "summary", "total_bytes_processed"),
   isBeforeRestore: textAt(snapshot, "hostname") === undoHost,
-  isIncomplete: [valueAt(snapshot, "tags")].flat().includes("repaired"),
+  isIncomplete: tagsOf(snapshot).some((tag) => tag === "repaired" || tag === failedRun),
   ...(snapshot["isOld"] === true && { isOld: true }),
 });
 

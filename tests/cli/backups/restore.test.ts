@@ -62,6 +62,26 @@ describe("--at", () => {
   );
 });
 
+it("marks the backups of failed runs, and hides their records", async () => {
+  const cluster = await BackupCluster.start(sections);
+  const snapshots = [
+    ["record", "failed", "run:3", "failed"],
+    ["complete", "app", "run:1"],
+    ["no-copy", "app", "run:2", "failed"],
+    ["unreadable", "app", "run:3"],
+    ["untagged", "app"],
+  ].map(([id, hostname, ...tags], day) => ({ id, hostname, tags, time: `2024-12-0${day + 1}` }));
+  cluster.run = (pod) => (scriptOf(pod) === scripts.listScript ? JSON.stringify(snapshots) : "");
+  const { stdout } = await cluster.hybrid("app backups wiki");
+  const rows = stdout.split("\n").filter((line) => line.includes(" UTC"));
+  expect(rows.map((row) => [row.trim().split(" ")[0], row.endsWith("incomplete")])).toEqual([
+    ["complete", false],
+    ["no-copy", true],
+    ["unreadable", true],
+    ["untagged", false],
+  ]);
+});
+
 interface Case {
   readonly name?: string;
   readonly options?: Partial<Options>;

@@ -88,7 +88,9 @@ export class NamespaceRestore {
     if (backup === undefined) return;
     this.#anchor ??= backup;
     if (backup.isIncomplete)
-      this.#notes.push(`${titleOf(holder)}: a repair had removed damaged files from its backup`);
+      this.#notes.push(
+        `${titleOf(holder)}: its backup is incomplete, after a failed run or a repair. 'hybrid backups ${holder.owner}' lists the others`,
+      );
     for (const volume of volumes ?? [undefined]) {
       const prepared = await holder.prepareRestore?.({
         backup,
