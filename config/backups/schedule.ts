@@ -9,7 +9,7 @@ export const backupDeadlineSeconds = 30 * 86_400;
 
 /**
  * The schedule of one backup with restic. The default moves to a minute of the three hours before it, which depends
- * only on the name. Any other schedule stays as it is.
+ * only on the name of the data's owner: a restore needs its parts from one time. Any other schedule stays as it is.
  */
 export function spreadCron(cron: string, name: string): string {
   if (cron !== backupSchedules.volumes) return cron;

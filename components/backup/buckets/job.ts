@@ -102,5 +102,5 @@ export function bucketJob(backup: BucketBackup): k8s.types.input.batch.v1.CronJo
         : { name: "staging", persistentVolumeClaim: { claimName: stagingClaim } },
     ],
   };
-  return snapshotJob(spreadCron(backup.cron, secret), pod, backupLabel, backupDeadlineSeconds);
+  return snapshotJob(spreadCron(backup.cron, owner), pod, backupLabel, backupDeadlineSeconds);
 }

@@ -93,6 +93,15 @@ it("creates the jobs, marks the claims, gives a tenant no key, and passes the pa
       "seaweedfs/backup-tenant-alice",
     ]),
   );
+  // A restore sets the parts of an application back to one time.
+  const [ofVolumes, ofBucket] = ["wiki/backup", "seaweedfs/backup-wiki"].map((name) =>
+    textAt(
+      ofKind("CronJob").find((one) => nameOf(one) === name),
+      "spec",
+      "schedule",
+    ),
+  );
+  expect(ofBucket).toBe(ofVolumes);
   const data = ofKind("PersistentVolumeClaim").find((one) => nameOf(one) === "wiki/data");
   expect(textAt(data, "metadata", "annotations", backupMark)).toBe("application");
   const harbor = ofKind("Release").find((one) => textAt(one, "chart") === "harbor");
