@@ -181,7 +181,7 @@ async function watch(
 
 /**
  * Two backups at once would upload the same data, so this waits for the Jobs of the CronJob that run. It deletes one
- * whose pod has found no node: that holds back the schedule, and may have an outdated template.
+ * whose pod has not started: that holds back the schedule, and may have an outdated template.
  */
 async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> {
   for (const job of await app.cluster.list(app.path("batch", "jobs"))) {
@@ -191,11 +191,11 @@ async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> 
       numberAt(job, "status", "active") > 0 &&
       (await app.pods(`batch.kubernetes.io/job-name=${name}`)).find(isActive);
     if (!pod) continue;
-    if (nodeNameOf(pod) === "") {
+    if (!hasStarted(pod)) {
       await app.cluster.remove(app.path("batch", `jobs/${name}`), {
         propagationPolicy: "Background",
       });
-    } else if (hasStarted(pod)) {
+    } else {
       app.log(
         `  waiting for the running Job ${name}. To end it: kubectl -n ${app.name} delete job ${name}`,
       );

@@ -44,8 +44,11 @@ it("waits for a backup that runs, and then holds back the schedule", async () =>
   ]);
 });
 
-it("deletes a Job whose pod has found no node", async () => {
-  const { code, changes } = await beside({ status: { phase: "Pending" } });
+it.each<[string, JsonObject]>([
+  ["has found no node", {}],
+  ["cannot pull the image of an earlier entry", { nodeName: "home" }],
+])("deletes a Job whose pod %s", async (_, spec) => {
+  const { code, changes } = await beside({ spec, status: { phase: "Pending" } });
   expect([code, ...changes.slice(0, 2)]).toEqual([
     0,
     "DELETE jobs/backup-1",
