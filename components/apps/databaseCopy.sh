@@ -142,6 +142,7 @@ copy_directory() {
   [ -n "$settled" ] || "copy_$engine"
 }
 
+command -v find >/dev/null || echo "$*: the image of the server lacks the program find" >>__COPIES__/failed
 case $engine in
   postgres) find "$@" -maxdepth 6 -path '*/global/pg_control' | sed 's,/global/pg_control$,,' ;;
   *) find "$@" -maxdepth 5 \( -name ibdata1 -o -name aria_log_control \) | sed 's,/[^/]*$,,' ;;

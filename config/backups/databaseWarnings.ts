@@ -30,7 +30,7 @@ const serverFindings = (app: App): readonly Finding[] =>
     // With a command of its own, the image may be a client.
     if (login.some((name) => /PASSWORD|METHOD/.test(name)) || container.command) return [];
     const variable = engine === "postgres" ? "POSTGRES_PASSWORD" : "MYSQL_ROOT_PASSWORD";
-    const edit = `add the server's password to 'secrets' as ${variable}, or ${scriptFix},`;
+    const edit = `add the server's password to 'secrets' as ${variable}`;
     return [[keyIn(container, "secrets"), "it has no login to this database server", edit]];
   });
 

@@ -188,7 +188,7 @@ describe("the preview", () => {
       "containers[0].image",
       "'backupCopies'",
     ],
-    ["no password", { ...mariadb, secrets: {} }, "secrets", "MYSQL_ROOT_PASSWORD"],
+    ["no password", { ...mariadb, secrets: {} }, "secrets", "as MYSQL_ROOT_PASSWORD at "],
     ["another user", { ...maps, podSecurity: "restricted" }, "containers[0].user", "baseline"],
     ["a program with SQLite", kuma, "sqlite", "'sqlite: [/data/**/*.db, /data/**/*.sqlite*]'"],
     ["a URL of SQLite", { ...own, env: { DB: "sqlite:///data/x" } }, "sqlite", "'sqlite: ["],
@@ -233,8 +233,8 @@ describe("databaseCopy.sh without a server", () => {
       writeFileSync(`${live}/${file}`, "18");
     const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", { COPIES: copies });
     const args = ["-c", script, "sh", "s", "postgres", `${base}/no-socket`, "1", `${base}/my data`];
-    const copy = async () => {
-      await promisify(execFile)("sh", args);
+    const copy = async (env = process.env) => {
+      await promisify(execFile)("/bin/sh", args, { env });
       const read = (name: string) =>
         existsSync(`${copies}/${name}`) ? readFileSync(`${copies}/${name}`, "utf8") : undefined;
       return { index: read("index"), failed: read("failed") };
@@ -268,6 +268,11 @@ describe("databaseCopy.sh without a server", () => {
     },
     60_000,
   );
+
+  it("reports an image without find", async () => {
+    const failed = expect.stringContaining("lacks the program find") as string;
+    expect(await volume().copy({ PATH: scratch })).toEqual({ failed });
+  });
 
   it.concurrent(
     "reports tables in another directory",
