@@ -123,3 +123,16 @@ it("says what it cannot know if the cluster and the bucket do not respond, and d
   expect(end).toMatchObject({ code: 0, isWhole: false });
   expect(end.lastLine).toContain(restore);
 });
+
+it("does not wait for a bucket that gives no list", async () => {
+  const { destroy } = await deployed();
+  const timeout = AbortSignal.timeout.bind(AbortSignal);
+  const spy = jest
+    .spyOn(AbortSignal, "timeout")
+    .mockImplementation((time) => (time === 90_000 ? AbortSignal.abort() : timeout(time)));
+  const end = await destroy(" --confirm hybrid", {}).finally(() => {
+    spy.mockRestore();
+  });
+  expect(end.stdout).toContain("hybrid:appBackups: the bucket gave no list in 90 s");
+  expect(end).toMatchObject({ code: 0, isWhole: false });
+});

@@ -1,7 +1,12 @@
 import { hasOldRepositories } from "../../../components/backup/pods";
 import { repositoriesFolder } from "../../../config/backups/server";
 import type { BucketSettings } from "../../../config/bucketSchema";
-import type { Backup, BackupContext } from "./holder";
+import type { BucketClient } from "../../stack/bucket/bucket";
+import type { Backup } from "./holder";
+
+export interface Lister {
+  readonly bucket: Pick<BucketClient, "folder">;
+}
 
 /**
  * The files of a bucket that are not empty, oldest first. The id is the path, and the time that of the S3 service.
@@ -10,7 +15,7 @@ import type { Backup, BackupContext } from "./holder";
  * @param folder below the prefix
  */
 export async function bucketFiles(
-  context: Pick<BackupContext, "bucket">,
+  context: Lister,
   bucket: BucketSettings,
   pattern: string,
   folder = "",
@@ -25,7 +30,7 @@ export async function bucketFiles(
 
 /** The snapshots of all repositories of restic. The id of each is `<repository>/snapshots/<id>`. */
 export async function snapshotFiles(
-  context: Pick<BackupContext, "bucket">,
+  context: Lister,
   bucket: BucketSettings,
 ): Promise<readonly Backup[]> {
   const folders = [...(hasOldRepositories(bucket) ? [""] : []), repositoriesFolder];

@@ -6,7 +6,7 @@ import type { BucketSettings } from "../../../config/bucketSchema";
 import { messageOf } from "../../../config/messageOf";
 import type { Settings } from "../../../config/schema";
 import { platformJobs } from "../jobs";
-import { bucketFiles, snapshotFiles } from "./bucketFiles";
+import { bucketFiles, type Lister, snapshotFiles } from "./bucketFiles";
 import type { Backup, BackupContext } from "./holder";
 import { ageOf } from "./text";
 
@@ -26,6 +26,9 @@ export interface StoredData {
   readonly failure?: string;
 }
 
+/** A bucket that accepts a connection and then hangs would keep rclone for many minutes. */
+const timeoutSeconds = 90;
+
 /** The parts with a file for each backup. */
 const partsOf = (settings: Settings) => [
   ...(settings.features ?? []).flatMap(({ plan }) => plan.backups ?? []),
@@ -43,6 +46,11 @@ export async function storedData(
   before = Infinity,
 ): Promise<readonly StoredData[]> {
   const { settings } = context;
+  const timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
+  const signal = AbortSignal.any([context.interruption, timeout]);
+  const lister: Lister = {
+    bucket: { folder: (bucket) => context.bucket.folder(bucket, { signal }) },
+  };
   const read = async (
     { name, path, bucket }: { name: string; path: string; bucket: BucketSettings | undefined },
     list: (bucket: BucketSettings) => Promise<readonly (readonly [string, Backup])[]>,
@@ -58,21 +66,24 @@ export async function storedData(
       return names.map((one) => ({ ...place, name: one, newest: newest.get(one) }));
     } catch (error) {
       context.interruption.throwIfAborted();
-      return [{ ...place, name, newest: undefined, failure: messageOf(error) }];
+      const failure = timeout.aborted
+        ? `the bucket gave no list in ${timeoutSeconds} s`
+        : messageOf(error);
+      return [{ ...place, name, newest: undefined, failure }];
     }
   };
   const found = await Promise.all([
     read(
       { name: "volumes", path: ownBuckets.volumes.setting, bucket: settings.appBackups },
       async (bucket) =>
-        (await snapshotFiles(context, bucket)).map((one) => [one.id.replace(/\/.*/, ""), one]),
+        (await snapshotFiles(lister, bucket)).map((one) => [one.id.replace(/\/.*/, ""), one]),
       appsIn(settings)
         .filter((app) => backedUpPaths(app).length > 0)
         .map(({ name }) => name),
     ),
     ...partsOf(settings).map((part) =>
       read(part, async (bucket) =>
-        (await bucketFiles(context, bucket, part.pattern)).map((one) => [part.name, one]),
+        (await bucketFiles(lister, bucket, part.pattern)).map((one) => [part.name, one]),
       ),
     ),
   ]);
