@@ -17,8 +17,29 @@ export interface BucketAddress {
   readonly region: string | undefined;
 }
 
+/** The regions of Backblaze by the number of their download host. The others are in `us-west`. */
+const backblazeRegions: Readonly<Record<string, string>> = {
+  "003": "eu-central",
+  "005": "us-east",
+  "006": "ca-east",
+};
+
+/** The S3 URL of the bucket in a page of Amazon's console, or in a download link of Backblaze. Empty for another URL. */
+function s3UrlOfPage({ hostname, pathname, searchParams }: URL): string {
+  const [, bucket] = /^\/(?:file|s3\/buckets)\/([^/]+)/.exec(pathname) ?? [];
+  if (bucket === undefined) return "";
+  const [, number] = /^f(\d{3})\.backblazeb2\.com$/.exec(hostname) ?? [];
+  if (number !== undefined)
+    return `https://s3.${backblazeRegions[number] ?? "us-west"}-${number}.backblazeb2.com/${bucket}`;
+  if (!hostname.endsWith("console.aws.amazon.com")) return "";
+  const region =
+    searchParams.get("region") ?? /^([a-z-]+-\d+)\./.exec(hostname)?.[1] ?? "us-east-1";
+  return `https://s3.${region}.amazonaws.com/${bucket}`;
+}
+
 /** Undefined for a service of no known vendor, whose host name and path can mean anything. */
-export function vendorAddress(url: URL): BucketAddress | undefined {
+export function vendorAddress(given: URL): BucketAddress | undefined {
+  const url = URL.parse(s3UrlOfPage(given)) ?? given;
   const [, label, host, region] =
     vendorHosts.map((pattern) => pattern.exec(url.hostname)).find(Boolean) ?? [];
   if (host === undefined) return undefined;

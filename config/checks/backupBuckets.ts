@@ -58,7 +58,7 @@ function addressProblems({ path: parent, bucket }: WrittenBucket, url: URL): rea
     const name = address?.bucket?.toLowerCase();
     if (name !== undefined && name !== bucket.bucket)
       changes.push({ path: `${parent}.bucket`, value: name });
-    const message = `expected the URL of the service without the bucket, got ${formatValue(bucket.endpoint)}`;
+    const message = `expected the URL of the service without the bucket, got ${formatValue(url.origin + url.pathname)}`;
     // A proxy of the owner can serve S3 below a path that equals the name of the bucket.
     problems.push({ path, message, ...changesFix(changes), ...(!address && { isWarning: true }) });
   }
@@ -83,8 +83,10 @@ export const backupBuckets: Check = (settings) =>
       ...(url === null
         ? []
         : [...placeProblems(path, url, settings), ...addressProblems(written, url)]),
-      // Earlier releases accepted such a URL in their settings.
-      ...(url === null || parent !== "backup" ? [] : credentialProblems({ path, url: url.href })),
+      // Earlier releases accepted such a URL in their settings. The fix of a bucket's URL drops its query too.
+      ...(url === null || parent !== "backup" || vendorAddress(url)?.bucket
+        ? []
+        : credentialProblems({ path, url: url.href })),
       ...(ca === undefined ? [] : rootProblems(parent, ca, caFile)),
     ];
   });

@@ -30,6 +30,18 @@ it.each<[endpoint: string, bucket: string, host: string, region?: string]>([
     "s3.eu-west-1.amazonaws.com",
     "eu-west-1",
   ],
+  [
+    "https://f003.backblazeb2.com/file/Photos/a.jpg",
+    "photos",
+    "s3.eu-central-003.backblazeb2.com",
+    "eu-central-003",
+  ],
+  [
+    "https://us-east-1.console.aws.amazon.com/s3/buckets/photos?region=eu-west-1&tab=objects",
+    "photos",
+    "s3.eu-west-1.amazonaws.com",
+    "eu-west-1",
+  ],
   ["https://s3.amazonaws.com/photos", "arn:aws:s3:::photos", "s3.amazonaws.com"],
   ["https://photos.s3.fr-par.scw.cloud", "other", "s3.fr-par.scw.cloud", "fr-par"],
   ["https://photos.s3.gra.io.cloud.ovh.net/", "photos/", "s3.gra.io.cloud.ovh.net", "gra"],

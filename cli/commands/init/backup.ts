@@ -21,9 +21,10 @@ function endpointIn(answer: string): string | undefined {
     answer.includes("://") ? answer : `https://${answer}`,
     "an https:// URL, an http:// URL with a private address, or none",
   );
-  refuseProblems(credentialProblems({ path: "backup.endpoint", url }));
   const parsed = new URL(url);
-  if (parsed.pathname === "/" || vendorAddress(parsed) !== undefined) return url;
+  if (vendorAddress(parsed)?.bucket !== undefined) return url;
+  refuseProblems(credentialProblems({ path: "backup.endpoint", url }));
+  if (parsed.pathname === "/") return url;
   throw new InvalidAnswer(
     "expected a URL without a path",
     `write ${parsed.origin}, and give the bucket in the next answer`,
