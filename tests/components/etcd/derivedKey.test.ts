@@ -36,7 +36,7 @@ test.each([
     [textAt(variable, "name")]: textAt(inputsOf("etcd-recipient"), "stringData", key),
   };
   writeFileSync(path.join(directory, "etcd.snapshot"), "objects");
-  const script = toStrings(seal["command"]).at(-1)?.replace("cd /snapshot", `cd ${directory}`);
+  const script = toStrings(seal["command"]).at(-1)?.replaceAll("/snapshot", directory);
   expect(runSync("sh", ["-c", script ?? ""], { env }).stderr).toBe("");
   const [file = ""] = readdirSync(directory);
   const decrypt = ["--decrypt", "--identity", "-", path.join(directory, file)];
