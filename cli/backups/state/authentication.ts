@@ -32,15 +32,10 @@ export function passphrasesOf(directory: string, stack: string): readonly string
   return [...new Set([given ?? "", ...inFiles])].filter((text) => text !== "");
 }
 
-/** Each takes half a second. */
-const ciphers = new Map<string, PassphraseCipher>();
-
 /** The passphrase that belongs to an `encryptionsalt`, with its cipher. */
 export function matchingPassphrase(salt: string, passphrases: readonly string[]) {
   for (const passphrase of passphrases) {
-    const id = JSON.stringify([salt, passphrase]);
-    const cipher = ciphers.get(id) ?? new PassphraseCipher(passphrase, salt);
-    ciphers.set(id, cipher);
+    const cipher = new PassphraseCipher(passphrase, salt);
     if (cipher.isCorrect) return { passphrase, cipher };
   }
   return undefined;
