@@ -342,6 +342,12 @@ const entry = z.strictObject({
     .describe(
       "For a file or directory in `volumes`, a shell script that writes a consistent copy to `$COPY`. It runs in the application's image before each backup, with the variables that it names, and a restore puts the copy in place. MariaDB, MySQL and PostgreSQL need none (docs/apps.md#databases-on-volumes).",
     ),
+  copyDatabases: z
+    .boolean()
+    .optional()
+    .describe(
+      "`false` backs up the files of MariaDB, MySQL and PostgreSQL as they are, which may be unusable. For a database whose copy does not fit on the system disk. Default: `true`.",
+    ),
   shared: z
     .record(directoryPath, sharedDirectory)
     .optional()

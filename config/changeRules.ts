@@ -475,6 +475,7 @@ const rules = {
   "apps[].skipBackup": inPlace,
   "apps[].sqlite": inPlace,
   "apps[].backupCopies": inPlace,
+  "apps[].copyDatabases": inPlace,
   "apps[].shared": inPlace,
   "apps[].user": inPlace,
   "apps[].podSecurity": inPlace,

@@ -3,7 +3,7 @@ import { images } from "../../catalog/images";
 import { isStopped } from "../../config/apps/stopped";
 import {
   type DatabaseServer,
-  databaseServersOf,
+  copiedServersOf,
   withBackupUser,
 } from "../../config/backups/databaseServers";
 import { volumeOf } from "../../config/backups/volumeOf";
@@ -71,13 +71,19 @@ for number, path in enumerate(sorted(paths)):
         note("failed", f"{path}: {error}")
 `;
 
+/** Ends a script or a client that hangs, which would otherwise hold back all later backups of the application. */
+const copyLimitSeconds = 23 * 3_600;
+
 /** Arguments: id, path of the original in the backup, script. A script that writes no copy leaves the original. */
 const scriptRunner = `
 mkdir -m 777 "${copyDirectory}/$1"
 export COPY="${copyDirectory}/$1/\${2##*/}"
-if /bin/sh -ec "$3" >/tmp/copy.log 2>&1; then
+limit=
+! command -v timeout >/dev/null || limit="timeout -s KILL ${copyLimitSeconds}"
+if $limit /bin/sh -ec "$3" >/tmp/copy.log 2>&1; then
   [ ! -e "$COPY" ] || printf '%s %s\\n' "$1" "$2" >>${copyDirectory}/index
 else
+  [ $? != 137 ] || echo "killed: it ran for ${copyLimitSeconds / 3_600} hours, or out of memory" >>/tmp/copy.log
   rm -rf "$COPY"
   { printf '%s:\\n' "$2"; tail -n 5 /tmp/copy.log; } >>${copyDirectory}/failed
 fi
@@ -91,7 +97,10 @@ function serverStep(app: App, server: DatabaseServer, id: string, mounts: readon
   const env = environment(withReferenced(login, visibleVariables(app, container)));
   const rootOf = (volume: string): string => `${volumeDirectory}/${volumeName(volume)}`;
   const directories = places.map(({ path, volume }) => rootOf(volume) + path.slice(volume.length));
-  const script = scriptFile(__dirname, "databaseCopy.sh", { COPIES: copyDirectory });
+  const script = scriptFile(__dirname, "databaseCopy.sh", {
+    COPIES: copyDirectory,
+    LIMIT_SECONDS: copyLimitSeconds,
+  });
   return {
     name: id,
     image: container.image,
@@ -180,7 +189,7 @@ export function copySteps(
       ],
     })),
   );
-  const servers = databaseServersOf(app).map((server, index) => ({
+  const servers = copiedServersOf(app).map((server, index) => ({
     ...serverStep(app, server, `server-${index}`, [temporary, mount]),
     ...common,
   }));

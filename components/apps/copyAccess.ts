@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { databaseServersOf } from "../../config/backups/databaseServers";
+import { copiedServersOf } from "../../config/backups/databaseServers";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/networkRules";
 import { portsOf } from "../../config/planning/appPorts";
@@ -26,7 +26,7 @@ function copyPorts(app: App): readonly number[] {
     .flatMap(variablesInScript)
     .includes(hostVariable);
   const declared = [app, ...portsOf(app).filter(({ protocol }) => protocol === "tcp")];
-  const owners = [...databaseServersOf(app), ...(isAsked ? [...declared, ...app.containers] : [])];
+  const owners = [...copiedServersOf(app), ...(isAsked ? [...declared, ...app.containers] : [])];
   return [...new Set(owners.flatMap(({ port }) => port ?? []))];
 }
 

@@ -83,7 +83,7 @@ copy_postgres() {
   advice="POSTGRES_USER must be a superuser who can connect from another pod with POSTGRES_PASSWORD"
   start="pg_backup_start('hybrid', true)" stop="pg_backup_stop(false)"
   [ "$(cut -d . -f 1 PG_VERSION)" -ge 15 ] || start="pg_start_backup('hybrid', true, false)" stop="pg_stop_backup(false, false)"
-  connect psql -qAtXw -v ON_ERROR_STOP=1 -h "$host" -p "$port" -d template1
+  connect timeout __LIMIT_SECONDS__ psql -qAtXw -v ON_ERROR_STOP=1 -h "$host" -p "$port" -d template1
   ask "SET statement_timeout = 0; SELECT system_identifier FROM pg_control_system();"
   [ "$answer" = "$(od -An -td8 -N8 global/pg_control | tr -d ' ')" ] || fail "port $port belongs to another server"
   # The slot keeps the log from the start of the backup.
@@ -101,8 +101,8 @@ copy_postgres() {
 }
 
 client() {
-  MYSQL_PWD=$password "$(command -v mariadb || command -v mysql)" --no-defaults --loose-skip-ssl-verify-server-cert \
-    --connect-timeout=20 --unbuffered -NBr -h "$host" -P "$port" -u "$user" "$@"
+  MYSQL_PWD=$password timeout __LIMIT_SECONDS__ "$(command -v mariadb || command -v mysql)" --no-defaults \
+    --loose-skip-ssl-verify-server-cert --connect-timeout=20 --unbuffered -NBr -h "$host" -P "$port" -u "$user" "$@"
 }
 
 # Holds the writers back until the files rest. The lock only leads there: `settle` is the proof.

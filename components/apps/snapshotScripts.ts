@@ -38,12 +38,15 @@ take_snapshot --host ${host} ${options} "$@" ${volumeDirectory}
 export const backupScript = (_settings?: unknown): string => `${takeSnapshot(snapshotHosts.backup)}
 [ -e ${copyDirectory}/failed ] || exit 0
 cat ${copyDirectory}/failed
-echo "The backup has these files as they were, which may be inconsistent. Fix: correct the cause, or 'sqlite' or 'backupCopies' of the entry"
+echo "The backup has these files as they were, which may be inconsistent. Fix: correct the cause, or the application's 'sqlite' or 'backupCopies'. To accept such files of a database server, set 'copyDatabases: false'"
 exit 1
 `;
 
 /** The part of a repair that needs the volumes: uploads again what they still have. */
 export const repairScript = takeSnapshot(snapshotHosts.backup, "--force");
+
+/** The same for volumes that a restore or a copy has left incomplete. Its snapshot is never `latest`. */
+export const repairStoppedScript = takeSnapshot(snapshotHosts.beforeRestore, "--force");
 
 /** Saves what a restore is about to replace. */
 export const saveScript = takeSnapshot(snapshotHosts.beforeRestore);

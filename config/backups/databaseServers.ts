@@ -86,6 +86,10 @@ export const databaseServersOf = (app: App): readonly DatabaseServer[] =>
     return { container, engine, port: portOf(app, container, engines[engine].port), login, places };
   });
 
+/** The servers of whose data directories a backup takes a copy. */
+export const copiedServersOf = (app: App): readonly DatabaseServer[] =>
+  app.copyDatabases === false ? [] : databaseServersOf(app);
+
 /** Only its own user and root can read the data directory of a server. */
 export const hasOtherUser = (app: App, { container: { user = app.user } }: DatabaseServer) =>
   user !== app.user && app.user !== 0;

@@ -29,6 +29,7 @@ const serverFindings = (app: App): readonly Finding[] =>
     }
     // With a command of its own, the image may be a client.
     if (login.some((name) => /PASSWORD|METHOD/.test(name)) || container.command) return [];
+    if (app.copyDatabases === false) return [];
     const variable = engine === "postgres" ? "POSTGRES_PASSWORD" : "MYSQL_ROOT_PASSWORD";
     const edit = `add the server's password to 'secrets' as ${variable}`;
     return [[keyIn(container, "secrets"), "it has no login to this database server", edit]];
@@ -39,14 +40,19 @@ function containerFindings(app: App, container: AppContainer): readonly Finding[
   const isCopied = Object.keys(app.backupCopies ?? {}).some((file) =>
     mounts.some(({ written }) => `${file}/`.startsWith(`${written}/`)),
   );
-  if (mounts.length === 0 || isCopied || engineOf(container) !== undefined) return [];
+  if (mounts.length === 0 || isCopied) return [];
+  const cause = "it reads the files of a running database server";
+  if (engineOf(container) !== undefined)
+    return app.copyDatabases === false
+      ? [["copyDatabases", cause, `${scriptFix}, or remove the key`]]
+      : [];
   // An image that is built from that of a server has its paths.
   const isBuiltFromServer =
     !containersOf(app).some(engineOf) &&
     mounts.some(({ target }) => /^\/var\/lib\/(mysql|postgresql)(\/|$)/.test(target));
   if (isOtherServer(container) || isBuiltFromServer) {
     const edit = `${scriptFix}, or list the volume in 'skipBackup',`;
-    return [[keyIn(container, "image"), "it reads the files of a running database server", edit]];
+    return [[keyIn(container, "image"), cause, edit]];
   }
   const files = container.role === "main" ? Object.values({ ...app.files, ...app.templates }) : [];
   const injected = Object.keys({ ...app.extension?.env, ...app.extension?.secrets });

@@ -118,6 +118,25 @@ describe("the pod of a backup", () => {
     expect(podOf({ ...mariadb, stopped: true })["initContainers"]).toBeUndefined();
   });
 
+  it("has no step for a server with copyDatabases: false, and still reads its files as root", () => {
+    const pod = podOf({ ...maps, copyDatabases: false });
+    expect(objectsAt(pod, "initContainers").map(({ name }) => name)).toEqual(["sqlite"]);
+    expect(pod["securityContext"]).toMatchObject({ runAsUser: 0 });
+  });
+
+  it("fails the copy of a script that hangs", async () => {
+    const base = mkdtempSync(path.join(tmpdir(), "copy-"));
+    const [, , runner = ""] = objectsAt(podOf(dumped), "initContainers")[0]?.[
+      "command"
+    ] as string[];
+    const script = runner
+      .replaceAll(/\/volumes\/\.copies|\/tmp/g, base)
+      .replace("KILL 82800", "KILL 1");
+    await promisify(execFile)("/bin/sh", ["-c", script, "sh", "copy-0", "/data/dump", "sleep 20"]);
+    expect(readFileSync(`${base}/failed`, "utf8")).toContain("killed: it ran for 23 hours");
+    rmSync(base, { recursive: true });
+  }, 60_000);
+
   it("has the file with the password of a side container", () => {
     const pod = podOf(maps);
     const steps = objectsAt(pod, "initContainers");
@@ -189,6 +208,12 @@ describe("the preview", () => {
       "'backupCopies'",
     ],
     ["no password", { ...mariadb, secrets: {} }, "secrets", "as MYSQL_ROOT_PASSWORD at "],
+    [
+      "no copy",
+      { ...mariadb, secrets: {}, copyDatabases: false },
+      "copyDatabases",
+      "'backupCopies'",
+    ],
     ["another user", { ...maps, podSecurity: "restricted" }, "containers[0].user", "baseline"],
     ["a program with SQLite", kuma, "sqlite", "'sqlite: [/data/**/*.db, /data/**/*.sqlite*]'"],
     ["a URL of SQLite", { ...own, env: { DB: "sqlite:///data/x" } }, "sqlite", "'sqlite: ["],
@@ -208,6 +233,7 @@ describe("the preview", () => {
     redis,
     { ...mongo, skipBackup: ["/data"] },
     { ...mongo, stopped: true },
+    { ...mariadb, copyDatabases: false, backupCopies: { "/var/lib/mysql/all.sql.gz": "dump" } },
     { ...kuma, sqlite: [] },
     { ...kuma, database: "postgres" } as AppInput,
     { ...kuma, env: { UPTIME_KUMA_DB_TYPE: "mariadb" } },
@@ -231,7 +257,10 @@ describe("databaseCopy.sh without a server", () => {
     mkdirSync(copies);
     for (const file of ["global/pg_control", "pg_wal/01", "PG_VERSION", "postmaster.pid"])
       writeFileSync(`${live}/${file}`, "18");
-    const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", { COPIES: copies });
+    const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", {
+      COPIES: copies,
+      LIMIT_SECONDS: 60,
+    });
     const args = ["-c", script, "sh", "s", "postgres", `${base}/no-socket`, "1", `${base}/my data`];
     const copy = async (env = process.env) => {
       await promisify(execFile)("/bin/sh", args, { env });

@@ -19,9 +19,14 @@ export async function markedWorkload(app: Application): Promise<MarkedWorkload> 
   return { path, resourceVersion, mark: copyMarkOf(workload, await app.pods()) };
 }
 
-/** @throws Error with the way out, if a restore or a copy has stopped the application */
-export async function refuseUnfinishedJob(app: Application): Promise<void> {
+/** The cause and the way out, if a restore or a copy has stopped the application. */
+export async function unfinishedJobOf(app: Application): Promise<Error | undefined> {
   const { mark } = await markedWorkload(app);
-  if (mark || !(await new Workloads(app, { isApplication: true }).isRunning()))
-    throw unfinishedJobError(app.name, mark);
+  const isStopped = mark || !(await new Workloads(app, { isApplication: true }).isRunning());
+  return isStopped ? unfinishedJobError(app.name, mark) : undefined;
+}
+
+export async function refuseUnfinishedJob(app: Application): Promise<void> {
+  const error = await unfinishedJobOf(app);
+  if (error) throw error;
 }

@@ -1,4 +1,4 @@
-import { repairScript } from "../../../components/apps/backupScripts";
+import { repairScript, repairStoppedScript } from "../../../components/apps/snapshotScripts";
 import {
   dropDamageScript,
   findDamageScript,
@@ -114,12 +114,13 @@ async function dropLoss(app: Application, run: Run, consent: Consent): Promise<v
  * Drops the damaged data of a repository, and removes from its snapshots what cannot be uploaded again. It asks before
  * each of the two. A failed request to the bucket ends it, and the next run continues.
  *
+ * @param options `isIncomplete`: a restore or a copy of the volumes has not finished
  * @returns whether it belongs to an application with volumes, which upload what they still have
  */
 export async function repairRepository(
   app: Application,
   terminal: Terminal,
-  yes: boolean,
+  { yes, isIncomplete }: { readonly yes: boolean; readonly isIncomplete: boolean },
 ): Promise<boolean> {
   // Reading all backups can outlast the deadline of the maintenance.
   const spec = { jobTemplate: { spec: { activeDeadlineSeconds: null } } };
@@ -141,7 +142,8 @@ export async function repairRepository(
   if (isDamaged) {
     if (backup !== undefined) {
       const title = "uploading the volumes again";
-      await runStep(app, { title, fix, template: backup, script: repairScript });
+      const script = isIncomplete ? repairStoppedScript : repairScript;
+      await runStep(app, { title, fix, template: backup, script });
     }
     await dropLoss(app, run, consent);
   }

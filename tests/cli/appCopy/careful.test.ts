@@ -72,7 +72,7 @@ async function reports(own: Project): Promise<readonly string[]> {
     await rejectUnfinishedRestore({ ask } as unknown as Connection, "wiki").then(String, String),
   ];
   const changes = own.api.changes.length;
-  for (const line of ["status", "app backup wiki", "app backup wiki --repair --yes", "backup wiki"])
+  for (const line of ["status", "app backup wiki", "backup wiki"])
     texts.push((await own.hybrid(line)).output.replaceAll(/\s+/g, " "));
   expect(own.api.changes.slice(changes)).toEqual([]);
   return texts;

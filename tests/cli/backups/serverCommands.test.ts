@@ -9,7 +9,7 @@ import { extended } from "../../../cli/stack/context";
 import { noRepository } from "../../../components/backup/client";
 import { maintenanceJob } from "../../../components/backup/pods";
 import { findDamageScript, findLossScript } from "../../../components/backup/scripts";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, mergeJson, objectsAt, textAt, valueAt } from "../../../config/json";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeContext, ran } from "../../support/runHybrid";
@@ -139,6 +139,26 @@ describe("a repair", () => {
     const { cluster } = await repair("wiki", []);
     const started = cluster.api.changes.flatMap((one) => /^POST jobs\/(\w+)/.exec(one)?.[1] ?? []);
     expect(started).toEqual(["maintenance", "backup"]);
+  });
+
+  it("of an application that a restore has stopped takes no backup of its files, and names the restore", async () => {
+    const cluster = await clusterWithServer({ backup: bucket });
+    const cronJob = "/apis/batch/v1/namespaces/wiki/cronjobs/backup";
+    cluster.api.set(
+      cronJob,
+      mergeJson(cluster.api.objects.get(cronJob) ?? {}, { spec: { suspend: true } }),
+    );
+    const scripts: string[] = [];
+    cluster.run = (pod) => {
+      scripts.push(scriptOf(pod));
+      return scriptOf(pod) === findDamageScript ? "damage pack a" : "";
+    };
+    const { code, output } = await cluster.hybrid("app backup wiki --repair --yes");
+    expect(output).toMatch(/are repaired[^]*Fix: hybrid app restore wiki/);
+    expect(scripts.flatMap((one) => /^take_snapshot --host (\S+)/m.exec(one)?.[1] ?? [])).toEqual([
+      "before-restore",
+    ]);
+    expect(code).toBe(1);
   });
 
   it("has no deadline: it reads thirty times as much as the maintenance", async () => {

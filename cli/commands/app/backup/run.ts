@@ -1,6 +1,6 @@
 import { textAt } from "../../../../config/json";
 import { backupTable } from "../../../backups/data/text";
-import { refuseUnfinishedJob } from "../../../backups/data/unfinishedJob";
+import { unfinishedJobOf } from "../../../backups/data/unfinishedJob";
 import { repairRepository } from "../../../backups/server/repair";
 import { listSnapshots } from "../../../backups/volumes/snapshots";
 import { backUpVolumes } from "../../../backups/volumes/volumes";
@@ -42,8 +42,11 @@ export async function runAppBackup(
     terminal,
   } = invocation;
   const app = new Application(invocation, name, terminal.print);
-  await refuseUnfinishedJob(app);
-  if (options.repair && !(await repairRepository(app, terminal, options.yes))) return 0;
+  const unfinished = await unfinishedJobOf(app);
+  // Damage can be what has stopped a restore.
+  const repair = { yes: options.yes, isIncomplete: unfinished !== undefined };
+  if (options.repair && !(await repairRepository(app, terminal, repair))) return 0;
+  if (unfinished) throw unfinished;
   await backUpVolumes(app);
   terminal.print(`${name} is backed up`);
   return 0;
