@@ -101,9 +101,7 @@ export class Remote {
 
   /** Deletes those of the files that exist. Another backup may delete them at the same time. */
   public async remove(paths: readonly string[]): Promise<void> {
-    const filters = paths.flatMap((path) => ["--include", `/${path}`]);
-    const call = () => this.folder.call("delete", "", ...filters);
-    // Without a filter, rclone deletes everything.
+    const call = () => this.folder.remove(paths);
     if (paths.length > 0) await call().catch(call).catch(this.#fail);
   }
 

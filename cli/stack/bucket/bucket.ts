@@ -82,6 +82,11 @@ export class Folder {
     await this.rclone(["rcat", this.at(name)], content);
   }
 
+  /** Deletes those of the files that exist. A command line has no room for thousands of names. */
+  public async remove(names: readonly string[]): Promise<void> {
+    await this.rclone(["delete", this.at(""), "--files-from-raw=-"], Buffer.from(names.join("\n")));
+  }
+
   /** The names in a subfolder. Those of folders end with a slash. */
   public async names(folder = "", ...options: readonly string[]): Promise<readonly string[]> {
     const { stdout } = await this.call("lsf", folder, ...options);

@@ -169,6 +169,21 @@ describe("hybrid state backup", () => {
     expect(names.filter((name) => name.includes("descent"))).toHaveLength(1);
   });
 
+  it("deletes any number of expired backups, with a command line of the same length", async () => {
+    const lengths: number[] = [];
+    const rclone: FakeProgram = (args, options) => {
+      if (args[0] === "delete") lengths.push(args.length);
+      return run("rclone", args, options);
+    };
+    put(new Date("2021-01-01"));
+    for (const count of [1, 20]) {
+      const expired = Array.from({ length: count }, (_, n) => put(new Date(Number(longAgo) + n)));
+      expect((await backUp("--all", { rclone })).code).toBe(0);
+      expect(expired.filter((file) => existsSync(file))).toEqual([]);
+    }
+    expect(lengths).toEqual([lengths[0], lengths[0]]);
+  });
+
   it("succeeds if another backup has just deleted the expired one", async () => {
     const [expired] = [put(longAgo), put(new Date("2021-01-01"))];
     const rclone: FakeProgram = (args, options) => {
