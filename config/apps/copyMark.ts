@@ -18,6 +18,8 @@ const markSchema = z.object({
   incomplete: z.string().optional(),
   /** The backup with its former files. */
   undo: z.string().optional(),
+  /** The `--stack` of the copy. Without it, the way out would change the application of the selected stack. */
+  stack: z.string().optional(),
 });
 
 export type CopyMark = z.infer<typeof markSchema>;
@@ -50,13 +52,18 @@ export function unfinishedJob(app: string, mark?: CopyMark): { cause: string; ne
   const cause = `its ${mark ? "copy" : "restore"} is running or was interrupted`;
   const damaged = `${cause}, so its files may be incomplete`;
   if (mark === undefined) return { cause: damaged, next: `hybrid app restore ${app}` };
-  const { incomplete, undo } = mark;
+  const { incomplete, undo, stack } = mark;
+  const ofStack = stack === undefined ? "" : ` --stack ${shellQuote(stack)}`;
   if (incomplete === undefined)
-    return { cause: `${cause}, and has changed no file`, next: `hybrid app restart ${app}` };
+    return {
+      cause: `${cause}, and has changed no file`,
+      next: `hybrid app restart ${app}${ofStack}`,
+    };
   const again = incomplete
-    ? `hybrid app copy ${app} <source> --volume ${shellQuote(incomplete)} --replace`
+    ? `hybrid app copy ${app} <source> --volume ${shellQuote(incomplete)} --replace${ofStack}`
     : `repeat 'hybrid app copy ${app}' with --replace`;
-  const back = undo === undefined ? "" : `, or undo it: ${undoCopyCommand(app, incomplete, undo)}`;
+  const back =
+    undo === undefined ? "" : `, or undo it: ${undoCopyCommand(app, incomplete, undo)}${ofStack}`;
   return { cause: damaged, next: again + back };
 }
 

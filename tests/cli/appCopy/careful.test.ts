@@ -48,7 +48,7 @@ function recordJobs({ cluster, files, runs }: Project): readonly string[] {
 }
 
 /** A copy whose command can do nothing more after a change of its mark. */
-async function killed(at: "transfer" | "move", stated?: object): Promise<Project> {
+async function killed(at: "transfer" | "move", stated?: object, line = copy): Promise<Project> {
   const own = await project(undefined, stated);
   const { api, cluster } = own;
   const { afterChange } = cluster;
@@ -57,7 +57,8 @@ async function killed(at: "transfer" | "move", stated?: object): Promise<Project
     if (JSON.stringify(request.body).includes(at === "move" ? "incomplete" : "beat"))
       api.cut(Infinity);
   };
-  expect((await own.hybrid(copy, { pauseSeconds: 200 })).code).toBe(1);
+  const { code, stdout } = await own.hybrid(line, { pauseSeconds: 200 });
+  expect([code, /stays stopped.*--stack/.test(stdout)]).toEqual([1, line.includes("--stack")]);
   cluster.afterChange = afterChange;
   api.cut(-Infinity);
   own.write("volume/.hybrid-copy/half", "");
@@ -221,6 +222,14 @@ describe("a copy that is killed while it moves the files", () => {
     for (const text of [...(await reports(own)), (await own.hybrid(copy)).stderr])
       expect(text).toMatch(/its restore is running or was interrupted.*hybrid app restore wiki/);
   });
+});
+
+it.each([
+  ["transfer", "hybrid app restart wiki --stack main"],
+  ["move", `--replace --stack main, or undo it: hybrid ${undo} --stack main`],
+] as const)("the way out of a killed %s keeps --stack", async (at, fix) => {
+  const own = await killed(at, undefined, `${copy} --stack main`);
+  for (const text of await reports(own)) expect(text).toContain(fix);
 });
 
 it.each([copy, undo])("'%s' completes what a killed copy of 0.4.0 has left", async (line) => {

@@ -29,7 +29,11 @@ export class CopyLock {
   #beats = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  public constructor(private readonly app: Application) {}
+  /** @param stack the value of `--stack`, for the mark */
+  public constructor(
+    private readonly app: Application,
+    private readonly stack?: string,
+  ) {}
 
   /**
    * Takes the mark, unless its command shows signs of life.
@@ -57,7 +61,7 @@ export class CopyLock {
       }
       if (found?.incomplete !== undefined && !mayContinue(found.incomplete))
         throw unfinishedJobError(app.name, found);
-      return { ...found, run: this.#run };
+      return { ...found, run: this.#run, stack: this.stack ?? found?.stack };
     });
     const beat = (): void => void this.hold().catch(() => undefined);
     this.#timer = setInterval(beat, beatSeconds * 1_000).unref();
@@ -80,7 +84,9 @@ export class CopyLock {
     clearInterval(this.#timer);
     const ifOwn = (next: (own: CopyMark) => CopyMark | undefined) =>
       this.#change((found) => (found?.run === this.#run ? next(found) : found));
-    const last = await ifOwn((own) => (isIntact ? { run: own.run } : { ...own, run: undefined }));
+    const last = await ifOwn((own) =>
+      isIntact ? { run: own.run, stack: own.stack } : { ...own, run: undefined },
+    );
     if (last?.run !== this.#run || !isIntact) return;
     await new Workloads(this.app).start();
     await ifOwn(() => undefined);

@@ -192,7 +192,8 @@ export async function copyIntoVolume(
 ): Promise<void> {
   const { progress } = context;
   const application = new Application(context, app.name, progress.say);
-  const lock = new CopyLock(application);
+  const { stack } = options;
+  const lock = new CopyLock(application, stack);
   const { podName } = lock;
   const { claim, directory, user } = copyTargetOf(app, options.volume);
   const owner = options.owner ?? (user > 0 ? user : undefined);
@@ -279,7 +280,10 @@ export async function copyIntoVolume(
       return repeated(left - 1);
     });
   const staysStopped = (): void => {
-    const { next } = unfinishedJob(app.name, isIntact ? {} : { incomplete: volume, undo });
+    const { next } = unfinishedJob(
+      app.name,
+      isIntact ? { stack } : { incomplete: volume, undo, stack },
+    );
     const why = isIntact ? "its start has failed" : "the volume may be incomplete";
     progress.say(`${app.name} stays stopped, because ${why}. Fix: ${next}`);
   };
