@@ -80,6 +80,7 @@ it("shows the ages, takes a last backup before the name, and ends with the resto
   expect(end.stdout).toMatch(
     /notes +none\n +wiki +20 h ago\n[^]*last backup[^]*wiki +0 min ago\n[^]*type the name/,
   );
+  expect(end.stdout).toMatch(/20 h ago\n\n.*run that failed.*\n'hybrid backups --stack main'/);
   expect(end).toMatchObject({ code: 0, events: ["backup", "backup"], isWhole: false });
   expect(end.lastLine).toContain(restore);
 });

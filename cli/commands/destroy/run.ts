@@ -110,7 +110,7 @@ async function reviewBackups(
   const { stack, options, progress, terminal } = invocation;
   const stored = await progress.phase("reading the backups", () => storedData(invocation));
   if (stored.length === 0) return stored;
-  progress.say(backupsText(stored));
+  progress.say(backupsText(stored, stack));
   if (!canBackUp || options.confirm !== undefined) return stored;
   if (!terminal.isInteractive) progress.say(`For a last backup: hybrid backup --stack ${stack}`);
   else if (await terminal.confirm("Take a last backup of the data now?")) {

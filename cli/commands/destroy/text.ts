@@ -147,10 +147,16 @@ function keptRows({ kept }: DestroyPlan, settings: Settings): readonly Row[] {
   ];
 }
 
-export const backupsText = (stored: readonly StoredData[]): string =>
+/** Without the key of a repository, the snapshot of a failed run looks like any other. */
+export const backupsText = (stored: readonly StoredData[], stack: string): string =>
   [
     "",
     ...section("The newest backups", ageRows(stored)),
+    ...(stored.some(({ newest }) => newest?.id.includes("/snapshots/"))
+      ? [
+          `The newest can be from a run that failed, or from before a restore or a copy.\n'hybrid backups --stack ${stack}' has the regular ones, and marks the incomplete.`,
+        ]
+      : []),
     ...unreadableBuckets(stored).map((cause) => `warning: ${cause}`),
   ].join("\n");
 
