@@ -1,3 +1,4 @@
+import { backupLabel } from "../../../components/backup/names";
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import {
   type JsonObject,
@@ -44,6 +45,9 @@ const replicasOf = ({ object, isCronJob }: Workload): number =>
     ? Number(valueAt(object, "spec", "suspend") !== true)
     : numberAt(object, "spec", "replicas");
 
+const isOfBackup = (pod: JsonObject): boolean =>
+  Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
+
 function mounts({ object, isCronJob }: Workload, claim: string): boolean {
   const owner = isCronJob ? objectAt(object, "spec", "jobTemplate") : object;
   return (
@@ -71,31 +75,18 @@ export class Workloads {
     );
   }
 
-  /** Returns when their pods have ended. A backup among them can run for hours. */
+  /** Returns when their pods have ended. A backup can run for days, so the others run until its end. */
   public async stop(): Promise<void> {
     await this.app.cluster.announce();
     const workloads = await this.#workloads();
-    for (const one of workloads.filter((workload) => replicasOf(workload) > 0)) {
-      if (!isVolumeBackup(one.object)) this.app.log(`stopping ${nameOf(one.object)} …`);
-      const pauses = Object.entries(fluxPauses)
-        .filter(([label]) => label in objectAt(one.object, "metadata", "labels"))
-        .map(([, key]) => key)
-        .filter((key) => annotationOf(one, key) === "");
-      await this.#patch(one, 0, {
-        [restoringAnnotation]: [replicasOf(one), ...pauses].join(" "),
-        ...Object.fromEntries(pauses.map((key) => [key, "disabled"])),
-      });
-    }
-    let reported = "";
-    const look = async (): Promise<NotYet | undefined> => {
-      const pods = (await this.app.pods()).filter((pod) => this.#isInTheWay(pod, workloads));
-      const names = pods.map(nameOf).join(", ");
-      if (names === "") return undefined;
-      if (names !== reported) this.app.log(`  waiting for the end of ${names}`);
-      reported = names;
-      return new NotYet(names);
-    };
-    await this.app.wait.until(look, { what: "the end of pods", seconds: Infinity });
+    const isInTheWay = (pod: JsonObject): boolean => this.#isInTheWay(pod, workloads);
+    const running = workloads.filter((one) => replicasOf(one) > 0);
+    const backups = running.filter(({ object }) => isVolumeBackup(object));
+    await this.#stop(backups, (pod) => isOfBackup(pod) && isInTheWay(pod));
+    await this.#stop(
+      running.filter((one) => !backups.includes(one)),
+      isInTheWay,
+    );
   }
 
   /** Starts what `stop` has stopped, also after Ctrl-C. A workload whose entry has `stopped: true` stays stopped. */
@@ -116,6 +107,32 @@ export class Workloads {
         : "starts again";
       if (!isBackup) this.app.log(`${nameOf(one.object)} ${end}`);
     }
+  }
+
+  async #stop(
+    workloads: readonly Workload[],
+    isAwaited: (pod: JsonObject) => boolean,
+  ): Promise<void> {
+    for (const one of workloads) {
+      if (!isVolumeBackup(one.object)) this.app.log(`stopping ${nameOf(one.object)} …`);
+      const pauses = Object.entries(fluxPauses)
+        .filter(([label]) => label in objectAt(one.object, "metadata", "labels"))
+        .map(([, key]) => key)
+        .filter((key) => annotationOf(one, key) === "");
+      await this.#patch(one, 0, {
+        [restoringAnnotation]: [replicasOf(one), ...pauses].join(" "),
+        ...Object.fromEntries(pauses.map((key) => [key, "disabled"])),
+      });
+    }
+    let reported = "";
+    const look = async (): Promise<NotYet | undefined> => {
+      const names = (await this.app.pods()).filter(isAwaited).map(nameOf).join(", ");
+      if (names === "") return undefined;
+      if (names !== reported) this.app.log(`  waiting for the end of ${names}`);
+      reported = names;
+      return new NotYet(names);
+    };
+    await this.app.wait.until(look, { what: "the end of pods", seconds: Infinity });
   }
 
   #isOwn({ object }: Workload): boolean {

@@ -11,6 +11,7 @@ import {
 import { Application } from "../../../cli/stack/cluster/application";
 import { extended } from "../../../cli/stack/context";
 import * as scripts from "../../../components/apps/backupScripts";
+import { backupLabel } from "../../../components/backup/names";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeMachine } from "../../support/runHybrid";
@@ -320,6 +321,35 @@ it.each([
   expect((await choose(holders, wish, chooser)).flags).toBe(` --only ${word}`);
   const { parts } = await choose(holders, { ...wish, only: [word] }, chooser);
   expect(parts.map((part) => part.holder)).toEqual([holders[0]]);
+});
+
+it("lets an application run while the restore waits for its backup", async () => {
+  const cluster = await BackupCluster.start(sections);
+  const pod = "/api/v1/namespaces/wiki/pods/backup-1";
+  const spec = { nodeName: "home-0", volumes: [{ persistentVolumeClaim: { claimName: "data" } }] };
+  cluster.api.set(pod, { metadata: { labels: backupLabel }, spec });
+  let changes: readonly string[] = [];
+  const app = new Application(cluster.context(), "wiki", (line) => {
+    if (line.includes("waiting") && cluster.api.objects.delete(pod))
+      changes = [...cluster.api.changes];
+  });
+  await new Workloads(app, { isApplication: true }).stop();
+  expect([changes, cluster.api.changes.at(-1)]).toEqual([
+    ["PATCH cronjobs/backup"],
+    "PATCH deployments/wiki",
+  ]);
+});
+
+it("names the last complete backup beside an incomplete one", async () => {
+  const backups = [
+    backupAt("a1", "01T03:13"),
+    { ...backupAt("a2", "02T03:13"), isIncomplete: true },
+  ];
+  const lines: string[] = [];
+  const wish = { at: "latest", all: false, only: [], volume: undefined };
+  const own = holder("wiki", "volumes", { list: () => Promise.resolve(backups) });
+  await choose([own], wish, { log: (line) => lines.push(line) });
+  expect(lines.at(-1)).toContain("of 2024-12-01 03:13 UTC, add --at a1");
 });
 
 it("stops only the workloads of a claim, pauses Flux for them, and leaves them as they were", async () => {

@@ -1,5 +1,5 @@
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
-import { momentOf, nearestBackup, selectBackup } from "../../../backups/data/selection";
+import { momentOf, nearestBackup, regularOf, selectBackup } from "../../../backups/data/selection";
 import { backupTable, partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
 import { UsageError } from "../../../base/command/exitCodes";
 import { shellWord } from "../../../base/terminal/shell";
@@ -84,6 +84,12 @@ async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup
   }
   const backup = selectBackup(backups, at);
   log(backupTable([backup]));
+  const complete = regularOf(backups).findLast(({ isIncomplete }) => !isIncomplete);
+  if (backup.isIncomplete && complete) {
+    log(
+      `warning: this backup lacks files, or the copy of a database. For the last complete one, of ${timeText(complete.time)}, add --at ${shortId(complete.id)}`,
+    );
+  }
   return holder.isContinuous ? atMoment(backup.time) : backup;
 }
 
