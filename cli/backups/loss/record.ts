@@ -9,10 +9,14 @@ import type { Store } from "./store";
 export interface LostPart {
   /** `volumes` are those of an application; a `database` is in a store, and returns to the time of the other parts. */
   readonly kind: "objects" | "volumes" | "claim" | "dump" | "bucket" | "database";
-  /** Of a claim, or of the cluster of a dump. */
+  /** Of a claim, a bucket, or the cluster of a dump. */
   readonly name?: string;
-  /** Of its backup, as the bucket tells. */
+  /** Of its backup. */
   readonly time: string;
+  /** The one that the owner has confirmed. A `database` has none, and neither has a part in a plan of 0.4.0. */
+  readonly backup?: Backup;
+  /** A claim of the class `shared`, whose export the owner has called lost. Files there are neither replaced nor deleted. */
+  readonly isShared?: true;
   /** Its data has survived, and is saved before it is set back. */
   readonly survives?: true;
 }
