@@ -18,6 +18,7 @@ need() { # need <package> <command or file …>: adds the package if one of them
   done
 }
 need age age age-keygen
+need bzip2 bzip2
 need rclone rclone
 need python3 python3
 need pyflakes3 pyflakes3

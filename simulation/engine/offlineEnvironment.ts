@@ -21,6 +21,7 @@ const isExcluded = (name: string): boolean =>
 const searchPath = (root: string, inherited = ""): string =>
   [
     path.join(root, ".tools", "bin"),
+    path.join(root, ".tools", "restic", "bin"),
     path.join(root, "node_modules", ".bin"),
     ...(inherited === "" ? [] : [inherited]),
   ].join(path.delimiter);

@@ -72,7 +72,7 @@ it("removes the user's accounts, clusters and state from the environment of an o
   );
   expect(env).toMatchObject({
     LANG: "C",
-    PATH: "/root/.tools/bin:/root/node_modules/.bin:/bin",
+    PATH: "/root/.tools/bin:/root/.tools/restic/bin:/root/node_modules/.bin:/bin",
     NO_PROXY: "127.0.0.1,localhost",
     PULUMI_HOME: "/lab/home",
     PULUMI_BACKEND_URL: "file:///lab/state",

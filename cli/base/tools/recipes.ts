@@ -15,7 +15,7 @@ export interface Release {
   readonly file: string;
   /** The file with its SHA-256. Without one, the recipe checks the content. */
   readonly sums?: string;
-  /** The paths of the programs in an archive. Otherwise, the file is the program. */
+  /** The paths of the programs in an archive. Otherwise, the file is the program, which bzip2 may have compressed. */
   readonly members?: readonly string[];
 }
 
@@ -54,7 +54,7 @@ export interface Recipe {
   /** Scripts below `tools/` that are installed with the tool, by their names as programs. */
   readonly scripts?: Readonly<Record<string, string>>;
   readonly own?: OwnProgram;
-  /** Its build takes so long that the package of conda-forge comes first. */
+  /** Without the release, the package of conda-forge comes before a build. */
   readonly hasCondaPackage?: boolean;
   /** In place of `source`. */
   readonly wheel?: Wheel;
@@ -257,6 +257,22 @@ function rclone(name: string, { os, arch }: GoTarget): Recipe {
   };
 }
 
+/** The version that also takes the cluster's backups. */
+function restic(name: string, { os, arch }: GoTarget): Recipe {
+  const version = tagOf(images.restic);
+  return {
+    version,
+    release: {
+      name,
+      location: onGitHub("restic/restic", version),
+      file: `restic_${version}_${os}_${arch}.bz2`,
+      sums: "SHA256SUMS",
+    },
+    own: { name, versionArguments: ["version"], isCompatible: (found) => !isOlder(found, "0.17") },
+    hasCondaPackage: true,
+  };
+}
+
 function imageUploader(name: string, { os, arch }: GoTarget): Recipe {
   const version = imageUploaderVersion.slice(1);
   return {
@@ -301,6 +317,7 @@ const recipes = {
   bao: openBao,
   hcloud,
   rclone,
+  restic,
   "hcloud-upload-image": imageUploader,
 } satisfies Readonly<Record<string, (name: string, target: GoTarget) => Recipe>>;
 

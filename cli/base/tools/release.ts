@@ -3,6 +3,7 @@ import path from "node:path";
 import { unzipSync } from "fflate";
 import { extract } from "tar";
 import { messageOf } from "../../../config/messageOf";
+import { run } from "../../../config/processes";
 import { makeChart } from "./chart";
 import { downloadFile, urlOf, withoutPasswords } from "./download";
 import type { Installation } from "./installation";
@@ -77,7 +78,12 @@ export async function fetchRelease(
   } else if (members) {
     await unpack(saved, members, content).catch(unreadable);
   } else {
-    chmodSync(saved, 0o755);
-    renameSync(saved, path.join(content, name));
+    const program = saved.replace(/\.bz2$/, "");
+    if (program !== saved) {
+      const { code, stderr } = await run("bzip2", ["-d", saved], { env: installation.env });
+      if (code !== 0) unreadable(stderr.trim().split("\n")[0]);
+    }
+    chmodSync(program, 0o755);
+    renameSync(program, path.join(content, name));
   }
 }

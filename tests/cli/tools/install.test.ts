@@ -227,6 +227,41 @@ describe.each(Object.keys(spellings) as MachineName[])("on %s, the release", (ma
   );
 });
 
+describe("restic", () => {
+  function publishRestic(machine: string, body: Buffer): void {
+    const { version } = toolOf("restic");
+    const folder = `github.com/restic/restic/releases/download/v${version}`;
+    const file = `restic_${version}_${machine}.bz2`;
+    served[`${folder}/${file}`] = { body };
+    served[`${folder}/SHA256SUMS`] = { body: Buffer.from(`${sha256(body)}  ${file}\n`) };
+  }
+  const withBzip2 = (): NodeJS.ProcessEnv => {
+    symlinkSync(execFileSync("which", ["bzip2"]).toString().trim(), path.join(bin, "bzip2"));
+    return {};
+  };
+
+  it.each(Object.entries(spellings))("is unpacked with bzip2 on %s", async (machine, [go]) => {
+    publishRestic(go.replace("-", "_"), execFileSync("bzip2", { input: program }));
+    await ensure("restic", withBzip2(), { tool: toolOf("restic", machineOf(machine)) });
+    expect(outputOf("restic")).toBe("released");
+  });
+
+  it("names a missing bzip2, and a release that it cannot unpack", async () => {
+    publishRestic(`linux_${arch}`, program);
+    await expect(ensure("restic")).rejects.toThrow("bzip2 is not installed. Fix: install bzip2");
+    await expect(ensure("restic", withBzip2())).rejects.toThrow("cannot be unpacked, got bzip2");
+    expect(cachedFiles()).toEqual([]);
+  });
+
+  it.each([
+    ["0.16.4", "rejected"],
+    ["0.17.0", "fulfilled"],
+  ])("of the user in version %s is %s", async (version, status) => {
+    script("restic", `echo restic ${version} compiled with go1.22.5 on linux/amd64`);
+    expect(await Promise.allSettled([ensure("restic")])).toMatchObject([{ status }]);
+  });
+});
+
 it.each(["freebsd-x64", "linux-riscv64"])("on %s, no release is requested", async (name) => {
   const tool = toolOf("helm", machineOf(name));
   await expect(ensure("helm", {}, { tool })).rejects.toThrow(
