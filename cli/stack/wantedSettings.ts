@@ -15,6 +15,8 @@ export interface Wanted {
   readonly withoutPostgres?: Settings | undefined;
   /** `hybrid up` has just run, so it would change nothing. */
   readonly isDeployed?: true;
+  /** The project has the plan of a restore that has not ended. */
+  readonly isRestoring?: boolean;
 }
 
 /**

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { readJournal } from "../../backups/loss/journal";
 import { exitCodes } from "../../base/command/exitCodes";
 import { statusThrough } from "../../health/status/clusterStatus";
 import { hasFailedDeployment } from "../../health/status/report";
@@ -51,6 +52,7 @@ export async function finish(
           stack,
           settings,
           isDeployed: true,
+          isRestoring: readJournal(context) !== undefined,
         }),
       )
       .catch(messageOf);

@@ -5,6 +5,7 @@ import { withBackups } from "./backups";
 import { judge } from "./judge";
 import { withQuotes } from "./quotes";
 import type { Report } from "./report";
+import { withRestore } from "./restore";
 import { readSnapshot, type Snapshot } from "./snapshot";
 
 export interface Status {
@@ -19,5 +20,5 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
   const report = withBackups(context, judge(context), await runningBackups(api, cluster.lists));
-  return { cluster, report: await withQuotes(api, report) };
+  return { cluster, report: await withQuotes(api, withRestore(context, report)) };
 }

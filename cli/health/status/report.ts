@@ -42,7 +42,8 @@ export type ProblemKind =
   | "route"
   | "certificate"
   | "dns"
-  | "flux";
+  | "flux"
+  | "restore";
 
 export interface Problem {
   readonly kind: ProblemKind;

@@ -1,6 +1,7 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, objectsAt } from "../../../config/json";
+import { recordName, recordNamespace } from "../../backups/loss/record";
 import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
 import { databasesPath, namespaceOf } from "../../stack/cluster/objects";
@@ -26,6 +27,7 @@ const fluxSources = "/apis/source.toolkit.fluxcd.io/v1";
 const optional = {
   warnings: "/api/v1/events",
   backupReports: `/api/v1/namespaces/${backupNamespace}/configmaps`,
+  restores: `/api/v1/namespaces/${recordNamespace}/configmaps`,
   routes: "/apis/gateway.networking.k8s.io/v1/httproutes",
   certificates: "/apis/cert-manager.io/v1/certificates",
   challenges: "/apis/acme.cert-manager.io/v1/challenges",
@@ -43,6 +45,11 @@ const optional = {
 export const listPaths = { ...required, ...optional } as const;
 
 export type ListName = keyof typeof listPaths;
+
+const selectors: Readonly<Partial<Record<ListName, string>>> = {
+  warnings: "type=Warning",
+  restores: `metadata.name=${recordName}`,
+};
 
 type Lists = Readonly<Record<ListName, readonly JsonObject[]>>;
 
@@ -72,7 +79,8 @@ export class Snapshot {
 export async function readSnapshot(api: Pick<ClusterReader, "ask">): Promise<Snapshot> {
   const unread: Partial<Record<ListName, string>> = {};
   const read = async (name: ListName): Promise<readonly JsonObject[]> => {
-    const query = name === "warnings" ? { fieldSelector: "type=Warning" } : {};
+    const fieldSelector = selectors[name];
+    const query = fieldSelector === undefined ? {} : { fieldSelector };
     try {
       return objectsAt(await api.ask({ method: "GET", path: listPaths[name], query }), "items");
     } catch (error) {

@@ -652,6 +652,37 @@ it("prints the error of a command without control sequences", async () => {
   expect(calls).toEqual([["pod: failed\nFix\n"]]);
 });
 
+describe("during a restore", () => {
+  const record = (data: JsonObject): Change =>
+    setting("restores", "kube-system/hybrid-restore", { data });
+  const held = deleting(wiki, "deployments", "pods", "routes");
+  const restore = "hybrid restore --stack main";
+
+  it("names the restore in place of each deployment", async () => {
+    const changed = setting("deployments", "notes/notes", { spec: { replicas: 0 } });
+    const stack = stackWith(entry, { ...entry, name: "notes", hostname: "notes.example.net" });
+    const { of, screen } = await judged(all(held, changed, record({ claims: "" })), stack);
+    expect(of("wiki")?.problems.map(({ next }) => next)).toContain(restore);
+    expect(screen).not.toContain("hybrid up");
+  });
+
+  it("keeps the next step of a crash", async () => {
+    const { of } = await judged(all(failing(crashed(1)), record({})));
+    expect(of("wiki")?.problems[0]?.next).toContain("hybrid app logs");
+  });
+
+  it("is not healthy before its end, also if only the project has its plan", async () => {
+    expect((await judged(record({}))).codes).toEqual([3, false]);
+    const wanted = { stack: "main", settings: base, isRestoring: true };
+    const { report } = await statusThrough(new StatusCluster(base), wanted);
+    expect(statusScreen(report)).toContain(`restore: it has not ended\n    Next: ${restore}`);
+  });
+
+  it("names the deployment again after its end", async () => {
+    expect((await judged(all(held, record({ end: "" })))).screen).toContain("Next: hybrid up");
+  });
+});
+
 it("sends as many requests for 200 applications as for 20, healthy or crashed", async () => {
   const requests = async (count: number, crashes: boolean): Promise<number> => {
     const names = Array.from({ length: count }, (_, index) => `n${index}`);

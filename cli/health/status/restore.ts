@@ -1,0 +1,37 @@
+import { valueAt } from "../../../config/json";
+import { recordName, steps } from "../../backups/loss/record";
+import { nameOf } from "../../stack/cluster/objects";
+import { recreate, type StatusContext, up } from "./context";
+import type { ProblemKind, Report, Subject } from "./report";
+
+/** A restore defers objects, and refuses pods, backups and Flux. */
+const ofRestore: readonly ProblemKind[] = ["missing", "refused", "route", "backup", "flux"];
+
+/** During an unfinished restore, `hybrid up` refuses to run, and only the restore releases what it holds back. */
+export function withRestore(context: StatusContext, report: Report): Report {
+  const record = context.cluster.lists.restores.find((one) => nameOf(one) === recordName);
+  const hasEnded = record === undefined || valueAt(record, "data", steps.end) !== undefined;
+  if (hasEnded && !context.isRestoring) return report;
+  const next = `hybrid restore --stack ${context.stack}`;
+  const advised = <One extends Subject>(subject: One): One => ({
+    ...subject,
+    problems: subject.problems.map((problem) => ({
+      ...problem,
+      next: ofRestore.includes(problem.kind)
+        ? next
+        : problem.next.replaceAll(recreate(context), next).replaceAll(up(context), next),
+    })),
+  });
+  const problem = { kind: "restore", state: "pending", cause: "it has not ended", next } as const;
+  const counts = { version: "", urls: [], readyPods: 0, wantedPods: 0 };
+  return {
+    ...report,
+    nodes: report.nodes.map(advised),
+    platform: [
+      ...report.platform.map(advised),
+      { name: "restore", source: "stack", state: "pending", problems: [problem], ...counts },
+    ],
+    applications: report.applications.map(advised),
+    flux: report.flux.map(advised),
+  };
+}
