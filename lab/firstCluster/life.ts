@@ -14,6 +14,7 @@ import {
   type StackChoice,
   withEstate,
 } from "../restore/estate";
+import { putBackup } from "../restore/snapshot";
 import { checkEnd } from "./drill";
 import { app, up } from "./home";
 import { type Owner, stack } from "./owner";
@@ -147,8 +148,7 @@ async function purge(life: Life): Promise<void> {
 }
 
 async function destruction({ context, owner, bucket }: Life): Promise<void> {
-  // No pod of the lab takes a backup.
-  await bucket.request("PUT", `${stack}/volumes/_repositories/notes/snapshots/x`, "x");
+  await putBackup(bucket, owner, "notes");
   const [objects, backups] = [atVendors(context), await bucket.keys("")];
   checkEnd(context, await owner.hybrid(["destroy", "--yes"]), 1, "Nothing was deleted");
   context.check("without the name, Hetzner keeps everything", atVendors(context), objects);

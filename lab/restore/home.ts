@@ -29,6 +29,7 @@ import {
   volumeOf,
   withEstate,
 } from "./estate";
+import { putBackup } from "./snapshot";
 
 /** A newer backup with other code, as anybody can write who has the key of the bucket. @returns its key */
 async function forge({ bucket }: Estate, { project }: Owner): Promise<string> {
@@ -126,10 +127,10 @@ async function loseHome(estate: Estate, owner: Owner): Promise<void> {
       (pod) => namespaceOf(pod) === name && textAt(pod, "status", "phase") === "Running",
     );
   const [oldServers, oldVolumes] = [servers(), await volumes()];
+  // No pod of the lab can restore it.
+  await putBackup(bucket, owner, "photos");
   burnHome(estate);
   accounts.proxmoxTokens = [proxmoxToken(2)];
-  // No pod of the lab can restore it.
-  await bucket.request("PUT", "main/volumes/_repositories/photos/snapshots/x", "x");
   const args = ["restore", "--lost", "home", "--proxmox", vendors.proxmox, "--proxmox-insecure"];
   const env = { PROXMOX_VE_API_TOKEN: proxmoxToken(2) };
   const file = readStackFile(owner.project, stack);

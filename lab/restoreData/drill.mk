@@ -1,1 +1,1 @@
-DRILL_restore-data := $(DRILL_backup) $(BIN)/bao
+DRILL_restore-data := $(DRILL_backup) $(BIN)/bao $(RESTIC)

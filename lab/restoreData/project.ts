@@ -8,6 +8,7 @@ import type { DataContext } from "../../cli/backups/loss/loss";
 import { identityFile } from "../../cli/stack/passphrase";
 import { sheetFile } from "../../cli/backups/sheet/sheet";
 import { readSettings } from "../../cli/stack/settings";
+import { repositoryKey } from "../../components/backup/key";
 import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
 import { deriveKey } from "../../config/keys/derive";
 import { readSeed } from "../../config/keys/seed";
@@ -53,7 +54,7 @@ const pulumi = new PulumiCli({ stack, cwd: directory });
 /** A project whose state has a new seed. Every key and password of the drill's cluster follows from it. */
 export async function createProject(): Promise<void> {
   Object.assign(process.env, variables, {
-    PATH: `${path.dirname(programOf("pulumi"))}:${process.env["PATH"] ?? ""}`,
+    PATH: `${path.dirname(programOf("pulumi"))}:${programOf("../restic/bin")}:${process.env["PATH"] ?? ""}`,
   });
   await writeProject(sections);
   const type = "random:index/randomBytes:RandomBytes";
@@ -101,6 +102,7 @@ export async function openProject({ stage }: Context): Promise<Project> {
     data: {
       ...backupContext(given, readSettings(directory, stack, { rewritesStackFile: true })),
       identity,
+      repositoryKeys: { key: deriveKey(seed, ...repositoryKey).toString("hex"), oldPassword: "" },
     },
   };
 }

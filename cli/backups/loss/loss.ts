@@ -7,6 +7,8 @@ import type { Backup, BackupContext } from "../data/holder";
 export interface BucketContext extends Omit<BackupContext, "cluster"> {
   /** The age identity that follows from the seed; undefined if the state has none. */
   readonly identity: string | undefined;
+  /** The values of `platformSecret`, from which the passwords of restic follow. */
+  readonly repositoryKeys?: { readonly key: string; readonly oldPassword: string };
 }
 
 export interface DataContext extends BucketContext, BackupContext {}

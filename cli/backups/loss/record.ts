@@ -15,6 +15,10 @@ export interface LostPart {
   readonly time: string;
   /** The one that the owner has confirmed. A `database` has none, and neither has a part in a plan of 0.4.0. */
   readonly backup?: Backup;
+  /** If `backup` is incomplete: the last one before it that is not. */
+  readonly lastComplete?: Backup;
+  /** Of `volumes`: the claims to write. Any other has survived, or is newer than the backup and starts empty. */
+  readonly claims?: readonly string[];
   /** A claim of the class `shared`, whose export the owner has called lost. Files there are neither replaced nor deleted. */
   readonly isShared?: true;
   /** Its data has survived, and is saved before it is set back. */
@@ -27,6 +31,11 @@ export interface Waiting {
   readonly parts: readonly LostPart[];
   /** The names of the lost stores that it uses. */
   readonly stores: readonly string[];
+  /**
+   * Its pods mount a lost export, which is the part with `isShared` of this other namespace. All of its pods stay held,
+   * also without parts of its own, until that part is written or that namespace is skipped.
+   */
+  readonly exportOf?: string;
   /** Its parts return to one time. */
   readonly isMatched: boolean;
   /** The CronJobs in other namespaces that back it up. */
@@ -46,6 +55,17 @@ export interface LostClaim extends Manifest {
   readonly isReplica: boolean;
 }
 
+/** The newest backup of the NFS export. It is among the parts of `waiting` only if the owner has called the export lost. */
+export interface SavedExport {
+  /** The one whose claim has the backup. */
+  readonly namespace: string;
+  readonly part: LostPart;
+  /** The namespaces that mount the export. */
+  readonly users: readonly string[];
+  /** What a new cluster lacks of a claim from Git or Helm. Its class has no StorageClass, and must stay. */
+  readonly creates: Pick<Recovery, "namespaces" | "claims">;
+}
+
 /** What a restore brings back. It has no secret. */
 export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> {
   readonly id: string;
@@ -63,6 +83,11 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly adopted: readonly Manifest[];
   /** What starts empty, each with the reason. */
   readonly withoutBackup: readonly string[];
+  /** What has a backup and is not restored, each with the reason. */
+  readonly leftOut?: readonly string[];
+  readonly savedExport?: SavedExport | undefined;
+  /** The paths of the claims that have opted in to backups. `keepOptIns` marks them again after the last deployment. */
+  readonly optedIn?: readonly string[];
 }
 
 export const recordName = "hybrid-restore";

@@ -19,7 +19,7 @@ export const bucketFix =
 export const tagsOf = (snapshot: JsonObject): readonly string[] =>
   [valueAt(snapshot, "tags")].flat().filter((tag) => typeof tag === "string");
 
-/** Runs a script that prints snapshots of restic as JSON. The record of a failed run becomes a tag of its snapshot. */
+/** Runs a script that prints snapshots of restic as JSON. */
 export async function readSnapshots(
   app: Application,
   step: Pick<JobStep, "template" | "script" | "claims" | "variables">,
@@ -31,7 +31,11 @@ export async function readSnapshots(
     results: /^\[[{\]]/,
     givesUp: true,
   });
-  const all = objectsAt(JSON.parse(json) as Json);
+  return withFailedRuns(objectsAt(JSON.parse(json) as Json));
+}
+
+/** Turns the record of a failed run into a tag of its snapshot. */
+export function withFailedRuns(all: readonly JsonObject[]): readonly JsonObject[] {
   const isRecord = (one: JsonObject): boolean => textAt(one, "hostname") === failedRun;
   const failed = new Set(all.filter(isRecord).flatMap(tagsOf));
   const hasFailed = (tag: string): boolean => tag.startsWith(snapshotTags.run) && failed.has(tag);

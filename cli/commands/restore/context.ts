@@ -1,6 +1,11 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
+import { repositoryKey } from "../../../components/backup/key";
+import { platformSecret } from "../../../components/backup/names";
+import { statedValues } from "../../../components/keys/storedValues";
 import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
+import { backupNamespace } from "../../../config/backups/server";
+import { textAt } from "../../../config/json";
 import { deriveKey } from "../../../config/keys/derive";
 import { keyNumberOf } from "../../../config/keys/keyNumbers";
 import { seedIn } from "../../../config/keys/seed";
@@ -11,12 +16,13 @@ import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { indented, type UpContext } from "../../deploy/up/context";
 import type { Invocation } from "../../stack/command";
 import { extended, type StackContext } from "../../stack/context";
-import type { Resource } from "../../stack/state/resources";
+import { outputsOf, type Resource } from "../../stack/state/resources";
 import { logFileOf } from "../../stack/state/runEngine";
 
 export type RestoreInvocation = Invocation<{
   readonly stack: string | undefined;
   readonly lost: readonly string[];
+  readonly lostExport?: boolean;
   readonly into: string | undefined;
   readonly at: string | undefined;
   readonly skip: readonly string[];
@@ -88,10 +94,29 @@ export function bucketContextOf(
   resources: readonly Resource[],
 ): RestoreRun & BucketContext {
   const seed = seedIn(resources);
-  const key =
+  const derived = (id: typeof ageKey | typeof repositoryKey): string | undefined =>
     seed &&
-    deriveKey(seed, ...ageKey, keyNumberOf(run.settings.keyNumbers, ...ageKey)).toString("hex");
-  return extended(run, { identity: key && ageKeyPair(key).identity });
+    deriveKey(seed, id[0], id[1], keyNumberOf(run.settings.keyNumbers, id[0], id[1])).toString(
+      "hex",
+    );
+  const age = derived(ageKey);
+  // The deployed Secret also has a password of the owner's own code. `hybrid destroy` leaves only the generated values.
+  const stated = statedValues(
+    Object.fromEntries(
+      resources.map((one) => [one.urn, { type: one.type, outputs: outputsOf(one) }]),
+    ),
+  );
+  const deployed = (key: string): string | undefined =>
+    stated({ namespace: backupNamespace, name: platformSecret.name, key });
+  const generated = resources.find(
+    ({ type, urn }) => type.startsWith("random:") && urn.endsWith("-app-backups"),
+  );
+  const repositoryKeys = {
+    key: deployed(platformSecret.key) ?? derived(repositoryKey) ?? "",
+    oldPassword:
+      deployed(platformSecret.oldPassword) ?? textAt(generated && outputsOf(generated), "result"),
+  };
+  return extended(run, { identity: age && ageKeyPair(age).identity, repositoryKeys });
 }
 
 /** The nodes and the cluster of the state as it is now. */

@@ -26,6 +26,9 @@ export const restoreCommand = defineCommand({
       choices: ["home", "vps"],
       description: "this site will never return, and its vendor cannot confirm that",
     },
+    lostExport: {
+      description: "the NFS export of the shared directories is lost: add the files of its backup",
+    },
     into: { value: "stack", description: "restore into this new stack of the project" },
     at: {
       value: "time",

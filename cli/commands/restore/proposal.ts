@@ -1,10 +1,11 @@
+import { authorityOf } from "../../../config/clusterIssuer";
 import { totalEuros } from "../../../config/cost/bill";
 import type { Change } from "../../../config/fix";
 import { locationOf } from "../../../config/nodeLabels";
 import { hostOf } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import type { RestoreJournal } from "../../backups/loss/journal";
-import { table } from "../../base/terminal/table";
+import { table, titledTable } from "../../base/terminal/table";
 import { billOf } from "../../deploy/cost/monthlyCost";
 import { indented } from "../../deploy/up/context";
 import { needsSnapshot } from "../../deploy/up/snapshot";
@@ -19,6 +20,8 @@ export interface Proposal {
   /** The nodes that get a new machine. */
   readonly created: readonly string[];
   readonly notes: readonly string[];
+  /** The result of `pendingEditsOf`. */
+  readonly pending: readonly string[];
 }
 
 /** A new server has today's price. */
@@ -28,6 +31,10 @@ export const endedPrices = ({ nodes }: Settings, created: readonly string[]): re
       ? { path: `nodes[${index}].orderedOn` }
       : [],
   );
+
+const certificateLimit =
+  "The certificates are requested again. Let's Encrypt issues 5 a week for the same host names.\n" +
+  "For repeated rehearsals, set hybrid:certificates.environment to staging.";
 
 function costLine(settings: Settings, created: readonly string[]): string {
   const nodes = settings.nodes.map((node) =>
@@ -41,7 +48,7 @@ function costLine(settings: Settings, created: readonly string[]): string {
 
 export function proposalText(
   { stack, settings }: Pick<RestoreRun, "stack" | "settings">,
-  { journal, edits, created, notes }: Proposal,
+  { journal, edits, created, notes, pending }: Proposal,
 ): string {
   const { nodes, sites } = settings;
   const rows = nodes.map((node) => {
@@ -63,11 +70,18 @@ export function proposalText(
   return [
     `\nMachines\n${table(rows)}`,
     recoveryText(journal.recovery).trim(),
+    ...titledTable(
+      `The restore also deploys Pulumi.${stack}.yaml, whose applications differ from the deployed ones`,
+      pending.map((line) => [line]),
+    ),
     ...(lines.length > 0
       ? [[`Changes of Pulumi.${stack}.yaml`, ...lines.map(indented)].join("\n")]
       : []),
     [
       ...notes,
+      ...(journal.isNewCluster && authorityOf(settings.certificates) === "production"
+        ? [certificateLimit]
+        : []),
       "No server, VM or disk is deleted.",
       ...(needsSnapshot(settings) ? [snapshot] : []),
       costLine(settings, created),

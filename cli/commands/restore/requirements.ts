@@ -1,7 +1,8 @@
+import { networkOf, overlap } from "../../../config/cidr";
 import { locationOf } from "../../../config/nodeLabels";
 import { deployedStackOf } from "../../../config/planning/deployedSettings";
 import { fixedSettingProblems } from "../../../config/planning/fixedSettings";
-import { hasSite } from "../../../config/planning/topology";
+import { hasSite, hostOf } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { serverTypes } from "../../../config/serverTypes";
@@ -65,6 +66,29 @@ async function soldOut(
   });
 }
 
+/** A new VM with an address of another network would start, and never respond. */
+export async function foreignLan(
+  { proxmox, settings }: Pick<RestoreRun, "proxmox" | "settings">,
+  created: readonly string[],
+): Promise<readonly string[]> {
+  const { nodes, sites } = settings;
+  const hosts = nodes.flatMap((node) =>
+    node.site === "home" && created.includes(node.name) ? hostOf(node, sites) : [],
+  );
+  const problems = [...new Set(hosts)].map(async (host) => {
+    const {
+      lanCidr,
+      proxmox: { bridge, vlanId },
+    } = sites.home;
+    const all = await proxmox.interfaces(host).catch(() => []);
+    const name = vlanId === undefined ? bridge : `${bridge}.${vlanId}`;
+    const own = all.find(({ iface }) => iface === name)?.cidr;
+    if (!own || all.some(({ cidr }) => cidr && overlap(cidr, lanCidr))) return [];
+    return `hybrid:sites.home.lanCidr: ${name} of ${host} is in ${networkOf(own)}, got "${lanCidr}". Fix: set that network, with its gateway, nameservers and addresses of nodes. If the bridge has both networks, give the host an address in yours`;
+  });
+  return (await Promise.all(problems)).flat();
+}
+
 /** @param created the nodes that get a new machine @returns the problems, each with its fix */
 export async function unmetRequirements(
   run: RestoreRun,
@@ -83,7 +107,12 @@ export async function unmetRequirements(
   const silent = Object.entries(views.silence).map(
     ([site, cause]) => `${site}: ${cause}. Fix: hybrid doctor`,
   );
-  return [...silent, ...conflictsOf(settings, created, views), ...(await soldOut(run, created))];
+  return [
+    ...silent,
+    ...conflictsOf(settings, created, views),
+    ...(await soldOut(run, created)),
+    ...(await foreignLan(run, created)),
+  ];
 }
 
 /** The edits of the stack file that the surviving resources cannot take, such as another datastore for the volumes. */

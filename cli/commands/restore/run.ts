@@ -18,6 +18,7 @@ import {
 } from "./context";
 import { recoveryText } from "./data/text";
 import { carryOut } from "./execute";
+import { askAboutExport, refuseIdleExport } from "./lostExport";
 import { proposeMove } from "./move/move";
 import { continueInProject, ensureProject } from "./project";
 import { proposalText } from "./proposal";
@@ -113,6 +114,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const journal = readJournal(target);
   if (journal !== undefined && !options.planAgain) {
     checkSkipped(journal.recovery, options.skip);
+    refuseIdleExport(located, journal);
     terminal.print(
       `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
     );
@@ -124,17 +126,23 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     return carryOut(continued, journal, true);
   }
   const opened = await openStack(source);
+  if (opened.settings.appBackups !== undefined) await opened.prepare({ tools: ["restic"] });
   const found = await (into === undefined ? surveyLoss(opened) : proposeMove(opened, into));
-  if ("doubts" in found) return reportNoLoss(opened, found);
+  if ("doubts" in found) {
+    refuseIdleExport(opened);
+    return reportNoLoss(opened, found);
+  }
   const planned = await openStack(target);
-  const notes = [...found.notes, ...checkSkipped(found.journal.recovery, options.skip)];
-  planned.progress.say(proposalText(planned, { ...found, notes }));
+  const proposed = await askAboutExport(planned, found.journal);
+  refuseIdleExport(planned, proposed);
+  const notes = [...found.notes, ...checkSkipped(proposed.recovery, options.skip)];
+  planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }));
   await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
     planned.consent,
   );
   await applyEdits(planned, found.edits);
-  const next = { ...journal, ...found.journal };
+  const next = { ...journal, ...proposed };
   writeJournal(target, next);
   return carryOut(await openStack(target), next, journal !== undefined);
 }

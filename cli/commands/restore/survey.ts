@@ -32,6 +32,7 @@ import { formerStorage, liveStorage } from "./data/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
+import { deployedAppsIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
 import { refusedEdits, unmetRequirements } from "./requirements";
 import type { StackEdits } from "./stackEdits";
@@ -206,11 +207,13 @@ async function propose(
     ...impliedChanges(run, resources, verdict),
     ...(await adminAddressChange(run, lost)),
   ];
-  const planned = await planRecovery(bucketContextOf(run, resources), {
-    ...data,
-    isNewCluster,
-    at: timeLimitOf(run),
-  });
+  // The state of an unfinished restore can lack applications.
+  const isSettled = !unfinished && readJournal(run) === undefined;
+  const planned = await planRecovery(
+    bucketContextOf(run, resources),
+    { ...data, isNewCluster, at: timeLimitOf(run) },
+    { skipped: run.options.skip, deployedApps: isSettled ? deployedAppsIn(resources) : undefined },
+  );
   const continued =
     unfinished &&
     (data.lostClaims.length > 0 ? withUnfinished(planned, unfinished) : unfinished.recovery);
@@ -220,6 +223,7 @@ async function propose(
     edits: { ...edits, changes },
     created,
     notes: notesOf(verdict, lost),
+    pending: pendingEditsOf(run.settings, resources, recovery),
   };
 }
 

@@ -34,7 +34,7 @@ export const imagesOf = (
 ): ReadonlyMap<string, Images> =>
   imagesIn(steps.map((step) => ({ urn: step.urn, inputs: step[side]?.inputs })));
 
-function changeOf(old: string, next: string): Omit<VersionChange, "app"> {
+export function imageChange(old: string, next: string): Omit<VersionChange, "app"> {
   // A mirror has the same last name.
   const [oldName, nextName] = [old, next].map((image) => repositoryOf(image).split("/").at(-1));
   const [from = "", to = ""] = [old, next].map(imageVersion);
@@ -65,10 +65,10 @@ export function versionChanges(steps: readonly Step[]): readonly VersionChange[]
       const followsMain = (old: string, next: string): boolean =>
         main !== undefined && tagOf(old) === tagOf(main.old) && tagOf(next) === tagOf(main.next);
       return [
-        ...(main ? [{ app, ...changeOf(main.old, main.next) }] : []),
+        ...(main ? [{ app, ...imageChange(main.old, main.next) }] : []),
         ...changed
           .filter(({ old, next }) => !followsMain(old, next) && !ofPlatform.includes(next))
-          .map(({ container, old, next }) => ({ app, container, ...changeOf(old, next) })),
+          .map(({ container, old, next }) => ({ app, container, ...imageChange(old, next) })),
       ];
     });
 }

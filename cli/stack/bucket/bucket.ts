@@ -8,7 +8,7 @@ import type { RunResult } from "../../../config/processes";
 import type { RunProgram } from "../../base/machine";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";
-import { type RcloneCall, runRclone } from "./rclone";
+import { type RcloneCall, runWithRclone } from "./rclone";
 
 export interface BucketKeys {
   readonly accessKeyId: string;
@@ -134,7 +134,11 @@ const accessTo = ({ settings, keys }: KeyedFolder) => ({
 
 const placeOf = ({ bucket, endpoint }: BucketSettings): string => `${bucket} at ${endpoint}`;
 
-/** The only caller of rclone. */
+/** restic would repeat a failed request for 15 minutes. */
+const resticSeconds = 300;
+const wrongPassword = 12;
+
+/** The only caller of rclone and restic. */
 export class BucketClient {
   public constructor(
     private readonly context: SecretSource & {
@@ -188,6 +192,32 @@ export class BucketClient {
     });
   }
 
+  /** Runs a command of restic that only reads. @returns its output @throws UnavailableError */
+  public async restic(
+    settings: BucketSettings,
+    { folder, password }: { readonly folder: string; readonly password: string },
+    args: readonly string[],
+  ): Promise<string> {
+    const access = accessTo({ settings, keys: await this.#ownKeys() });
+    const repository = `rclone:${bucketFolder(settings)}/${folder}`;
+    const { code, stdout, stderr, isTimedOut } = await runWithRclone(this.context.run, "restic", {
+      ...access,
+      args,
+      variables: { ...access.variables, RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: password },
+      signal: this.context.interruption,
+      timeoutSeconds: resticSeconds,
+    });
+    if (code === 0) return stdout;
+    const last = stderr.split("\n").findLast((line) => line.includes("Fatal:")) ?? stderr;
+    const reason = /Fatal: (.*?)("}|$)/.exec(last)?.[1] ?? last.split("\n").at(-1);
+    throw new UnavailableError(
+      `${settings.bucket}/${settings.prefix}/${folder}: restic cannot read it, got ${isTimedOut ? `no answer in ${resticSeconds} s` : reason}`,
+      code === wrongPassword
+        ? "use the state and hybrid:keyNumbers of the cluster that wrote it"
+        : "check the bucket, and repeat the command",
+    );
+  }
+
   #signal({ signal = this.context.interruption }: FolderOptions): AbortSignal | undefined {
     return signal ?? undefined;
   }
@@ -200,7 +230,7 @@ export class BucketClient {
   }
 
   async #call(place: string, call: RcloneCall): Promise<RunResult> {
-    const result = await runRclone(this.context.run, call);
+    const result = await runWithRclone(this.context.run, "rclone", call);
     if (result.code === 0) return result;
     throw new RcloneError(place, call.args[0] ?? "", result);
   }

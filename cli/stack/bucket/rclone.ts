@@ -14,7 +14,13 @@ export interface RcloneCall {
   readonly roots?: string | undefined;
   /** Masked in `stderr`. */
   readonly secrets?: readonly string[];
+  readonly timeoutSeconds?: number;
 }
+
+const flags = {
+  rclone: ["--ask-password=false", "--stats=0", "--log-level=ERROR"],
+  restic: ["--no-lock", "--no-cache"],
+} as const;
 
 /** Some versions of rclone exit if `AWS_CA_BUNDLE` is set, so its value is passed in rclone's own variable. */
 export function rcloneEnvironment(): NodeJS.ProcessEnv {
@@ -34,16 +40,22 @@ async function withRoots<Result>(
   });
 }
 
-/** Runs rclone, whatever its exit code. */
-export async function runRclone(run: RunProgram, call: RcloneCall): Promise<RunResult> {
-  const { args, input, signal, variables, roots, secrets = [] } = call;
+/** Runs rclone or restic, whatever its exit code. restic starts rclone, and gets none of the owner's `RESTIC_*`. */
+export async function runWithRclone(
+  run: RunProgram,
+  program: "rclone" | "restic",
+  call: RcloneCall,
+): Promise<RunResult> {
+  const { args, input, signal, variables, roots, secrets = [], timeoutSeconds } = call;
   signal?.throwIfAborted();
+  const env = Object.entries(rcloneEnvironment()).filter(([name]) => !name.startsWith("RESTIC_"));
   const result = await withRoots(roots, (trust) =>
-    run("rclone", [...args, "--ask-password=false", "--stats=0", "--log-level=ERROR"], {
+    run(program, [...args, ...flags[program]], {
       input,
-      env: rcloneEnvironment(),
+      env: Object.fromEntries(env),
       variables: { ...variables, ...trust },
       ...(signal && { signal }),
+      ...(timeoutSeconds && { timeoutSeconds }),
     }),
   );
   if (result.code !== 0) signal?.throwIfAborted();

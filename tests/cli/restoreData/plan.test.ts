@@ -1,128 +1,19 @@
-import type { BucketContext, Loss } from "../../../cli/backups/loss/loss";
 import { manifestOf } from "../../../cli/backups/loss/manifest";
-import type { Recovery } from "../../../cli/backups/loss/record";
 import { programObject } from "../../../cli/commands/restore/data/deployer";
 import { planRecovery } from "../../../cli/commands/restore/data/plan";
 import { disksAfter, withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { isDeferred } from "../../../cli/commands/restore/data/stages";
 import { isOfTenantsKind } from "../../../cli/commands/restore/data/tenantObjects";
-import { partTitle, recoveryText } from "../../../cli/commands/restore/data/text";
-import { nameOf, qualifiedName } from "../../../cli/stack/cluster/objects";
-import { extended } from "../../../cli/stack/context";
-import { backupMark, databaseLabel } from "../../../config/backups/claims";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
-import { validate } from "../../../config/validate";
-import { features } from "../../../features";
-import { exampleInput } from "../../support/examples";
-import { fakeContext, ran } from "../../support/runHybrid";
-
-const [night, morning] = ["2026-11-21T03:13:00.000Z", "2026-11-21T09:00:00.000Z"];
-
-const wiki = {
-  name: "wiki",
-  image: "ghcr.io/me/wiki:1.0.0",
-  user: 1_000,
-  volumes: { "/data": 1, "/cache": 1 },
-  skipBackup: ["/cache"],
-  database: "postgres",
-  bucket: true,
-};
-
-function settingsWith(apps: readonly object[]): Settings {
-  const backup = { bucket: "backups", endpoint: "https://s3.example.net/", prefix: "old" };
-  const tenants = [{ name: "alice", memoryGiB: 1, storageGiB: 10 }];
-  const { settings, problems } = validate(
-    { ...exampleInput("one-vm"), backup, apps, tenants },
-    features,
-  );
-  if (settings === undefined) throw new Error(JSON.stringify(problems));
-  return settings;
-}
-
-const files: Readonly<Record<string, string>> = {
-  "vault/2026-11-20T02-47-00Z.snap": morning,
-  "vault/2026-11-21T02-47-00Z.snap": night,
-  "vault/2999-01-01T00-00-00Z.snap": night,
-  "postgres/postgres-pg18/base/1/data.tar.gz": night,
-  "postgres/postgres-pg18/wals/1/2.gz": morning,
-  ...Object.fromEntries(
-    ["wiki", "wiki.buckets", "tenant-alice", "blog"].map((name) => [
-      `volumes/_repositories/${name}/snapshots/1`,
-      night,
-    ]),
-  ),
-};
-
-const bucketWithout = (missing = /^$/, code = 0): BucketContext =>
-  extended(fakeContext(), {
-    directory: ".",
-    stack: "mine",
-    settings: settingsWith([wiki]),
-    identity: undefined,
-    interruption: new AbortController().signal,
-    secrets: () => Promise.resolve({ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }),
-    run: (_command: string, args: readonly string[]) => {
-      const folder = (args[1] ?? "").replace("store:backups/old/", "").replace(/\/?$/, "/");
-      const listed = Object.entries(files)
-        .filter(([name]) => name.startsWith(folder) && !missing.test(name))
-        .map(([name, time]) => ({ Path: name.slice(folder.length), ModTime: time, Size: 1 }));
-      return ran({ code, stdout: JSON.stringify(listed), stderr: "timeout" });
-    },
-  });
-
-function claim(id: string, metadata: JsonObject = {}): JsonObject {
-  const [namespace = "", name = ""] = id.split("/");
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { namespace, name, ...metadata },
-    spec: { volumeName: `pvc-${name}` },
-    status: { phase: "Bound" },
-  };
-}
-
-const ofApp = { annotations: { [backupMark]: "application" } };
-const ofCluster = (name: string): JsonObject => ({ labels: { [databaseLabel]: name } });
-const claims = [
-  claim("vault/data-openbao-0"),
-  claim("vault/data-openbao-1"),
-  claim("databases/postgres-1", ofCluster("postgres")),
-  claim("seaweedfs/seaweedfs"),
-  claim("wiki/data", ofApp),
-  claim("wiki/cache", ofApp),
-  claim("tenant-alice/files"),
-  claim("tenant-alice/db-shop-1", ofCluster("db-shop")),
-  claim("blog/content"),
-  claim("blog/cache", { labels: { [backupMark]: "false" } }),
-];
-
-const lossOf = (lost: RegExp, isNewCluster: boolean): Loss => ({
-  isNewCluster,
-  storage: { namespaces: [], databases: [], claims, backup: { id: "objects", time: morning } },
-  lostClaims: claims.map(qualifiedName).filter((name) => lost.test(name)),
-  volumes: claims
-    .filter((one) => isNewCluster && !lost.test(qualifiedName(one)))
-    .map((one) => ({ spec: { claimRef: objectAt(one, "metadata") } })),
-});
-
-const everything = lossOf(/./, true);
-
-const partsOf = ({ waiting }: Recovery): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    waiting.map(({ name, parts, stores }) => [
-      name,
-      [...stores, ...parts.map((part) => partTitle(part) + (part.survives ? " back" : ""))].join(
-        ", ",
-      ),
-    ]),
-  );
+import { recoveryText } from "../../../cli/commands/restore/data/text";
+import { nameOf } from "../../../cli/stack/cluster/objects";
+import { textAt } from "../../../config/json";
+import { bucketWith, claim, everything, lossOf, partsOf, settingsWith } from "./fixtures";
 
 describe("the plan of the data", () => {
   it("restores every part after the loss of everything, and lists what has opted out", async () => {
-    const recovery = await planRecovery(bucketWithout(), everything);
+    const recovery = await planRecovery(bucketWith(), everything);
     expect(partsOf(recovery)).toEqual({
-      wiki: "postgres, volumes, bucket, database",
+      wiki: "postgres, volumes, bucket app-wiki, database",
       "tenant-alice": "Kubernetes objects, volume files, database db-shop",
       blog: "volume content",
     });
@@ -135,30 +26,33 @@ describe("the plan of the data", () => {
     [undefined, "2026-11-21T02-47-00Z.snap"],
     ["2026-11-20T12:00:00Z", "2026-11-20T02-47-00Z.snap"],
   ])("takes the snapshot of Vault by its name until %s, and none of the future", async (at, id) => {
-    const { stores } = await planRecovery(bucketWithout(), { ...everything, at });
+    const { stores } = await planRecovery(bucketWith({ missing: /^volumes/ }), {
+      ...everything,
+      at,
+    });
     expect(stores[0]?.backup?.id).toBe(id);
   });
 
   it("sets a surviving database and bucket back to the lost volumes, and leaves Vault to its replicas", async () => {
-    const recovery = await planRecovery(bucketWithout(), lossOf(/^wiki|openbao-1/, false));
-    expect(partsOf(recovery)).toEqual({ wiki: "volumes, bucket back, database back" });
+    const recovery = await planRecovery(bucketWith(), lossOf(/^wiki|openbao-1/, false));
+    expect(partsOf(recovery)).toEqual({ wiki: "volumes, bucket app-wiki back, database back" });
     expect(recovery.stores).toEqual([]);
   });
 
   it("restores nothing into surviving disks, and keeps their database at its end", async () => {
-    const recovery = await planRecovery(bucketWithout(), lossOf(/^(vault|databases)/, true));
+    const recovery = await planRecovery(bucketWith(), lossOf(/^(vault|databases)/, true));
     expect(partsOf(recovery)).toEqual({ wiki: "postgres", "tenant-alice": "Kubernetes objects" });
     expect(recovery.adopted.map(({ object }) => nameOf(object))).toEqual(["db-shop-1"]);
   });
 
   it("does not set a database back behind a surviving volume", async () => {
-    expect(partsOf(await planRecovery(bucketWithout(), lossOf(/^seaweedfs/, false)))).toEqual({
-      wiki: "bucket",
+    expect(partsOf(await planRecovery(bucketWith(), lossOf(/^seaweedfs/, false)))).toEqual({
+      wiki: "bucket app-wiki",
     });
   });
 
   it("holds the backup job of a bucket while its application waits, and none without a bucket", async () => {
-    const { waiting } = await planRecovery(bucketWithout(), everything);
+    const { waiting } = await planRecovery(bucketWith(), everything);
     expect(Object.fromEntries(waiting.map(({ name, jobs }) => [name, jobs]))).toEqual({
       wiki: ["seaweedfs/backup-wiki"],
       "tenant-alice": [],
@@ -169,13 +63,13 @@ describe("the plan of the data", () => {
   it("restores the volumes of an application after a destruction without a list of claims", async () => {
     const storage = { namespaces: [], databases: [], claims: [] };
     const loss = { isNewCluster: true, storage, lostClaims: [], volumes: [] };
-    expect(partsOf(await planRecovery(bucketWithout(), loss))).toEqual({
-      wiki: "postgres, volumes, bucket, database",
+    expect(partsOf(await planRecovery(bucketWith(), loss))).toEqual({
+      wiki: "postgres, volumes, bucket app-wiki, database",
     });
   });
 
   it("lists data whose first backup has not run", async () => {
-    const recovery = await planRecovery(bucketWithout(/base|wiki|vault/), everything);
+    const recovery = await planRecovery(bucketWith({ missing: /base|wiki|vault/ }), everything);
     expect(partsOf(recovery)).not.toHaveProperty("wiki");
     expect(recovery.withoutBackup).toEqual(
       expect.arrayContaining(["Vault", "PostgreSQL of wiki", "volumes of wiki", "bucket of wiki"]),
@@ -183,15 +77,15 @@ describe("the plan of the data", () => {
   });
 
   it("does not take a bucket that cannot be read for an empty one", async () => {
-    await expect(planRecovery(bucketWithout(/^$/, 1), everything)).rejects.toThrow(
+    await expect(planRecovery(bucketWith({ code: 1 }), everything)).rejects.toThrow(
       "cannot be listed",
     );
   });
 
   it("leaves out an application that the new stack file lacks", async () => {
-    const recovery = await planRecovery(bucketWithout(), everything, settingsWith([]));
+    const recovery = await planRecovery(bucketWith(), everything, { target: settingsWith([]) });
     expect(Object.keys(partsOf(recovery))).toEqual(["tenant-alice", "blog"]);
-    expect(recovery.withoutBackup).toContain("wiki: is not in the new stack file");
+    expect(recovery.leftOut).toContain("wiki: is not in the new stack file");
   });
 });
 
@@ -229,7 +123,7 @@ describe("a loss during a restore", () => {
     const volumes = [
       { metadata: { name: "pvc-old" }, spec: { claimRef: { namespace: "blog", name: "content" } } },
     ];
-    const earlier = await planRecovery(bucketWithout(), { ...loss, volumes });
+    const earlier = await planRecovery(bucketWith(), { ...loss, volumes });
     const fates = disksAfter(earlier, [claim("wiki/data"), claim("blog/content")], (asked) => ({
       lostClaims: [],
       volumes: asked,
@@ -239,9 +133,9 @@ describe("a loss during a restore", () => {
   });
 
   it("keeps what still waits, adds the new loss, and drops what is back", async () => {
-    const recovery = await planRecovery(bucketWithout(), lossOf(/^(wiki|blog)/, false));
+    const recovery = await planRecovery(bucketWith(), lossOf(/^(wiki|blog)/, false));
     const waiting = recovery.waiting.filter(({ name }) => name === "blog");
-    const next = await planRecovery(bucketWithout(), lossOf(/files$/, false));
+    const next = await planRecovery(bucketWith(), lossOf(/files$/, false));
     const joined = withUnfinished(next, { recovery, stores: [], waiting });
     expect(partsOf(joined)).toEqual({ blog: "volume content", "tenant-alice": "volume files" });
     expect(joined.claims.map(({ object }) => nameOf(object))).toEqual([

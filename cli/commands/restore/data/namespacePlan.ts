@@ -1,34 +1,156 @@
+import { snapshotHosts } from "../../../../components/apps/backupScripts";
 import { backedUpPaths } from "../../../../components/apps/volumeBackup";
+import { claimPath, dumpPath } from "../../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { appsIn } from "../../../../config/apps/resolved";
 import { bucketJobName, bucketRepository } from "../../../../config/backups/buckets";
 import { backupMark, tenantNamespacesOf } from "../../../../config/backups/claims";
 import { inventoryOf } from "../../../../config/backups/inventory";
-import { type JsonObject, objectAt, textAt } from "../../../../config/json";
+import { type JsonObject, objectAt } from "../../../../config/json";
 import { volumeName } from "../../../../config/planning/appNames";
 import { namespaceOwners } from "../../../../config/planning/installedParts";
 import type { Settings } from "../../../../config/schema";
-import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { findClaims } from "../../../backups/data/claims/search";
+import type { Backup } from "../../../backups/data/holder";
+import { nearestBackup } from "../../../backups/data/selection";
+import { timeText } from "../../../backups/data/text";
+import { lastUntil } from "../../../backups/loss/files";
 import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../../../backups/loss/loss";
-import type { LostStore, LostPart, Waiting } from "../../../backups/loss/record";
+import type { LostStore, LostPart, SavedExport, Waiting } from "../../../backups/loss/record";
 import type { Store } from "../../../backups/loss/store";
+import { groupBy } from "../../../base/groupBy";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import type { Repositories, Snapshot } from "./repositories";
+import { isSharedClaim } from "./sharedExport";
 import { bucketsOf } from "./stores";
 import { partTitle } from "./text";
 
-interface Facts {
+export interface Facts {
   readonly settings: Settings;
+  /** The stack that gets the data. */
+  readonly target: Settings;
   readonly loss: Loss;
   /** The lost ones. */
   readonly stores: readonly (Store & LostStore)[];
   readonly isOfStore: (claim: JsonObject) => boolean;
-  /** The time of the last backup in each. */
-  readonly repositories: ReadonlyMap<string, string>;
+  readonly repositories: Repositories;
+  /** Whether neither the stack file nor `custom/` has this application. */
+  readonly isRemoved: (name: string) => boolean;
 }
 
-/** Without a time, it has no backup. */
-type Wanted = Omit<LostPart, "time"> & { readonly time?: string | undefined };
+type Wanted = Pick<LostPart, "kind" | "name">;
+
+export interface NamespacePlan {
+  readonly waiting?: Waiting | undefined;
+  readonly withoutBackup: readonly string[];
+  readonly leftOut: readonly string[];
+  /** The last backup of each of its claims of the NFS export. */
+  readonly shared: readonly Pick<SavedExport, "namespace" | "part">[];
+}
+
+/** The longest run of the CronJob that saves the buckets of an owner. */
+const runMilliseconds = 23 * 3_600_000;
+
+/** Each method that finds no backup, or leaves one out, notes that. */
+class Planner {
+  public readonly withoutBackup: string[] = [];
+  public readonly leftOut: string[] = [];
+
+  public constructor(
+    private readonly name: string,
+    private readonly facts: Facts,
+  ) {}
+
+  /** The backups of one kind of data. @param path of a series */
+  public async series(host: string, path?: string): Promise<readonly Snapshot[]> {
+    const repository = host === "bucket" ? bucketRepository(this.name) : this.name;
+    const all = await this.facts.repositories.snapshots(repository);
+    return all.filter((one) => one.host === host && (path ?? one.path) === one.path);
+  }
+
+  /** The part with its last backup, or with the one nearest to the anchor. @throws Error if `--at` excludes all */
+  public chosen(part: Wanted, series: readonly Snapshot[], anchor?: Backup): LostPart | undefined {
+    const { at } = this.facts.loss;
+    const backups = series.map(({ backup }) => backup);
+    const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
+    if (backup === undefined) {
+      if (backups.length === 0) return undefined;
+      throw new Error(
+        `${partTitle(part)} of ${this.name}: has only backups after ${at ? timeText(at) : "now"}. Fix: choose a later --at, or check the clock`,
+      );
+    }
+    const complete = backups.filter(({ isIncomplete }) => !isIncomplete);
+    const lastComplete = backup.isIncomplete ? lastUntil(complete, backup.time) : undefined;
+    return { ...part, time: backup.time, backup, ...(lastComplete && { lastComplete }) };
+  }
+
+  /** @param claims the lost ones of an application */
+  public async volumes(claims: readonly string[]): Promise<readonly LostPart[]> {
+    const { name, facts } = this;
+    if (claims.length === 0) return [];
+    if (facts.isRemoved(name)) {
+      if (facts.repositories.names.includes(name))
+        this.leftOut.push(
+          `${name}: is not in the stack file. If you add it: hybrid app restore ${name}`,
+        );
+      return [];
+    }
+    const app = appsIn(facts.target).find((one) => one.name === name);
+    const saved = claims.filter((one) => !app || backedUpPaths(app).map(volumeName).includes(one));
+    for (const claim of claims.filter((one) => !saved.includes(one)))
+      this.#lacks({ kind: "claim", name: claim });
+    if (saved.length === 0) return [];
+    const series = await this.series(snapshotHosts.backup);
+    const part = this.chosen({ kind: "volumes" }, series);
+    const snapshot = series.find(({ backup }) => backup === part?.backup);
+    if (!part || !snapshot) return this.#lacks({ kind: "volumes" });
+    const found = await snapshot.claimsAmong(saved);
+    for (const claim of saved.filter((one) => !found.includes(one)))
+      this.#lacks({ kind: "claim", name: claim }, ": is newer than the backup");
+    return found.length > 0 ? [{ ...part, claims: found }] : [];
+  }
+
+  /** A claim, or a cluster of CloudNativePG, that no application declares. */
+  public async claim(
+    part: Required<Wanted>,
+    isSaved: boolean,
+    anchor?: Backup,
+  ): Promise<readonly LostPart[]> {
+    const series = await (part.kind === "dump"
+      ? this.series("database", dumpPath(part.name))
+      : this.series("claim", claimPath(part.name)));
+    if (isSaved || series.length === 0) {
+      const chosen = this.chosen(part, series, anchor);
+      return chosen ? [chosen] : this.#lacks(part);
+    }
+    this.leftOut.push(`${partTitle(part)} of ${this.name}: has opted out since, and starts empty`);
+    return [];
+  }
+
+  /** A client can create and delete a bucket without Kubernetes, so the last run of the backup tells which exist. */
+  public async buckets(isLost: boolean, anchor?: Backup): Promise<readonly LostPart[]> {
+    const all = await this.series("bucket");
+    const last = this.chosen({ kind: "bucket" }, all, anchor);
+    if (last === undefined) return isLost ? this.#lacks({ kind: "bucket" }) : [];
+    return [...groupBy(all, ({ path }) => path.replace(/.*\//, ""))].flatMap(([name, series]) => {
+      const distance = ({ backup }: Snapshot): number =>
+        Date.parse(last.time) - Date.parse(backup.time);
+      if (series.some((one) => distance(one) >= 0 && distance(one) < runMilliseconds)) {
+        const part = this.chosen({ kind: "bucket", name }, series, anchor);
+        return part ? { ...part, ...(!isLost && { survives: true }) } : [];
+      }
+      this.leftOut.push(
+        `bucket ${name} of ${this.name}: is not in the backup of ${timeText(last.time)}`,
+      );
+      return [];
+    });
+  }
+
+  #lacks(part: Wanted, reason = ""): readonly LostPart[] {
+    this.withoutBackup.push(`${partTitle(part)} of ${this.name}${reason}`);
+    return [];
+  }
+}
 
 /** Only `hybrid:backup` marks them. Without it, nothing else of a namespace is in a repository. */
 function isOfApp(claim: JsonObject, settings: Settings): boolean {
@@ -40,50 +162,34 @@ function isOfApp(claim: JsonObject, settings: Settings): boolean {
   );
 }
 
-function ofClaims(name: string, claims: readonly JsonObject[], facts: Facts): readonly Wanted[] {
-  const { settings, loss, repositories } = facts;
-  const time = repositories.get(name);
-  const app = appsIn(settings).find((one) => one.name === name);
-  const listed = { namespaces: loss.storage.namespaces, claims, reports: [] };
-  const saved = settings.backup
-    ? findClaims(listed, searchSettings(settings)).map((one) => one.name)
-    : [];
-  const parts = claims.flatMap((claim): readonly Wanted[] => {
-    if (isOfApp(claim, settings)) {
-      const isSaved =
-        app === undefined || backedUpPaths(app).map(volumeName).includes(nameOf(claim));
-      return [isSaved ? { kind: "volumes", time } : { kind: "claim", name: nameOf(claim) }];
-    }
+/** The lost claims and clusters of CloudNativePG that no application declares. */
+function undeclared(
+  name: string,
+  lost: readonly JsonObject[],
+  loss: Loss,
+): readonly Required<Wanted>[] {
+  const parts = lost.flatMap((claim): readonly Required<Wanted>[] => {
     const cluster = clusterOf(claim);
-    if (cluster !== "" && !areLost(loss, claimsOfCluster(loss, name, cluster))) return [];
-    const own = cluster || nameOf(claim);
-    return [
-      { kind: cluster ? "dump" : "claim", name: own, time: saved.includes(own) ? time : undefined },
-    ];
+    if (cluster === "") return [{ kind: "claim", name: nameOf(claim) }];
+    return areLost(loss, claimsOfCluster(loss, name, cluster))
+      ? [{ kind: "dump", name: cluster }]
+      : [];
   });
   return [...new Map(parts.map((part) => [partTitle(part), part])).values()];
 }
 
-/** What one namespace gets back, and what it has lost without a backup. */
-export function planNamespace(
-  name: string,
-  facts: Facts,
-): { readonly waiting: Waiting | undefined; readonly withoutBackup: readonly string[] } {
+/** What one namespace gets back, and what it has lost without a backup. @throws Error if a backup is not readable */
+export async function planNamespace(name: string, facts: Facts): Promise<NamespacePlan> {
   const { settings, loss, repositories, isOfStore } = facts;
   const buckets = bucketsOf(settings)?.claim;
   // Its claims return bucket by bucket.
-  if (name === buckets?.namespace) return { waiting: undefined, withoutBackup: [] };
+  if (name === buckets?.namespace) return { withoutBackup: [], leftOut: [], shared: [] };
   const isTenant = tenantNamespacesOf(settings).includes(name);
   const entries = inventoryOf(settings).filter(({ namespace }) => namespace === name);
-  const claims = loss.storage.claims.filter(
-    (claim) =>
-      namespaceOf(claim) === name &&
-      !isOfStore(claim) &&
-      textAt(claim, "spec", "storageClassName") !== sharedStorageClass,
-  );
+  const all = loss.storage.claims.filter((one) => namespaceOf(one) === name && !isOfStore(one));
+  const claims = all.filter((claim) => !isSharedClaim(claim));
   const lost = claims.filter((claim) => isLost(loss, claim));
   const hasBucket = buckets !== undefined && entries.some(({ kind }) => kind === "bucket");
-  const bucket: Wanted = { kind: "bucket", time: repositories.get(bucketRepository(name)) };
   const isBucketLost =
     hasBucket &&
     areLost(
@@ -92,42 +198,62 @@ export function planNamespace(
         (one) => qualifiedName(one) === qualifiedName({ metadata: buckets }),
       ),
     );
-  // After `hybrid destroy`, only a backup of the objects names the claims. The program creates them again.
-  const isUnlisted =
-    loss.isNewCluster &&
-    !claims.some((claim) => isOfApp(claim, settings)) &&
-    repositories.has(name) &&
-    appsIn(settings).some((app) => app.name === name && backedUpPaths(app).length > 0);
-  const wanted = [
-    ...(isTenant && loss.isNewCluster
-      ? [{ kind: "objects", time: loss.storage.backup?.time } as const]
-      : []),
-    ...(isUnlisted ? [{ kind: "volumes", time: repositories.get(name) } as const] : []),
-    ...ofClaims(name, lost, facts),
-    ...(isBucketLost ? [bucket] : []),
-  ];
-  const parts = wanted.filter((part): part is LostPart => part.time !== undefined);
   const stores = facts.stores.filter(({ users }) => users.includes(name));
   const hasDatabase =
     entries.some(({ backup }) => backup.by === "barman") && stores.every(({ backup }) => backup);
   // A volume that has survived is of today, and is not overwritten.
   const isMatched = !isTenant && lost.length === claims.length && (hasBucket || hasDatabase);
+
+  const planner = new Planner(name, facts);
+  const { withoutBackup, leftOut } = planner;
+  const parts: LostPart[] = [];
+  const anchor = (): Backup | undefined => (isMatched ? parts[0]?.backup : undefined);
+  const { backup: objects } = loss.storage;
+  if (isTenant && loss.isNewCluster) {
+    if (objects) parts.push({ kind: "objects", time: objects.time, backup: objects });
+    else withoutBackup.push(`${partTitle({ kind: "objects" })} of ${name}`);
+  }
+  const ofApp = (claim: JsonObject): boolean => isOfApp(claim, settings);
+  const app = appsIn(settings).find((one) => one.name === name);
+  // After `hybrid destroy`, only a backup of the objects names the claims. The program creates them again.
+  const isUnlisted = loss.isNewCluster && !claims.some(ofApp) && repositories.names.includes(name);
+  const volumes =
+    isUnlisted && app ? backedUpPaths(app).map(volumeName) : lost.filter(ofApp).map(nameOf);
+  parts.push(...(await planner.volumes(volumes)));
+  const listed = { namespaces: loss.storage.namespaces, claims: lost, reports: [] };
+  const saved = settings.backup ? findClaims(listed, searchSettings(settings)) : [];
+  for (const part of undeclared(
+    name,
+    lost.filter((claim) => !ofApp(claim)),
+    loss,
+  )) {
+    const isSaved = saved.some((one) => one.name === part.name);
+    parts.push(...(await planner.claim(part, isSaved, anchor())));
+  }
+  if (isBucketLost) parts.push(...(await planner.buckets(true, anchor())));
   const time = isMatched
     ? (parts[0]?.time ?? (stores.length > 0 ? loss.at : undefined))
     : undefined;
-  if (time !== undefined && hasBucket && !isBucketLost && bucket.time !== undefined)
-    parts.push({ kind: "bucket", time: bucket.time, survives: true });
+  if (time !== undefined && hasBucket && !isBucketLost)
+    parts.push(...(await planner.buckets(false, anchor())));
   if (time !== undefined && hasDatabase)
-    parts.push({ kind: "database", time, ...(stores.length === 0 && { survives: true }) });
+    parts.push({
+      kind: "database",
+      time: parts[0]?.time ?? time,
+      ...(stores.length === 0 && { survives: true }),
+    });
+
+  const shared: NamespacePlan["shared"][number][] = [];
+  for (const claim of all.filter(isSharedClaim).map(nameOf)) {
+    const series = await planner.series("claim", claimPath(claim));
+    // An export whose backups began after `--at` has none to offer.
+    const early = series.filter(({ backup }) => lastUntil([backup], loss.at));
+    const part = planner.chosen({ kind: "claim", name: claim }, early);
+    if (part) shared.push({ namespace: name, part: { ...part, isShared: true } });
+  }
   const awaited = stores.filter(({ backup }) => backup !== undefined).map((store) => store.name);
   const jobs = hasBucket ? [`${buckets.namespace}/${bucketJobName(name)}`] : [];
-  return {
-    waiting:
-      parts.length + awaited.length > 0
-        ? { name, parts, stores: awaited, isMatched, jobs }
-        : undefined,
-    withoutBackup: wanted
-      .filter((part) => part.time === undefined)
-      .map((part) => `${partTitle(part)} of ${name}`),
-  };
+  const waits = parts.length + awaited.length > 0;
+  const waiting = waits ? { name, parts, stores: awaited, isMatched, jobs } : undefined;
+  return { waiting, withoutBackup, leftOut, shared };
 }

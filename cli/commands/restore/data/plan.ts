@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { nodeAnnotation } from "../../../../components/backup/claims/search";
 import { appsIn } from "../../../../config/apps/resolved";
-import { tenantNamespacesOf } from "../../../../config/backups/claims";
+import { backupMark, tenantNamespacesOf } from "../../../../config/backups/claims";
 import { inventoryOf } from "../../../../config/backups/inventory";
 import { type JsonObject, textAt } from "../../../../config/json";
+import { messageOf } from "../../../../config/messageOf";
 import type { Settings } from "../../../../config/schema";
-import { snapshotFiles } from "../../../backups/data/bucketFiles";
 import { lastUntil } from "../../../backups/loss/files";
 import {
   areLost,
@@ -19,22 +19,41 @@ import {
 import { type Manifest, manifestOf } from "../../../backups/loss/manifest";
 import type { Recovery } from "../../../backups/loss/record";
 import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import { planNamespace } from "./namespacePlan";
+import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
+import { repositoriesOf } from "./repositories";
+import { savedExportOf } from "./sharedExport";
 import { storesOf } from "./stores";
 
-/** The time of the last upload to each repository. */
-async function repositoryTimes(
-  context: BucketContext,
-  at?: string,
-): Promise<ReadonlyMap<string, string>> {
-  const { appBackups: bucket } = context.settings;
-  if (bucket === undefined) return new Map();
-  const files = await snapshotFiles(context, bucket);
-  // Only restic knows the time of a snapshot, so a later upload can have an earlier one too.
-  const early = files.filter(({ time }) => at === undefined || Date.parse(time) <= Date.parse(at));
-  return new Map(
-    [...files.toReversed(), ...early].map(({ id, time }) => [id.replace(/\/.*/, ""), time]),
+export interface PlanOptions {
+  /** The stack that gets the data, if it is not that of the backups. */
+  readonly target?: Settings;
+  /** The names of `--skip`. Their backups need not be readable. */
+  readonly skipped?: readonly string[];
+  /** The applications of the state, if it is known to have all. */
+  readonly deployedApps?: readonly string[] | undefined;
+}
+
+/** @throws Error with the problem of each namespace whose backups cannot be used */
+async function planNamespaces(
+  names: readonly string[],
+  facts: Facts,
+  skipped: readonly string[],
+): Promise<readonly NamespacePlan[]> {
+  const problems: string[] = [];
+  const plans = names.map((name) =>
+    planNamespace(name, facts).catch(async (error: unknown) => {
+      if (!skipped.includes(name))
+        problems.push(`${messageOf(error)}. To start ${name} without its data, add --skip ${name}`);
+      const repositories = { names: [], snapshots: () => Promise.resolve([]) };
+      const { waiting, shared } = await planNamespace(name, { ...facts, repositories });
+      const empty = { name, parts: [], stores: [], isMatched: false, jobs: [] };
+      const leftOut = [`${name}: is skipped. 'hybrid backups ${name}' lists its backups`];
+      return { waiting: waiting ?? empty, withoutBackup: [], leftOut, shared };
+    }),
   );
+  const result = await Promise.all(plans);
+  if (problems.length > 0) throw new Error(problems.join("\n"));
+  return result;
 }
 
 /** Applications and tenants. */
@@ -43,15 +62,11 @@ const ownersIn = (settings: Settings): readonly string[] => [
   ...tenantNamespacesOf(settings),
 ];
 
-/**
- * Decides what returns from which backup. It only reads the bucket.
- *
- * @param target the stack that gets the data, if it is not that of the backups
- */
+/** Decides what returns from which backup. It only reads the bucket. */
 export async function planRecovery(
   context: BucketContext,
   loss: Loss,
-  target: Settings = context.settings,
+  { target = context.settings, skipped = [], deployedApps }: PlanOptions = {},
 ): Promise<Recovery> {
   const { settings } = context;
   const { isNewCluster, at, storage, volumes } = loss;
@@ -62,28 +77,31 @@ export async function planRecovery(
       .filter(
         ({ name, owns }) => wanted.includes(name) && areLost(loss, storage.claims.filter(owns)),
       )
-      .map(async (store) => ({
-        ...store,
-        backup: lastUntil(await store.list(context), store.isContinuous ? undefined : at),
-      })),
+      .map(async (store) => {
+        const last = lastUntil(await store.list(context), store.isContinuous ? undefined : at);
+        // The size of the last file is not that of an archive.
+        const backup = last && store.isContinuous ? { id: last.id, time: last.time } : last;
+        return { ...store, backup };
+      }),
   );
   const isOfStore = (claim: JsonObject): boolean => all.some(({ owns }) => owns(claim));
-  const facts = {
-    settings,
-    loss,
-    stores,
-    isOfStore,
-    repositories: await repositoryTimes(context, at),
-  };
+  const repositories = await repositoriesOf(context);
+  const isRemoved = (name: string): boolean =>
+    deployedApps?.includes(name) === false && !ownersIn(target).includes(name);
+  const facts = { settings, target, loss, stores, isOfStore, repositories, isRemoved };
   const dropped = ownersIn(settings).filter((name) => !ownersIn(target).includes(name));
   const names = new Set([
     ...ownersIn(settings),
     ...inventoryOf(settings).flatMap(({ namespace }) => namespace ?? []),
     ...storage.claims.map(namespaceOf),
   ]);
-  const plans = [...names]
-    .filter((name) => !dropped.includes(name))
-    .map((name) => planNamespace(name, facts));
+  const kept = [...names].filter((name) => !dropped.includes(name));
+  const plans = await planNamespaces(kept, facts, skipped).finally(() => {
+    context.interruption.throwIfAborted();
+  });
+  const unknown = repositories.names
+    .map((repository) => repository.replace(/\..*/, ""))
+    .filter((name) => isNewCluster && !names.has(name));
   const waiting = plans.flatMap((plan) => plan.waiting ?? []);
   const adopted = storage.claims.filter(
     (claim) => isNewCluster && clusterOf(claim) !== "" && isRebound(loss, claim),
@@ -129,7 +147,23 @@ export async function planRecovery(
             "the list of the claims of tenants, Git and Helm: restore them with 'hybrid app restore <namespace>'",
           ]
         : []),
-      ...dropped.map((name) => `${name}: is not in the new stack file`),
     ],
+    leftOut: [
+      ...plans.flatMap(({ leftOut }) => leftOut),
+      ...dropped.map((name) => `${name}: is not in the new stack file`),
+      ...[...new Set(unknown)].map(
+        (name) => `${name}: has no known claim. If you create one: hybrid app restore ${name}`,
+      ),
+    ],
+    savedExport: savedExportOf(
+      plans.flatMap(({ shared }) => shared),
+      loss,
+      target,
+    ),
+    optedIn: storage.claims
+      .filter(
+        (claim) => textAt(claim, "metadata", "annotations", backupMark).toLowerCase() === "true",
+      )
+      .map((claim) => ofClaim(claim).path),
   };
 }

@@ -3,6 +3,7 @@ import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import { isSharedClaim } from "./sharedExport";
 import { partTitle } from "./text";
 
 /* A loss during a restore. The disks that the first restore has created can be half filled. */
@@ -44,6 +45,7 @@ export function withUnfinished(
     // A database follows the time of the other parts.
     const rank = ({ kind }: LostPart): number => Number(kind === "database");
     return {
+      ...both[0],
       ...one,
       parts: parts.toSorted((a, b) => rank(a) - rank(b)),
       stores: both.flatMap((each) => each.stores),
@@ -69,8 +71,13 @@ export function withUnfinished(
     stores: unique([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
     namespaces: withWaiting(earlier.namespaces, next.namespaces),
-    claims: withWaiting(earlier.claims, next.claims),
+    // A cluster that survives replaces the volumes of these claims, and that of the export must stay.
+    claims: withWaiting(
+      earlier.claims.filter(({ object }) => !isSharedClaim(object)),
+      next.claims,
+    ),
     databases: withWaiting(earlier.databases, next.databases),
     withoutBackup: [...new Set([...earlier.withoutBackup, ...next.withoutBackup])],
+    optedIn: [...new Set([...(earlier.optedIn ?? []), ...(next.optedIn ?? [])])],
   };
 }

@@ -1,8 +1,10 @@
-import { ageOf, timeText } from "../../../backups/data/text";
+import type { Backup } from "../../../backups/data/holder";
+import { ageOf, shortId, sizeText, timeText } from "../../../backups/data/text";
 import { claimOfVolume } from "../../../backups/loss/loss";
 import type { LostPart, Recovery } from "../../../backups/loss/record";
 import { titledTable } from "../../../base/terminal/table";
 import { nameOf } from "../../../stack/cluster/objects";
+import { writesExport } from "./sharedExport";
 
 const nouns: Readonly<Record<LostPart["kind"], string>> = {
   objects: "Kubernetes objects",
@@ -13,29 +15,86 @@ const nouns: Readonly<Record<LostPart["kind"], string>> = {
   database: "database",
 };
 
-export const partTitle = ({ kind, name }: Pick<LostPart, "kind" | "name">): string =>
-  name === undefined ? nouns[kind] : `${nouns[kind]} ${name}`;
+export const partTitle = ({
+  kind,
+  name,
+  isShared,
+}: Pick<LostPart, "kind" | "name" | "isShared">): string =>
+  isShared ? "shared directories" : [nouns[kind], name].filter(Boolean).join(" ");
 
-const when = (time: string): readonly string[] => [timeText(time), ageOf({ id: "", time })];
+/** The rate of the estimate. */
+const megabitsPerSecond = 100;
+
+/** Only the id of a snapshot of restic says more than its time. */
+const cellsOf = (time: string, backup?: Backup): readonly string[] => [
+  timeText(time),
+  ageOf({ id: "", time }),
+  backup && shortId(backup.id) !== backup.id ? shortId(backup.id) : "",
+  sizeText(backup?.sizeBytes),
+  backup?.isIncomplete ? "incomplete" : "",
+];
+
+const rowOf = (name: string, part: LostPart): readonly string[] => [
+  name,
+  partTitle(part),
+  ...cellsOf(part.time, part.backup),
+];
+
+function durationText({ stores, waiting }: Recovery): string {
+  const sizes = [...stores, ...waiting.flatMap(({ parts }) => parts)].map(
+    ({ backup }) => backup?.sizeBytes ?? 0,
+  );
+  const bytes = sizes.reduce((sum, size) => sum + size, 0);
+  const minutes = Math.ceil(bytes / (megabitsPerSecond * 125_000) / 60);
+  const time = minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
+  const rest = sizes.includes(0) ? ", besides the data without a size" : "";
+  return bytes === 0
+    ? ""
+    : `${sizeText(bytes)} take about ${time} at ${megabitsPerSecond} Mbit/s${rest}.`;
+}
+
+const incompleteLines = ({ waiting }: Recovery): readonly string[] =>
+  waiting.flatMap(({ name, parts }) =>
+    parts
+      .filter(({ backup }) => backup?.isIncomplete)
+      .map(
+        ({ lastComplete: last, ...part }) =>
+          `${partTitle(part)} of ${name}: ${last ? `the last complete backup is ${shortId(last.id)} of ${timeText(last.time)}` : "no earlier backup is complete"}`,
+      ),
+  );
+
+function exportText(recovery: Recovery): string {
+  if (recovery.savedExport === undefined) return "";
+  const { namespace, part, users } = recovery.savedExport;
+  if (writesExport(recovery))
+    return `The NFS export gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`;
+  return [
+    ...titledTable("Has a backup, and its NFS export is left as it is", [rowOf(namespace, part)]),
+    `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""}`,
+  ].join("\n");
+}
+
+const listed = (title: string, lines: readonly string[] = []): string =>
+  titledTable(
+    title,
+    lines.map((line) => [line]),
+  ).join("");
 
 /** Empty if all that was lost has a backup. */
 export const withoutBackupText = ({ withoutBackup }: Recovery): string =>
-  titledTable(
-    "Lost, and without a backup",
-    withoutBackup.map((line) => [line]),
-  ).join("");
+  listed("Lost, and without a backup", withoutBackup);
 
-/** What returns, with the age of each backup. */
+/** What returns, from which backup. */
 export function recoveryText(recovery: Recovery): string {
   const { stores, waiting, volumes } = recovery;
   const rows = (hasSurvived: boolean): readonly (readonly string[])[] =>
     waiting.flatMap(({ name, parts }) =>
       parts
         .filter(({ survives = false }) => survives === hasSurvived)
-        .map((part) => [name, partTitle(part), ...when(part.time)]),
+        .map((part) => rowOf(name, part)),
     );
   const ofStores = stores.flatMap(({ name, title, backup }) =>
-    backup ? [[name, title, ...when(backup.time)]] : [],
+    backup ? [[name, title, ...cellsOf(backup.time, backup)]] : [],
   );
   return [
     ...titledTable("Returns from its backup", [...ofStores, ...rows(false)]),
@@ -43,10 +102,17 @@ export function recoveryText(recovery: Recovery): string {
       "Has survived, and is set back to match its application; its present data is saved",
       rows(true),
     ),
+    durationText(recovery),
+    listed(
+      "Incomplete after a failed run or a repair; --at <time> takes earlier backups",
+      incompleteLines(recovery),
+    ),
     ...titledTable(
       "Has survived, and is bound again as it is",
       volumes.map((one) => [claimOfVolume(one), nameOf(one)]),
     ),
+    exportText(recovery),
+    listed("Has a backup, and is not restored", recovery.leftOut),
     withoutBackupText(recovery),
   ]
     .filter(Boolean)

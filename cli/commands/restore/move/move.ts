@@ -19,6 +19,7 @@ import {
 import { planRecovery } from "../data/plan";
 import { formerStorage } from "../data/storage";
 import { disksOfNewCluster } from "../disks";
+import { deployedAppsIn, pendingEditsOf } from "../pendingEdits";
 import { endedPrices, type Proposal } from "../proposal";
 import { unmetRequirements } from "../requirements";
 import { withPending } from "../stackEdits";
@@ -133,7 +134,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     return planRecovery(
       bucket,
       { isNewCluster: true, storage, lostClaims, volumes: [], at },
-      settings,
+      { target: settings, skipped: old.options.skip, deployedApps: deployedAppsIn(resources) },
     );
   });
   const left = old.settings.apps
@@ -151,6 +152,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     },
     edits: { ...edits, changes: [...edits.changes, ...endedPrices(settings, created), ...kept] },
     created,
+    pending: pendingEditsOf(settings, resources, recovery),
     notes: [
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
       `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,

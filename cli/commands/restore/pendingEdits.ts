@@ -1,0 +1,48 @@
+import { imagesIn } from "../../../config/apps/deployedImages";
+import { withKeptVersions } from "../../../config/apps/keptVersions";
+import { appsIn } from "../../../config/apps/resolved";
+import { type JsonObject, textAt } from "../../../config/json";
+import { resourceType } from "../../../config/resourceTypes";
+import type { Settings } from "../../../config/schema";
+import type { Recovery } from "../../backups/loss/record";
+import { imageChange, versionLines } from "../../deploy/preview/versionChanges";
+import { inputsOf, type Resource } from "../../stack/state/resources";
+
+/** The applications of a state, also those of `custom/`. Undefined if it has no cluster, as after `hybrid destroy`. */
+export const deployedAppsIn = (resources: readonly Resource[]): readonly string[] | undefined =>
+  resources.some(({ type }) => type.startsWith("kubernetes:"))
+    ? resources
+        .filter(({ type }) => type === resourceType.app)
+        .map((app) => textAt(inputsOf(app), "app"))
+    : undefined;
+
+/** How the applications of the stack file differ from the deployed ones. A preview would need the cluster. */
+export function pendingEditsOf(
+  settings: Settings,
+  resources: readonly Resource[],
+  { waiting }: Recovery,
+): readonly string[] {
+  const apps = appsIn(settings);
+  const names = apps.map(({ name }) => name);
+  const deployed = deployedAppsIn(resources) ?? names;
+  const images = imagesIn(resources.map((one) => ({ urn: one.urn, inputs: inputsOf(one) })));
+  const { kept } = withKeptVersions(settings.apps, () => resources as unknown as JsonObject[]);
+  const changes = apps
+    .filter((_, index) => !kept.some(({ path }) => path === `apps[${index}].version`))
+    .flatMap((app) =>
+      [app, ...app.containers].flatMap(({ name, image }) => {
+        const old = images.get(app.name)?.get(name);
+        if (old === undefined || !image || old === image) return [];
+        const container = name === app.name ? {} : { container: name };
+        return { app: app.name, ...container, ...imageChange(old, image) };
+      }),
+    );
+  const withVolumes = waiting.filter(({ parts }) => parts.some(({ kind }) => kind === "volumes"));
+  return [
+    ...names.filter((name) => !deployed.includes(name)).map((name) => `${name} is added`),
+    ...[...new Set([...deployed, ...withVolumes.map(({ name }) => name)])]
+      .filter((name) => !names.includes(name))
+      .map((name) => `${name} is removed, and its data not restored, unless custom/ declares it`),
+    ...versionLines(changes),
+  ];
+}
