@@ -2,6 +2,7 @@ import type { RestoreJournal } from "../../../cli/backups/loss/journal";
 import type { DataContext, Loss } from "../../../cli/backups/loss/loss";
 import type { LostPart, Recovery } from "../../../cli/backups/loss/record";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
+import { createClaim } from "../../../cli/commands/restore/data/hold";
 import { planRecovery } from "../../../cli/commands/restore/data/plan";
 import { withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { keepOptIns } from "../../../cli/commands/restore/data/sharedExport";
@@ -273,6 +274,14 @@ describe("the NFS export", () => {
     });
     const again = withUnfinished(kept, { recovery: created, stores: [], waiting: created.waiting });
     expect(JSON.stringify([kept.claims, again.claims])).not.toContain("media");
+  });
+
+  it("keeps the class of that claim, which has no StorageClass", async () => {
+    const ask = jest.fn(() => Promise.resolve({}));
+    const context = { settings, cluster: { find: () => Promise.resolve(undefined), ask } };
+    for (const one of (await journalOf("blog/media")).recovery.savedExport?.creates.claims ?? [])
+      await createClaim(context as unknown as DataContext, one, true);
+    expect(ask.mock.calls).toMatchObject([[{ body: { spec: { storageClassName: "shared" } } }]]);
   });
 
   it("is refused if another server would give its claim another name", async () => {

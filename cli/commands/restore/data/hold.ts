@@ -15,6 +15,7 @@ import {
 import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { enforce, waitsAsWhole } from "./policy";
+import { isSharedClaim } from "./sharedExport";
 
 async function deletePods(
   context: DataContext,
@@ -67,8 +68,9 @@ export async function createClaim(
 ): Promise<void> {
   const className = textAt(claim.object, "spec", "storageClassName");
   const hasClass =
+    isSharedClaim(claim.object) ||
     (await context.cluster.find(`/apis/storage.k8s.io/v1/storageclasses/${className}`)) !==
-    undefined;
+      undefined;
   const hasNode = context.settings.nodes.some(({ name }) => name === claim.node);
   const changes = hasClass
     ? {

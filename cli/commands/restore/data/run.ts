@@ -19,6 +19,7 @@ import type { Deployer } from "./deployer";
 import { wakeControllers } from "./hold";
 import { NamespaceRestore } from "./namespace";
 import { enforce } from "./policy";
+import { keepOptIns } from "./sharedExport";
 import { featureNamespaces, isDeferred, type Stage } from "./stages";
 import { storesOf } from "./stores";
 import { restoreObjects } from "./tenantObjects";
@@ -67,6 +68,7 @@ class DataRestore {
       await this.#attempt(waiting.name, () => this.#publishTenant(waiting));
     await this.#attempt("", () => this.#deploy("publishing the applications", "routes"));
     if (record.isDataBack && [...this.#failures.keys()].every((name) => name === "")) {
+      await keepOptIns(context, record.recovery);
       await record.finish(steps.end);
       await this.#saveObjects();
     }
