@@ -1,11 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { isOlder } from "../../../config/versions";
 import { checksumOf } from "../../base/files/checksum";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder } from "../../stack/keysFolder";
 import { keyFilesOf, keysFolder, saltOfStackFile } from "../../stack/passphrase";
 import { stackSettings } from "../state/destinations";
+import { runningVersion } from "../state/hybridSource";
 import { stateBucketOf } from "../state/stackBucket";
 
 /* Nothing shows whether the owner keeps the sheet. `keys/` records which one was last given out. */
@@ -25,10 +27,25 @@ async function digestOf(context: SheetSource): Promise<string> {
   return checksumOf(JSON.stringify([salt, recipients, place ?? remote, keys?.accessKeyId]));
 }
 
-export async function recordSheet(context: SheetSource): Promise<void> {
+/** @param version the release that the sheet installs */
+export async function recordSheet(context: SheetSource, version = runningVersion()): Promise<void> {
   const { directory, stack } = context;
   createKeysFolder(directory);
-  replaceFile(recordFile(directory, stack), await digestOf(context));
+  replaceFile(recordFile(directory, stack), `${await digestOf(context)} ${version}`);
+}
+
+function readRecord({ directory, stack }: SheetSource) {
+  const file = recordFile(directory, stack);
+  if (!existsSync(file)) return undefined;
+  const [digest, version] = readFileSync(file, "utf8").split(" ");
+  return { digest, version };
+}
+
+/** Whether the sheet in `keys/` can be older than the access in the stack file. 0.4.0 has not renewed it with the record. */
+export async function isStoredSheetStale(context: SheetSource): Promise<boolean> {
+  const record = readRecord(context);
+  if (record === undefined) return false;
+  return record.version === undefined || record.digest !== (await digestOf(context));
 }
 
 /** Why the keys in `keys/` may exist nowhere else; undefined if it has none, or the sheet has them. */
@@ -36,10 +53,14 @@ export async function sheetProblem(context: SheetSource): Promise<string | undef
   const { directory, stack } = context;
   const names = keyFilesOf(directory, stack);
   if (names.length === 0) return undefined;
-  const file = recordFile(directory, stack);
-  if (!existsSync(file)) {
+  const record = readRecord(context);
+  if (record === undefined) {
     return `no sheet was printed, so a restore needs ${names.join(" and ")} of this machine`;
   }
-  if (readFileSync(file, "utf8") === (await digestOf(context))) return undefined;
-  return "a key or the place of the backups has changed since the sheet was printed";
+  // The first release with a sheet has recorded no version.
+  const { digest, version = "0.4.0" } = record;
+  if (digest !== (await digestOf(context)))
+    return "a key or the place of the backups has changed since the sheet was printed";
+  if (!isOlder(version, runningVersion())) return undefined;
+  return `the sheet is outdated: it installs hybrid ${version}, and this project has ${runningVersion()}`;
 }

@@ -15,6 +15,7 @@ const projectSchema = z.strictObject({
 /** The code and the settings of a project, and the release that runs them. */
 export type ProjectContent = z.infer<typeof projectSchema>;
 
+/** Each later format keeps `content.hybrid`, `state.text` and the way to `hmac`: earlier releases recognize it by them. */
 const archiveSchema = z.strictObject({
   /** Format 2 adds `content` and `hmac`. */
   format: z.enum(["hybrid-state-1", "hybrid-state-2"]),

@@ -57,10 +57,10 @@ export async function authenticationKeyOf(pulumi: PulumiCli): Promise<string | u
   return seed && deriveKey(seed, "state", "authentication").toString("hex");
 }
 
-const hmacOf = (archive: Archive, key: Buffer): string =>
-  createHmac("sha256", key)
-    .update(writeArchive({ ...archive, hmac: undefined }))
-    .digest("hex");
+const signedText = (archive: Archive): string => writeArchive({ ...archive, hmac: undefined });
+
+const hmacOf = (text: string, key: Buffer): string =>
+  createHmac("sha256", key).update(text).digest("hex");
 
 /** @returns undefined if this machine lacks the key */
 export async function authenticated(
@@ -73,14 +73,22 @@ export async function authenticated(
       ? await authenticationKeyOf(pulumi).catch(() => undefined)
       : undefined;
   const key = keyOf(archive.state, { passphrases, authenticationKey });
-  return key && { ...archive, hmac: hmacOf(archive, key) };
+  return key && { ...archive, hmac: hmacOf(signedText(archive), key) };
 }
 
 /**
  * @returns false if the backup has no HMAC, or the owner no key of its kind
  * @throws BackupError if the owner's key has not created it
  */
-export function isAuthentic(archive: Archive, keys: OwnerKeys): boolean {
+export const isAuthentic = (archive: Archive, keys: OwnerKeys): boolean =>
+  authenticates(keys, archive, signedText(archive));
+
+/** As `isAuthentic`, for a backup of any format. @param text its document without the HMAC */
+export function authenticates(
+  keys: OwnerKeys,
+  archive: Pick<Archive, "state" | "hmac">,
+  text: string,
+): boolean {
   if (archive.hmac === undefined) return false;
   const key = keyOf(archive.state, keys);
   if (key === undefined) {
@@ -90,7 +98,7 @@ export function isAuthentic(archive: Archive, keys: OwnerKeys): boolean {
         "Fix: Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup",
     );
   }
-  if (timingSafeEqual(Buffer.from(archive.hmac), Buffer.from(hmacOf(archive, key)))) return true;
+  if (timingSafeEqual(Buffer.from(archive.hmac), Buffer.from(hmacOf(text, key)))) return true;
   throw new BackupError(
     "is forged: the key of this stack has not authenticated it. Nothing was changed. " +
       "Fix: somebody else can write to this storage, so rotate its key",

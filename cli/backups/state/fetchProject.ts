@@ -41,7 +41,7 @@ export async function fetchArchive(
   });
   const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
   const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
-  const request = { project, stack, at, identities, keys, command };
+  const request = { project, stack, at, identities, keys, command, withProject: true };
   const backup = await selectStateBackup(
     request,
     { all: sheetSources(bucket, sheet), problems: [] },
@@ -108,10 +108,10 @@ export function writeFetchedProject(
 /** Records that the owner has the sheet, and warns of a folder of the lost machine that `hybrid init` has written into `backup.yaml`. */
 export async function finishFetch(
   { directory, terminal, open }: Place & Pick<StackContext, "open">,
-  stack: string,
+  { stack, version }: Sheet,
 ): Promise<void> {
   // The doctor only asks for a new sheet if this fails.
-  await recordSheet(open({ directory, stack })).catch(() => undefined);
+  await recordSheet(open({ directory, stack }), version).catch(() => undefined);
   const remote =
     (await stackSettings(directory, stack, "list").catch(() => undefined))?.remote ?? "";
   if (!path.isAbsolute(remote) || remote === localRemote(directory) || existsSync(remote)) return;

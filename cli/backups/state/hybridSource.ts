@@ -36,10 +36,13 @@ function ofPackage(directory: string): string {
   return commit === undefined || wanted === "" ? wanted : `${wanted.replace(/#.*/, "")}#${commit}`;
 }
 
+export const runningVersion = (): string =>
+  textAt(tryReadJson(path.join(packageDirectory, "package.json")), "version");
+
 export function hybridSource(directory: string): HybridSource {
   const isClone = directory === packageDirectory;
   return {
-    version: textAt(tryReadJson(path.join(packageDirectory, "package.json")), "version"),
+    version: runningVersion(),
     source: isClone ? ofClone(directory) : ofPackage(directory),
     isClone,
   };

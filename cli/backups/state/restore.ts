@@ -7,9 +7,10 @@ import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectName, stackFileOf } from "../../stack/project/pulumiFiles";
+import { type SheetAccess, sheetAccess } from "../sheet/access";
 import { sheetSources, storedSheet } from "../sheet/sheet";
 import { isAuthentic, passphrasesOf } from "./authentication";
-import { type Destinations, destinationsOf } from "./destinations";
+import { type Destinations, destinationsOf, remoteDestinations } from "./destinations";
 import { removeStaleLocks } from "./locks";
 import { replaceProject, saveReplaced } from "./restoreProject";
 import {
@@ -38,16 +39,22 @@ interface StateRestoreRequest extends BackupChoice {
 export async function restoreAccess(
   { directory, stack, bucket, open }: Pick<StackContext, "directory" | "stack" | "bucket" | "open">,
   settings: StateBackupSettings,
-): Promise<Pick<StateRestoreRequest, "sources" | "keys">> {
+): Promise<
+  Pick<StateRestoreRequest, "sources" | "keys"> & { readonly ofSheet: SheetAccess | undefined }
+> {
   const sheet = storedSheet(directory, stack);
+  const ofSheet = settings.usesBucket && (await sheetAccess({ directory, stack, open }));
   // Another secrets provider decrypts the key of the bucket only for a stack that exists. No context may remember that failure.
   const found = await destinationsOf(open({ directory, stack }), settings);
   const sources =
-    found.problems.length > 0 && sheet?.bucket !== undefined
-      ? { all: [...found.all, ...sheetSources(bucket, sheet)], problems: [] }
+    (ofSheet !== undefined || found.problems.length > 0) && sheet?.bucket !== undefined
+      ? {
+          all: [...remoteDestinations(bucket, settings), ...sheetSources(bucket, sheet)],
+          problems: [],
+        }
       : found;
   const passphrases = passphrasesOf(directory, stack);
-  return { sources, keys: { passphrases, authenticationKey: sheet?.authenticationKey } };
+  return { sources, ofSheet, keys: { passphrases, authenticationKey: sheet?.authenticationKey } };
 }
 
 /** Creates the stack with the encryption settings of its stack file. */

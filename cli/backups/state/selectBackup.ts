@@ -8,6 +8,7 @@ import { type Archive, readArchive } from "./archive";
 import { isAuthentic, type OwnerKeys } from "./authentication";
 import { type Destinations, listBackups, type ListedBackup } from "./destinations";
 import { decrypt, WrongIdentityError } from "./encryption";
+import { LaterReleaseError, laterReleaseIn } from "./laterRelease";
 import { furthestAhead } from "./newest";
 import type { StoredBackup } from "./remote";
 
@@ -24,6 +25,22 @@ interface Selection extends BackupChoice {
   readonly project: string;
   /** The command line to which a fix adds `--at`. */
   readonly command: string;
+  /** The caller writes the project, whose lock file can install a later release. */
+  readonly withProject?: boolean;
+}
+
+/** @throws LaterReleaseError unless this release can write a project that installs the later one */
+function readSupported(text: string, { keys, withProject }: Selection): Archive {
+  const later = laterReleaseIn(text, keys);
+  if (later === undefined) return readArchive(text);
+  try {
+    const archive = readArchive(text);
+    if (withProject && !later.isClone && archive.content?.files["package-lock.json"])
+      return archive;
+  } catch {
+    // Its format is unknown.
+  }
+  throw new LaterReleaseError(later);
 }
 
 const formatBackup = ({ time, path }: StoredBackup): string => `  ${time.toISOString()}  ${path}`;
@@ -75,9 +92,10 @@ export async function selectStateBackup(
 /** Downloads, decrypts and checks a backup. One in the bucket must be authenticated. @throws BackupError */
 export async function readBackup(
   backup: ListedBackup,
-  { identities, keys, command }: Selection,
+  selection: Selection,
   log: Log,
 ): Promise<Archive> {
+  const { identities, keys, command } = selection;
   const { store } = backup.destination;
   const before = new Date(backup.time.getTime() - 1).toISOString();
   log(`downloading ${backup.path} …`);
@@ -86,7 +104,7 @@ export async function readBackup(
     if (checksumOf(ciphertext) !== backup.checksum) {
       throw new BackupError("is corrupted: its checksum differs from the one in its name");
     }
-    const archive = readArchive(await decrypt(ciphertext, identities));
+    const archive = readSupported(await decrypt(ciphertext, identities), selection);
     const { project, stack: archivedStack, time } = archive;
     const matchesName =
       project === backup.project &&
@@ -110,7 +128,7 @@ export async function readBackup(
           `from the time of the backup: --identity <file>. If the backup is forged: ${command} --at ${before}`,
       );
     }
-    if (!(error instanceof BackupError)) throw error;
+    if (!(error instanceof BackupError) || error instanceof LaterReleaseError) throw error;
     throw new BackupError(
       `${backup.path}: ${error.message}\n` +
         `To restore the previous backup: ${command} --at ${before}`,

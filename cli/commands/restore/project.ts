@@ -86,6 +86,7 @@ export async function ensureProject(
   invocation.terminal.print(`the backup of ${archive.time.toISOString()} is authentic`);
   if (isComplete && stackNames(directory).includes(stack)) {
     writeKeys(invocation, sheet);
+    await finishFetch(invocation, sheet);
     return { stack };
   }
   const beforeWriting = (): void => {
@@ -95,7 +96,7 @@ export async function ensureProject(
   if (options.replace)
     invocation.terminal.print("Omit --replace from now on: it would overwrite your edits.");
   moveLocalRemote(directory);
-  await finishFetch(invocation, stack);
+  await finishFetch(invocation, sheet);
   const { content } = archive;
   const hasNewPackages = content?.hybrid.isClone === false && "package-lock.json" in content.files;
   if (hasNewPackages) await installPackages(invocation, stack);

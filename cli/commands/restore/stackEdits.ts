@@ -25,7 +25,9 @@ export function withPending(
 }
 
 export const editLines = ({ changes, secrets }: StackEdits): readonly string[] => [
-  ...changes.map(({ path, value }) => `hybrid:${path}: ${value ?? "removed"}`),
+  ...changes.map(
+    ({ path, value }) => `hybrid:${path}: ${`${value ?? "removed"}`.replace(/\n.*/s, " …")}`,
+  ),
   ...Object.keys(secrets).map((key) => `the secret ${key}`),
 ];
 
@@ -41,6 +43,8 @@ export async function applyEdits(run: RestoreRun, { changes, secrets }: StackEdi
             "--path",
             "--plaintext",
             ...typeOption(value).split(" ").filter(Boolean),
+            // A certificate starts with hyphens.
+            ...(`${value}`.startsWith("-") ? ["--"] : []),
             key,
             `${value}`,
           ],

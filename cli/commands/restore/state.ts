@@ -4,11 +4,13 @@ import { type PulumiError, withFix } from "../../../config/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
 import { decodeText } from "../../../config/yamlText";
 import { readJournal } from "../../backups/loss/journal";
+import { sheetAccess } from "../../backups/sheet/access";
 import { storedSheet } from "../../backups/sheet/sheet";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { comparePositions, positionOf } from "../../backups/state/descent";
 import { stackSettings } from "../../backups/state/destinations";
 import { readIdentities } from "../../backups/state/encryption";
+import { LaterReleaseError } from "../../backups/state/laterRelease";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { readBackup, selectStateBackup } from "../../backups/state/selectBackup";
 import { hasSettings } from "../../backups/state/settings";
@@ -22,6 +24,7 @@ import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import { type RestoreInvocation, type RestoreRun, usePassphrase } from "./context";
+import { adoptAccess } from "./sheetEdits";
 
 async function logIn({
   directory,
@@ -56,8 +59,15 @@ export function stateFault(current: ExportedState, backup: ExportedState): strin
     : undefined;
 }
 
-/** Restores the state, unless the backend has one. */
+/** Restores the state, unless the backend has one, and makes the stack file lead to the backups. */
 export async function ensureState(invocation: RestoreInvocation): Promise<void> {
+  await restoreMissingState(invocation);
+  // Another secrets provider decrypts the key of the stack file only now.
+  const access = await sheetAccess(invocation);
+  if (access !== undefined) await adoptAccess(invocation, access);
+}
+
+async function restoreMissingState(invocation: RestoreInvocation): Promise<void> {
   const { directory, stack, pulumi, terminal } = invocation;
   await logIn(invocation);
   await usePassphrase(invocation);
@@ -98,6 +108,7 @@ export async function ensureState(invocation: RestoreInvocation): Promise<void> 
   const archive = await selectStateBackup(selection, sources, quiet)
     .then((backup) => readBackup(backup, selection, quiet))
     .catch((error: unknown) => {
+      if (error instanceof LaterReleaseError) throw error;
       terminal.print(`warning: the state was not compared with its backup: ${messageOf(error)}`);
     });
   const fault = archive ? stateFault(current, parseState(archive.state)) : undefined;

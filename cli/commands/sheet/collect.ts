@@ -84,6 +84,8 @@ export async function collectSheet(context: StateSource, identityFile: string): 
         : "the login of the remote is not on the sheet. Fix: keep its section of 'rclone config show' with it"),
     (source === "" || /^(file:|[./])/.test(source)) &&
       `hybrid ${version} was not installed from a URL. Fix: keep a copy of it with the sheet`,
+    !(sheet.backend ?? "file:").startsWith("file:") &&
+      "the login of the state's backend is not on the sheet. Fix: keep it with the sheet. Without it, a restore needs --backend local",
     key.passphrase === undefined &&
       "the login of the stack's secrets provider is not on the sheet. Fix: keep it with the sheet",
   ].filter((text) => text !== false);

@@ -26,9 +26,12 @@ export async function run(
   }
   const { sheet, warnings } = await collectSheet(invocation, identity);
   const file = sheetFile(directory, stack);
-  if (options.save) {
+  // A restore takes its access to the backups from a stored sheet, so none may stay behind.
+  if (options.save || existsSync(file)) {
     createKeysFolder(directory);
     replaceFile(file, formatSheet(sheet), privateMode);
+  }
+  if (options.save) {
     terminal.print(
       `${path.relative(directory, file)}: written. It gives full control of the cluster. Print it, or copy it to a password manager.`,
     );

@@ -18,7 +18,7 @@ export async function run(
   const { version = "", isClone = false } = archive.content?.hybrid ?? {};
   terminal.print(`the backup of ${time} is authentic; hybrid ${version} has created it`);
   writeFetchedProject(invocation, archive, { sheet, replaces: options.replace });
-  await finishFetch(invocation, sheet.stack);
+  await finishFetch(invocation, sheet);
   const steps = [...(isClone ? [] : ["npm ci"]), ...restoreSteps(sheet)];
   const when = options.at === undefined ? "" : ` --at ${time}`;
   terminal.print(`To restore the state:\n  ${steps.join("\n  ")}${when}`);

@@ -51,14 +51,24 @@ export async function run(invocation: StateRestore): Promise<number> {
       throw new BackupError(`${identity}: ${messageOf(error)}`);
     },
   );
+  const { ofSheet, ...access } = await restoreAccess(invocation, settings);
   const written = await restoreState(invocation, {
-    ...(await restoreAccess(invocation, settings)),
+    ...access,
     identities,
     at,
     replaces: options.replace,
     withProject: options.withProject,
     forgetsPending: options.forgetPending,
   });
+  if (ofSheet !== undefined) {
+    const keys = [
+      ...Object.keys(ofSheet.settings).map((key) => `backup.${key}`),
+      ...Object.keys(ofSheet.secrets),
+    ];
+    invocation.terminal.warn(
+      `Pulumi.${stack}.yaml: differs from the sheet, which has reached the backups, in ${keys.join(", ")}. Fix: 'hybrid restore --stack ${stack}' offers the edit`,
+    );
+  }
   if (!written.some((name) => /^package(-lock)?\.json$/.test(name)))
     return previewRestored(invocation);
   invocation.terminal.note(

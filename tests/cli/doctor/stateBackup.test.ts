@@ -73,6 +73,8 @@ describe("the check of the state backups", () => {
     writeFileSync(stackFile, "encryptionsalt: v1:a\n");
     const ofKeys = async () => (await findings("2026-11-21T09:59:00Z"))[1]?.seen;
     expect(await ofKeys()).toContain("no sheet was printed");
+    await recordSheet(fakeContext({ directory }), "0.3.9");
+    expect(await ofKeys()).toContain("the sheet is outdated: it installs hybrid 0.3.9");
     await recordSheet(fakeContext({ directory }));
     expect(await ofKeys()).toBeUndefined();
     writeFileSync(stackFile, "encryptionsalt: v1:b\n");
