@@ -1,3 +1,4 @@
+import type { Json } from "../../../config/json";
 import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 
@@ -62,6 +63,8 @@ export interface Holder {
   readonly isContinuous?: true;
   /** Oldest first. Empty before the first backup. */
   readonly list: (log: Log) => Promise<readonly Backup[]>;
+  /** Of a claim: a template for `runStep` whose pod reads the backups, and mounts nothing. */
+  readonly reader?: Json;
   /** Returns when the backup is in the bucket. It must work while the owner's pods do not run. */
   readonly backUp: (log: Log) => Promise<void>;
   /** Of a continuous holder: makes the present moment restorable, with less work than `backUp`. */

@@ -186,6 +186,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     name,
     users: { namespace, claims: [name] },
     list,
+    reader: unmounted,
     backUp: (log) => jobs.backUp(log),
     test,
     prepareRestore,
