@@ -6,8 +6,9 @@ import path from "node:path";
 export async function withTemporaryFolder<T>(
   name: string,
   work: (folder: string) => Promise<T>,
+  parent = tmpdir(),
 ): Promise<T> {
-  const folder = mkdtempSync(path.join(tmpdir(), `hybrid-${name}-`));
+  const folder = mkdtempSync(path.join(parent, `hybrid-${name}-`));
   const remove = (): void => {
     rmSync(folder, { recursive: true, force: true });
   };

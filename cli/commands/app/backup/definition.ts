@@ -37,7 +37,8 @@ export const appRestoreCommand = defineCommand({
   summary: "restore the volumes, the database and the bucket of an application",
   details:
     "It stops the application meanwhile, saves the current data first, and asks before it replaces a file. " +
-    "On a terminal it offers the database and the bucket; a script needs --all for them.",
+    "On a terminal it offers the database and the bucket; a script needs --all for them. " +
+    "--list and --download only read the backup: the application keeps running, and its volumes stay as they are.",
   arguments: [
     {
       name: "<app>",
@@ -58,11 +59,26 @@ export const appRestoreCommand = defineCommand({
     },
     volume: { value: "path", description: "restore only this volume" },
     replace: { description: "replace files that differ from the backup without a question" },
+    list: {
+      value: "path",
+      description: "only list the files of the backup below this path; / lists all",
+    },
+    download: {
+      value: "path",
+      description: "only save this file or folder of the backup to this machine",
+    },
+    to: {
+      value: "path",
+      isPath: true,
+      description: "for --download: a folder that exists, or a new name",
+    },
   },
   examples: [
     "hybrid app restore wiki",
     "hybrid app restore wiki --at 2026-11-21 --all --replace",
     "hybrid app restore wiki --at 2026-11-21 --volume /data",
+    "hybrid app restore wiki --list /data/pages",
+    "hybrid app restore wiki --at 2026-11-21 --download /data/pages/home.md --to ~/Downloads",
   ],
   load: () => import("./restoreApp"),
 });

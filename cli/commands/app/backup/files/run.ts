@@ -1,0 +1,202 @@
+import { existsSync, renameSync, statSync } from "node:fs";
+import path, { posix } from "node:path";
+import { objectAt, objectsAt, textAt } from "../../../../../config/json";
+import { volumeName } from "../../../../../config/planning/appNames";
+import { formatValue } from "../../../../../config/problem";
+import type { FoundHolders } from "../../../../backups/data/searches";
+import { selectBackup } from "../../../../backups/data/selection";
+import { backupTable, sizeText, timeText } from "../../../../backups/data/text";
+import { fetchOldSnapshot } from "../../../../backups/server/oldRepository";
+import { appsWithBackups, volumeHolder } from "../../../../backups/volumes/volumes";
+import { UsageError } from "../../../../base/command/exitCodes";
+import { isTaken } from "../../../../base/files/newFile";
+import { withTemporaryFolder } from "../../../../base/files/temporaryFolder";
+import { withoutControls } from "../../../../base/terminal/printable";
+import { Application } from "../../../../stack/cluster/application";
+import { claimsOfCronJob } from "../../../../stack/cluster/job";
+import type { Invocation } from "../../../../stack/command";
+import { extended } from "../../../../stack/context";
+import type { Chunks } from "../../copy/streams";
+import type { AppRestoreOptions } from "../restoreApp";
+import { withReader } from "./reader";
+import { branchesOf, entriesOf, isWithin, type SnapshotEntry, volumeBranch } from "./tree";
+import { Unpacker } from "./unpack";
+
+/* The options `--list` and `--download` of a restore, which only read a backup. */
+
+type FileInvocation = Invocation<AppRestoreOptions>;
+
+function refuseOtherOptions({ list, download, to, all, only, replace }: AppRestoreOptions): void {
+  if ((download === undefined) !== (to === undefined))
+    throw new UsageError(
+      "--download, --to: need each other. Fix: give both, such as --download /data/a.txt --to .",
+    );
+  const flags = {
+    list: list !== undefined,
+    download: download !== undefined,
+    all,
+    only: only.length > 0,
+    replace,
+  };
+  const given = Object.entries(flags).flatMap(([name, isGiven]) => (isGiven ? `--${name}` : []));
+  if (given.length > 1)
+    throw new UsageError(`${given.join(", ")}: exclude each other. Fix: give one of them`);
+}
+
+function refuseTaken(target: string): void {
+  if (isTaken(target))
+    throw new UsageError(
+      `${target}: exists, and is not overwritten. Fix: name another place with --to`,
+    );
+}
+
+/** As `cp` does: into a folder that exists, or else under a new name. */
+function targetOf(to: string, name: string): string {
+  const isFolder = existsSync(to) && statSync(to).isDirectory();
+  const target = path.resolve(to, isFolder ? name : "");
+  refuseTaken(target);
+  if ((!isFolder && to.endsWith("/")) || !existsSync(path.dirname(target)))
+    throw new UsageError(
+      `--to: expected a place in a folder that exists, got ${formatValue(to)}. Fix: create the folder`,
+    );
+  return target;
+}
+
+/** The volumes of an application at their mount points, or else one claim as `/`. */
+async function sourceOf(
+  app: Application,
+  volume: string | undefined,
+  findOthers: () => Promise<FoundHolders>,
+) {
+  const { name, cluster } = app;
+  if (volume === undefined && (await appsWithBackups(app, name)).length > 0) {
+    const template = await app.cronJob("restore");
+    const workload =
+      (await cluster.find(app.path("apps", `deployments/${name}`))) ??
+      objectAt(await cluster.find(app.path("batch", `cronjobs/${name}`)), "spec", "jobTemplate");
+    const mounts = ["containers", "initContainers"]
+      .flatMap((key) => objectsAt(workload, "spec", "template", "spec", key))
+      .flatMap((container) => objectsAt(container, "volumeMounts"))
+      .map((mount) => textAt(mount, "mountPath"));
+    const volumes = claimsOfCronJob(template).map((claim) =>
+      volumeBranch(
+        claim,
+        posix.resolve("/", mounts.find((at) => volumeName(at) === claim) ?? claim),
+      ),
+    );
+    return { holder: volumeHolder(app, name), template, volumes };
+  }
+  const { holders, failures } = await findOthers();
+  const claims = holders.filter(({ reader }) => reader !== undefined);
+  const [holder, other] = claims.filter((one) => (volume ?? one.name) === one.name);
+  if (holder?.reader !== undefined && other === undefined)
+    return { holder, template: holder.reader, volumes: [volumeBranch(holder.name ?? "", "/")] };
+  if (claims.length > 0 || volume !== undefined) {
+    const fix =
+      claims.length > 0
+        ? `choose from ${claims.map((one) => one.name).join(", ")}`
+        : "omit it: the path selects a volume of an application";
+    throw new UsageError(
+      `--volume: expected a claim with a backup, got ${formatValue(volume)}. Fix: ${fix}`,
+    );
+  }
+  throw new Error(
+    [`${name}: has no volume backup. Fix: 'hybrid backups' lists the names`, ...failures].join(
+      "\n",
+    ),
+  );
+}
+
+function lineOf({ path: file, type, sizeBytes, time }: SnapshotEntry): string {
+  const size = type === "file" ? sizeText(sizeBytes) : type.replace("symlink", "link");
+  return withoutControls(`${timeText(time.toISOString())}  ${size.padStart(10)}  ${file}`);
+}
+
+/** The target appears only when it is complete. @param tops the entry of each branch */
+async function download(
+  { progress }: FileInvocation,
+  dump: (top: SnapshotEntry) => Chunks,
+  tops: readonly SnapshotEntry[],
+  { wanted, target, total }: { wanted: string; target: string; total: number },
+): Promise<void> {
+  let bytes = 0;
+  async function* shown(top: SnapshotEntry): Chunks {
+    for await (const chunk of dump(top)) {
+      bytes += chunk.length;
+      // An archive is a little larger than its files.
+      progress.status(`${sizeText(Math.min(bytes, total))} of ${sizeText(total)}`);
+      yield chunk;
+    }
+  }
+  const write = async (folder: string): Promise<void> => {
+    const [staged, unpacker] = [path.join(folder, "files"), new Unpacker()];
+    for (const top of tops) {
+      const local = path.join(staged, posix.relative(wanted, top.path));
+      await (top.type === "dir"
+        ? unpacker.folder(shown(top), local)
+        : unpacker.file(shown(top), local, top));
+    }
+    unpacker.finish();
+    refuseTaken(target);
+    renameSync(staged, target);
+  };
+  await progress.phase("downloading", () =>
+    withTemporaryFolder("download", write, path.dirname(target)),
+  );
+}
+
+/** @param findOthers the holders besides the volumes of an application */
+export async function readFiles(
+  invocation: FileInvocation,
+  findOthers: (invocation: FileInvocation) => Promise<FoundHolders>,
+): Promise<number> {
+  const {
+    args: [name = ""],
+    options,
+    terminal,
+  } = invocation;
+  refuseOtherOptions(options);
+  const wanted = posix.resolve("/", options.list ?? options.download ?? "");
+  const target =
+    options.to === undefined ? undefined : targetOf(options.to, posix.basename(wanted) || name);
+  const reading = extended(invocation, { cluster: invocation.cluster.forListing });
+  // Standard output has only the list.
+  const app = new Application(reading, name, target === undefined ? terminal.note : terminal.print);
+  const { holder, template, volumes } = await sourceOf(app, options.volume, () =>
+    findOthers(reading),
+  );
+  if (!volumes.some((one) => isWithin(wanted, one.path) || isWithin(one.path, wanted))) {
+    throw new UsageError(
+      `${wanted}: is in no volume with a backup. Fix: name a path in ${volumes.map((one) => one.path).join(" or ")}`,
+    );
+  }
+  const backups = await holder.list(app.log);
+  if (backups.length === 0)
+    throw new Error(`${name}: has no backup yet. Fix: hybrid backup ${name}`);
+  const backup = selectBackup(backups, options.at ?? "latest");
+  app.log(backupTable([backup]));
+  const id = backup.isOld ? await fetchOldSnapshot(app, backup.id) : backup.id;
+  await withReader(invocation, app, template, async (restic) => {
+    const tops: SnapshotEntry[] = [];
+    let [count, total] = [0, 0];
+    for (const branch of await branchesOf(restic, id, volumes, wanted)) {
+      for await (const entry of entriesOf(restic, id, branch)) {
+        if (entry.stored === branch.stored) tops.push(entry);
+        if (entry.type === "file") [count, total] = [count + 1, total + entry.sizeBytes];
+        if (target === undefined) terminal.print(lineOf(entry));
+      }
+    }
+    const fix = "Fix: choose a path from --list /, or another --at";
+    if (tops.length === 0) throw new Error(`${wanted}: is not in this backup. ${fix}`);
+    if (target === undefined) return;
+    if (tops.some(({ type }) => type !== "file" && type !== "dir"))
+      throw new Error(`${wanted}: is a link or a special file. ${fix}`);
+    const dump = ({ type, stored }: SnapshotEntry): Chunks =>
+      type === "dir" ? restic("dump", `${id}:${stored}`, "/") : restic("dump", id, stored);
+    await download(invocation, dump, tops, { wanted, target, total });
+    terminal.print(
+      `${target}: saved, ${count} ${count === 1 ? "file" : "files"}, ${sizeText(total)}`,
+    );
+  });
+  return 0;
+}

@@ -1,0 +1,54 @@
+import { createWriteStream, mkdirSync, symlinkSync, utimesSync } from "node:fs";
+import path from "node:path";
+import { pipeline } from "node:stream/promises";
+import { type ReadEntry, UnpackSync } from "tar";
+import { isTaken } from "../../../../base/files/newFile";
+import { printable } from "../../../../base/terminal/printable";
+import type { Chunks } from "../../copy/streams";
+import type { SnapshotEntry } from "./tree";
+
+const unusable = (name: string): Error =>
+  new Error(
+    `${printable(name)}: the name leaves the folder, or occurs twice on this file system. Nothing was saved. Fix: download a path without it`,
+  );
+
+/** Writes output of `restic dump` into a new folder. An application can put any name into its backup. */
+export class Unpacker {
+  /** They are created last, so that no file is written through one. */
+  readonly #links: (readonly [target: string, file: string])[] = [];
+
+  public async file(chunks: Chunks, file: string, { mode, time }: SnapshotEntry): Promise<void> {
+    mkdirSync(path.dirname(file), { recursive: true });
+    await pipeline(chunks, createWriteStream(file, { flags: "wx", mode: mode | 0o400 }));
+    utimesSync(file, time, time);
+  }
+
+  public async folder(archive: Chunks, cwd: string): Promise<void> {
+    const filter = (name: string, entry: ReadEntry): boolean => {
+      const file = path.join(cwd, name);
+      // The file system of macOS takes `a` and `A` for one name.
+      if (name.split("/").includes("..") || (entry.type !== "Directory" && isTaken(file)))
+        throw unusable(name);
+      entry.mode = ((entry.mode ?? 0) & 0o777) | 0o400;
+      if (entry.type === "SymbolicLink") this.#links.push([entry.linkpath ?? "", file]);
+      return entry.type === "File" || entry.type === "Directory";
+    };
+    mkdirSync(cwd, { recursive: true });
+    const tar = new UnpackSync({
+      cwd,
+      strict: true,
+      preserveOwner: false,
+      filter: (name, entry) => filter(name, entry as ReadEntry),
+    });
+    for await (const chunk of archive) tar.write(chunk);
+    tar.end();
+  }
+
+  public finish(): void {
+    for (const [, file] of this.#links) mkdirSync(path.dirname(file), { recursive: true });
+    for (const [target, file] of this.#links) {
+      if (isTaken(file)) throw unusable(path.basename(file));
+      symlinkSync(target, file);
+    }
+  }
+}
