@@ -26,6 +26,9 @@ export interface AppRestoreOptions {
   readonly volume: string | undefined;
   readonly replace: boolean;
   readonly stack?: string | undefined;
+  readonly list?: string | undefined;
+  readonly download?: string | undefined;
+  readonly to?: string | undefined;
 }
 
 /** @throws Error to cancel */
@@ -96,6 +99,8 @@ export async function run(
     terminal,
     interruption,
   } = invocation;
+  if ((options.list ?? options.download ?? options.to) !== undefined)
+    return (await import("./files/run")).readFiles(invocation, findOthers);
   const log = terminal.print;
   const app = new Application(invocation, name, log);
   const { at = "latest", all, only, volume, stack } = options;
