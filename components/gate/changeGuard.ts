@@ -15,6 +15,7 @@ import { deployedApps } from "../apps/deployedApps";
 import { repositoryKeyProblems } from "../backup/keyRotation";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
+import { rejectDuringRestore } from "./unfinishedRestore";
 
 /** The error for versions that only `hybrid upgrade` may apply to the deployed nodes of the stack file. */
 export function pendingUpgrade(
@@ -45,6 +46,7 @@ export function pendingUpgrade(
 }
 
 async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<FixedSettings> {
+  await rejectDuringRestore(await deployedResources(), pulumi.getStack());
   const fixedSettings = await checkedFixedSettings(settings);
   if (replacedNode() !== undefined) return fixedSettings;
   // `guardApps` prints the details, but holds back only the applications.

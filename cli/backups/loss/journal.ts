@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
+import { journalName } from "../../../config/backups/restoreRun";
 import { messageOf } from "../../../config/messageOf";
 import { replaceFile } from "../../base/files/newFile";
 import type { Invocation } from "../../stack/command";
@@ -23,7 +24,7 @@ export interface RestoreJournal {
 
 export type Place = Pick<Invocation, "directory" | "stack">;
 
-export const journalName = (stack: string): string => `restore.${path.basename(stack)}.json`;
+export { journalName };
 
 const fileOf = ({ directory, stack }: Place): string => path.join(directory, journalName(stack));
 

@@ -1,17 +1,13 @@
 import { apiUrl } from "../../../components/kubeconfig";
+import { unfinishedRestore } from "../../../config/backups/restoreRun";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import type { StackContext } from "../../stack/context";
 import { type Place, readJournal } from "./journal";
 import { unfinishedRecovery } from "./record";
 
-const unfinished = (stack: string): Error =>
-  new Error(
-    `${stack}: its restore has not ended. Nothing was changed. Fix: hybrid restore --stack ${stack}; after a further loss, add --plan-again`,
-  );
-
 /** The journal needs neither the state nor the cluster, which a restore may not have brought back yet. */
 export function refuseWithJournal(place: Place): void {
-  if (readJournal(place) !== undefined) throw unfinished(place.stack);
+  if (readJournal(place) !== undefined) throw new Error(unfinishedRestore(place.stack));
 }
 
 /** The project of another machine lacks the journal. The command itself reports a cluster that does not respond. */
@@ -20,7 +16,7 @@ export async function refuseWithRecord(
   cluster: StackContext["cluster"],
 ): Promise<void> {
   if ((await unfinishedRecovery(cluster).catch(() => undefined)) !== undefined)
-    throw unfinished(stack);
+    throw new Error(unfinishedRestore(stack));
 }
 
 /** A deployment would publish applications whose data is not back. */

@@ -1,0 +1,45 @@
+import { existsSync } from "node:fs";
+import * as pulumi from "@pulumi/pulumi";
+import {
+  endStep,
+  journalName,
+  recordPath,
+  restoreVariable,
+  unfinishedRestore,
+} from "../../config/backups/restoreRun";
+import { type JsonObject, objectAt, textAt } from "../../config/json";
+import { isRecovery } from "../../config/keys/recoveryRun";
+import { resourceType } from "../../config/resourceTypes";
+import { mayConnectTo } from "../../config/simulatedRun";
+import { Connection } from "../kubernetes/connection";
+
+/** False also if the cluster does not answer. The provider cannot change it then, and reports the cause. */
+async function isBeingRestored(kubeconfig: string): Promise<boolean> {
+  let api: Connection | undefined;
+  try {
+    api = Connection.fromKubeconfig(kubeconfig);
+    if (!mayConnectTo(api.server)) return false;
+    return !(endStep in objectAt(await api.ask({ method: "GET", path: recordPath }), "data"));
+  } catch {
+    return false;
+  } finally {
+    api?.close();
+  }
+}
+
+/**
+ * Another deployment, such as that of CI, would publish applications whose data is not back.
+ *
+ * @param resources type and outputs of each resource of the state, by URN
+ */
+export async function rejectDuringRestore(resources: JsonObject, stack: string): Promise<void> {
+  // Mocks have no engine.
+  if (pulumi.runtime.isDryRun() || pulumi.runtime.getEngine() === undefined) return;
+  if (process.env[restoreVariable] === "true" || isRecovery()) return;
+  const root = Object.values(resources).find((one) => textAt(one, "type") === resourceType.stack);
+  if (
+    existsSync(journalName(stack)) ||
+    (await isBeingRestored(textAt(root, "outputs", "kubeconfig")))
+  )
+    throw new pulumi.RunError(unfinishedRestore(stack));
+}

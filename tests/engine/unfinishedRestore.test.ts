@@ -1,0 +1,30 @@
+import { recordPath, restoreVariable } from "../../config/backups/restoreRun";
+import { EngineProject } from "../support/engine";
+import { closeFakes, FakeCluster } from "../support/fakeCluster";
+
+afterEach(closeFakes);
+
+it("refuses a plain 'pulumi up' until the restore of the cluster has ended", async () => {
+  const cluster = await FakeCluster.start();
+  const project = EngineProject.ofFixture("guarded");
+  const up = (variables: NodeJS.ProcessEnv = {}) =>
+    project.pulumi(["up", "--yes", "--skip-preview", "--stack", "test"], {
+      TEST_KUBECONFIG: cluster.kubeconfig,
+      ...variables,
+    });
+  try {
+    await project.pulumi(["stack", "init", "test"]);
+    cluster.set(recordPath, { data: { recovery: "{}" } });
+    expect((await up()).code).toBe(0);
+    const { code, stdout } = await up();
+    expect(stdout).toContain(
+      "test: its restore has not ended. Nothing was changed. Fix: hybrid restore",
+    );
+    expect([code === 0, /\n\s+at /.test(stdout)]).toEqual([false, false]);
+    expect((await up({ [restoreVariable]: "true" })).code).toBe(0);
+    cluster.set(recordPath, { data: { end: "" } });
+    expect((await up()).code).toBe(0);
+  } finally {
+    project.dispose();
+  }
+});
