@@ -68,7 +68,7 @@ export class FakeCluster {
   public readonly objects = new Map<string, JsonObject>();
   /** Each request that has arrived, as `<method> <path>`. */
   public readonly requests: string[] = [];
-  /** Each request that has changed something, as `<method> <resource>/<name>`. */
+  /** Each request that has changed something but a lease, as `<method> <resource>/<name>`. */
   public readonly changes: string[] = [];
   /** The indexes of the API servers that are down. */
   public readonly down = new Set<number>();
@@ -228,7 +228,8 @@ export class FakeCluster {
       throw new ApiError(409, "AlreadyExists", `"${name}" already exists`);
     const before = isCollection || contentType.includes("apply") ? {} : this.#existing(own);
     if (request.query["dryRun"] !== undefined) return body;
-    this.changes.push(`${method} ${own.split("/").slice(-2).join("/")}`);
+    if (!own.includes("/leases/"))
+      this.changes.push(`${method} ${own.split("/").slice(-2).join("/")}`);
     if (method === "DELETE" || (method === "PUT" && own === request.path)) this.objects.delete(own);
     if (method !== "DELETE" && (method !== "POST" || isCollection)) this.set(own, body);
     const result = this.objects.get(own) ?? before;

@@ -1,6 +1,12 @@
+import {
+  endStep,
+  recordName,
+  recordNamespace,
+  recordPath as path,
+} from "../../../config/backups/restoreRun";
 import { objectAt, templateText } from "../../../config/json";
 import type { Cluster } from "../../stack/cluster/cluster";
-import type { Backup } from "../data/holder";
+import type { Backup, Holder } from "../data/holder";
 import type { Loss } from "./loss";
 import { apply, type Manifest, patch, restoreManager } from "./manifest";
 import type { Store } from "./store";
@@ -90,14 +96,21 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly optedIn?: readonly string[];
 }
 
-export const recordName = "hybrid-restore";
-export const recordNamespace = "kube-system";
-const path = `/api/v1/namespaces/${recordNamespace}/configmaps/${recordName}`;
+export { recordName, recordNamespace };
 
-/** `store.<name>`, `data.<namespace>` and `routes.<namespace>` stand beside these. */
-export const steps = { claims: "claims", flux: "flux", end: "end" } as const;
+/** `store.<name>`, `part.<namespace>.…`, `data.<namespace>` and `routes.<namespace>` stand beside these. */
+export const steps = { claims: "claims", flux: "flux", end: endStep } as const;
 export const storeStep = (name: string): string => `store.${name}`;
 export const dataStep = (namespace: string): string => `data.${namespace}`;
+
+/** A holder and the part that it restores have the same step. */
+export function partStep(
+  namespace: string,
+  { kind, name }: Pick<Holder, "kind" | "name"> | LostPart,
+): string {
+  const ofHolder = { claim: "volumes", dump: "database" }[kind as string] ?? kind;
+  return ["part", namespace, ofHolder, ...(name ? [name] : [])].join(".");
+}
 
 /** A recovery and its finished steps. It stays in the cluster, so that no later run writes a backup over newer data. */
 export class RestoreRecord {
@@ -147,6 +160,19 @@ export class RestoreRecord {
 
   public has(step: string): boolean {
     return this.done.has(step);
+  }
+
+  /** The holder of an owner's only bucket has no name. */
+  public hasPart(namespace: string, part: LostPart): boolean {
+    const isOnlyBucket =
+      part.kind === "bucket" && this.has(partStep(namespace, { kind: "bucket" }));
+    return isOnlyBucket || this.has(partStep(namespace, part));
+  }
+
+  /** Learns the steps that another command has finished. */
+  public async refresh(): Promise<void> {
+    for (const [step, text] of (await RestoreRecord.read(this.cluster))?.done ?? [])
+      this.done.set(step, text);
   }
 
   public async finish(step: string, notes: readonly string[] = []): Promise<void> {

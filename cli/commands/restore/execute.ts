@@ -1,6 +1,9 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { messageOf } from "../../../config/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
+import { LeaseError, RestoreLease } from "../../backups/loss/lease";
 import type { DataContext } from "../../backups/loss/loss";
 import { RestoreRecord } from "../../backups/loss/record";
 import { exitCodes } from "../../base/command/exitCodes";
@@ -25,15 +28,33 @@ import { withAccess } from "./survey";
 
 /* The steps after the question. Each of them can be repeated. */
 
+/** The lease of this run, from the moment at which a cluster answers. */
+interface Tenure {
+  lease?: RestoreLease;
+}
+
+/** Keeps a second run from the state too, if the cluster is there already. */
+async function leaseEarly(run: RestoreRun, tenure: Tenure): Promise<void> {
+  const cluster = await run
+    .administrator()
+    .then(({ cluster: found }) => found.impatient.server().then(() => found))
+    .catch(() => undefined);
+  if (cluster) tenure.lease = await RestoreLease.ofCluster(extended(run, { cluster }), run.stack);
+}
+
 /** Its requests outlast a broken connection, also the first one with the credentials of a new state. */
-async function dataContextOf(run: RestoreRun): Promise<DataContext> {
+async function dataContextOf(run: RestoreRun, tenure: Tenure): Promise<DataContext> {
   const { cluster, resources } = await run.administrator();
   await run.wait.until(() => cluster.announce(), {
     what: "the Kubernetes API",
     seconds: 300,
     pollSeconds: 2,
   });
-  return extended(bucketContextOf(run, resources), { cluster });
+  const lease = (tenure.lease ??= await RestoreLease.ofCluster(
+    extended(run, { cluster }),
+    run.stack,
+  ));
+  return extended(bucketContextOf(run, resources), { cluster: lease.guarding(cluster) });
 }
 
 async function prepareState(
@@ -52,11 +73,15 @@ async function prepareState(
   if (isContinued) await importOrphans(run, unfinished);
 }
 
-async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<DataResult> {
+async function bringBack(
+  run: RestoreRun,
+  journal: RestoreJournal,
+  tenure: Tenure,
+): Promise<DataResult> {
   const { progress, options } = run;
   const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
   const hold = async (): Promise<void> => {
-    const context = await dataContextOf(run);
+    const context = await dataContextOf(run, tenure);
     refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
     await progress.phase("holding back what lacks its data", () =>
       holdBack(context, recovery, run.progress.say),
@@ -75,7 +100,7 @@ async function bringBack(run: RestoreRun, journal: RestoreJournal): Promise<Data
   if (isNewCluster) await hold();
   if (isNewCluster && lostNodes.length > 0) await restartSurvivors(nodes, lostNodes);
   const plan = hasNewMachines ? await checkedPlan(run, false) : first;
-  const context = await dataContextOf(run);
+  const context = await dataContextOf(run, tenure);
   if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
   return restoreData(context, engineDeployer(run, plan), { progress, skipped: options.skip });
 }
@@ -95,6 +120,12 @@ function failureText(again: string, { failures }: DataResult): string {
 const earlierBackups =
   "The status counts only backups since the restore. 'hybrid backups' lists the earlier ones, and 'hybrid backup' takes new ones.";
 
+/** A fetched project has no Git, and can have new tokens and another backend. */
+const otherDeployers = ({ directory, stack, options }: RestoreRun): string =>
+  existsSync(path.join(directory, ".git")) && options.backend === undefined
+    ? ""
+    : `If CI or another machine deploys this stack: commit Pulumi.${stack}.yaml of this folder there, and log it in to the backend that 'pulumi whoami -v' shows here.`;
+
 /** Carries a confirmed plan out, or continues it. @returns the exit code */
 export async function carryOut(
   opened: RestoreRun,
@@ -106,19 +137,24 @@ export async function carryOut(
   const again = `hybrid restore --stack ${stack}`;
   let run = opened;
   let outcome: DataResult;
+  const tenure: Tenure = {};
   try {
     if (movedFrom !== undefined) await carryOver(run, movedFrom);
     if (isContinued) run = await withAccess(run, await pulumi.state());
+    if (isContinued || !journal.isNewCluster) await leaseEarly(run, tenure);
     await prepareState(run, journal, isContinued);
-    outcome = await bringBack(run, journal);
+    outcome = await bringBack(run, journal, tenure);
     if (movedFrom !== undefined && outcome.failures.length === 0) await takeOverDns(run, movedFrom);
   } catch (error) {
+    if (error instanceof LeaseError) throw error;
     // A locked state has no backup. The next run takes it.
     await saveProgress(run).catch(() => undefined);
     const cause = interruption.aborted ? "interrupted" : messageOf(error);
     throw new Error(`${cause}\nThe restore has not ended. Fix: '${again}' continues it`, {
       cause: error,
     });
+  } finally {
+    await tenure.lease?.release();
   }
   const isComplete = outcome.failures.length === 0;
   if (isComplete) removeJournal(run);
@@ -133,6 +169,7 @@ export async function carryOut(
     outcome.notes.join("\n"),
     withoutBackupText(recovery),
     isComplete && recovery.isNewCluster ? earlierBackups : "",
+    isComplete ? otherDeployers(run) : "",
     isComplete ? `${stack}: restored` : failureText(again, outcome),
   ];
   for (const text of texts.filter(Boolean)) progress.say(`\n${text}`);

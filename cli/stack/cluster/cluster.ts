@@ -54,16 +54,23 @@ export class Cluster {
     private readonly context: Means,
     private readonly isPatient = true,
     private readonly changesData = true,
+    private readonly guard: () => Promise<void> = () => Promise.resolve(),
   ) {}
 
   /** The same cluster for a look that must not wait: each API server gets one try. */
   public get impatient(): Cluster {
-    return new Cluster(this.servers, this.context, false, this.changesData);
+    return new Cluster(this.servers, this.context, false, this.changesData, this.guard);
   }
 
   /** The same cluster for Jobs that only list backups. Like a look, they need no selected stack. */
   public get forListing(): Cluster {
-    return new Cluster(this.servers, this.context, this.isPatient, false);
+    return new Cluster(this.servers, this.context, this.isPatient, false, this.guard);
+  }
+
+  /** The same cluster with a check before each write, and before each repetition of one. */
+  public guardedBy(check: () => Promise<void>): Cluster {
+    const guard = (): Promise<void> => this.guard().then(check);
+    return new Cluster(this.servers, this.context, this.isPatient, this.changesData, guard);
   }
 
   /** A POST and a JSON patch are sent only once; `create` is safe to repeat. @throws ApiError, UnreachableError */
@@ -75,7 +82,7 @@ export class Cluster {
   public async askText(call: Call): Promise<string> {
     if (call.method !== "GET") await this.announce();
     if (!isRepeatable(call)) return (await this.#answering()).askText(call);
-    return this.#repeat((connection, isRepeat) =>
+    return this.#repeat(call.method, (connection, isRepeat) =>
       connection.askText(call).catch((error: unknown) => {
         if (isRepeat && call.method === "DELETE" && isNotFound(error)) return "";
         throw error;
@@ -126,7 +133,7 @@ export class Cluster {
       metadata: { name, annotations: { [requestAnnotation]: id } },
     });
     await this.announce();
-    return this.#repeat(async (connection, isRepeat) => {
+    return this.#repeat("POST", async (connection, isRepeat) => {
       try {
         return (await connection.ask({ method: "POST", path, query, body })) as JsonObject;
       } catch (error) {
@@ -159,8 +166,9 @@ export class Cluster {
   }
 
   /** Proves the cluster's identity, and names it on standard error, once. Each write does so; a question can come first. */
-  public announce(): Promise<void> {
-    return this.servers.announce(this.changesData);
+  public async announce(): Promise<void> {
+    await this.servers.announce(this.changesData);
+    await this.guard();
   }
 
   /** The arguments and variables of `kubectl` for an API server that answers now, for a caller that starts it in a pipe. */
@@ -186,9 +194,16 @@ export class Cluster {
     return this.#patiently(() => this.servers.probe());
   }
 
-  #repeat<T>(send: (connection: Connection, isRepeat: boolean) => Promise<T>): Promise<T> {
+  #repeat<T>(
+    method: Call["method"],
+    send: (connection: Connection, isRepeat: boolean) => Promise<T>,
+  ): Promise<T> {
     let sent = 0;
-    return this.#patiently(() => this.servers.use((connection) => send(connection, sent++ > 0)));
+    const attempt = async (connection: Connection): Promise<T> => {
+      if (method !== "GET") await this.guard();
+      return send(connection, sent++ > 0);
+    };
+    return this.#patiently(() => this.servers.use(attempt));
   }
 
   async #patiently<T>(attempt: () => Promise<T>): Promise<T> {

@@ -5,17 +5,20 @@ import { volumeName } from "../../../../config/planning/appNames";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Holder } from "../../../backups/data/holder";
 import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
-import { partOf, shortId } from "../../../backups/data/text";
+import { partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
 import { Workloads } from "../../../backups/data/workloads";
+import { RestoreLease } from "../../../backups/loss/lease";
+import { partStep, RestoreRecord } from "../../../backups/loss/record";
 import { appsWithBackups, appVolumes, volumeHolder } from "../../../backups/volumes/volumes";
 import { UsageError } from "../../../base/command/exitCodes";
-import { shellWord } from "../../../base/terminal/shell";
 import type { Terminal } from "../../../base/terminal/terminal";
 import { Application } from "../../../stack/cluster/application";
 import type { Invocation } from "../../../stack/command";
+import { extended } from "../../../stack/context";
 import { selectStack } from "../../../stack/selectStack";
 import { wantedOf } from "../../../stack/wantedSettings";
 import { CopyLock } from "../copy/lock";
+import { withStack } from "../copy/undo";
 import { choose, type RestoreChoice } from "./choice";
 import { restoreParts } from "./restoreParts";
 
@@ -88,10 +91,23 @@ function restorable(
   throw new Error([...(own.length === 0 ? [lack] : []), ...unchecked].join("\n"));
 }
 
-/** @param findOthers the holders besides the volumes of an application */
-export async function run(
+/** An unfinished `hybrid restore` then takes these parts as restored. Only an administrator can read its record. */
+async function recordParts(app: Application, { parts }: RestoreChoice): Promise<void> {
+  const record = await RestoreRecord.read(app.cluster).catch(() => undefined);
+  if (record?.waiting.some(({ name }) => name === app.name) !== true) return;
+  for (const { holder, backup } of parts) {
+    const note = `${titleOf(holder)}: 'hybrid app restore' has restored the backup of ${timeText(backup.time)}`;
+    await record.finish(partStep(app.name, holder), [note]);
+  }
+  app.log(`Its pods wait for the restore of the cluster. Next: hybrid restore`);
+}
+
+/** The holders besides the volumes of an application. */
+type FindOthers = (invocation: Invocation<AppRestoreOptions>) => Promise<FoundHolders>;
+
+async function restore(
   invocation: Invocation<AppRestoreOptions>,
-  findOthers: (invocation: Invocation<AppRestoreOptions>) => Promise<FoundHolders> = otherHolders,
+  findOthers: FindOthers,
 ): Promise<number> {
   const {
     args: [name = ""],
@@ -103,14 +119,7 @@ export async function run(
     return (await import("./files/run")).readFiles(invocation, findOthers);
   const log = terminal.print;
   const app = new Application(invocation, name, log);
-  const { at = "latest", all, only, volume, stack } = options;
-  const given = [all && "--all", only.length > 0 && "--only", volume !== undefined && "--volume"];
-  if (given.filter(Boolean).length > 1) {
-    throw new UsageError(
-      `${given.filter(Boolean).join(", ")}: exclude each other. Fix: give one of them`,
-    );
-  }
-  await app.cluster.announce();
+  const { at = "latest", all, only, volume } = options;
   const hasVolumes = (await appsWithBackups(app, name)).length > 0;
   const own = hasVolumes ? [volumeHolder(app, name)] : [];
   const needsNoOthers = hasVolumes && (volume !== undefined || only.join() === "volumes");
@@ -125,7 +134,7 @@ export async function run(
     { at, all, only, volume },
     { log, confirm: terminal.isInteractive ? terminal.confirm : undefined },
   );
-  const command = `hybrid app restore ${name}${stack === undefined ? "" : ` --stack ${shellWord(stack)}`}`;
+  const command = withStack(`hybrid app restore ${name}`, options);
   const lock = new CopyLock(app);
   // The application starts afterwards, so the restore must replace what a copy has left incomplete.
   const copy = await lock.endEarlier(
@@ -146,10 +155,28 @@ export async function run(
     log,
     interruption,
   });
+  if (volume === undefined || own.length === 0) await recordParts(app, choice);
   if (choice.omitted.length === 0) return 0;
   const id = shortId(choice.parts[0]?.backup.id ?? "");
   log(
     `not restored: its ${choice.omitted.map(partOf).join(" and its ")}. For the whole application: ${command} --at ${id} --replace --all`,
   );
   return 0;
+}
+
+export async function run(
+  invocation: Invocation<AppRestoreOptions>,
+  findOthers: FindOthers = otherHolders,
+): Promise<number> {
+  const { all, only, volume } = invocation.options;
+  const given = [all && "--all", only.length > 0 && "--only", volume !== undefined && "--volume"];
+  if (given.filter(Boolean).length > 1) {
+    throw new UsageError(
+      `${given.filter(Boolean).join(", ")}: exclude each other. Fix: give one of them`,
+    );
+  }
+  await invocation.cluster.announce();
+  return RestoreLease.during(invocation, invocation.args[0] ?? "", (cluster) =>
+    restore(extended(invocation, { cluster }), findOthers),
+  );
 }

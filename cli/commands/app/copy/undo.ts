@@ -16,5 +16,5 @@ export const notSaved =
     throw new Error(message, { cause: error });
   };
 
-export const withStack = (command: string, { stack }: UndoOptions): string =>
+export const withStack = (command: string, { stack }: Pick<UndoOptions, "stack">): string =>
   stack === undefined ? command : `${command} --stack ${shellWord(stack)}`;

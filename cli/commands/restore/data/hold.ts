@@ -178,7 +178,7 @@ export async function wakeControllers(context: DataContext, namespace: string): 
   }
 }
 
-/** Ends the Jobs that a killed run has left. They would write beside those of this run, and beside the application. */
+/** Ends the Jobs that an earlier run has left, and that this one has not adopted. They would write beside the application. */
 export async function endJobs(context: DataContext, namespace: string): Promise<void> {
   const [labelSelector = ""] = Object.keys(backupLabel);
   const path = `/apis/batch/v1/namespaces/${namespace}/jobs`;

@@ -13,9 +13,9 @@ import { shortId, timeText, titleOf } from "../../../backups/data/text";
 import { confirmedBackups, lastUntil } from "../../../backups/loss/files";
 import type { DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest } from "../../../backups/loss/manifest";
-import { type LostPart, RestoreRecord, type Waiting } from "../../../backups/loss/record";
+import { type LostPart, partStep, RestoreRecord, type Waiting } from "../../../backups/loss/record";
 import { volumeHolder } from "../../../backups/volumes/volumes";
-import { claimsOfCronJob } from "../../../stack/cluster/job";
+import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { createClaim, endJobs } from "./hold";
@@ -30,7 +30,6 @@ interface Source {
 
 /** Brings back the data of one namespace, whose pods are held back. Each step can be repeated. */
 export class NamespaceRestore {
-  readonly #notes: string[] = [];
   /** The backup that gives the time of the other parts. */
   #anchor: Backup | undefined;
 
@@ -50,7 +49,6 @@ export class NamespaceRestore {
     const { name, parts } = this.waiting;
     const isPart = ({ object }: Manifest): boolean =>
       namespaceOf(object) === name && parts.some((part) => part.name === nameOf(object));
-    await endJobs(context, name);
     const [claims, databases] = [recovery.claims.filter(isPart), recovery.databases.filter(isPart)];
     const namespace = recovery.namespaces.find(({ object }) => nameOf(object) === name);
     if (namespace && claims.length + databases.length > 0)
@@ -65,75 +63,86 @@ export class NamespaceRestore {
 
   /** A part that fails does not keep the others back, unless they follow its time. @returns what the owner must know */
   public async run(): Promise<readonly string[]> {
-    this.#notes.push(...(await this.createObjects()));
+    const { context, record, waiting } = this;
+    // The Jobs of 0.4.0 cannot be adopted.
+    if (waiting.parts.every(({ backup }) => backup === undefined))
+      await endJobs(context, waiting.name);
+    const notes = await this.createObjects();
     const failures: string[] = [];
-    for (const part of this.waiting.parts) {
+    for (const part of waiting.parts.filter((one) => !record.hasPart(waiting.name, one))) {
       try {
+        const written: string[] = [];
         for (const source of await this.#sourcesOf(part)) {
-          const work = (): Promise<void> => this.#restore(part, source);
+          const work = async (): Promise<void> =>
+            void written.push(...(await this.#restore(part, source)));
           await (source.holder.isContinuous ? this.inTurn(work) : work());
         }
+        await record.finish(partStep(waiting.name, part), written);
       } catch (error) {
-        if (this.waiting.isMatched || this.context.interruption.aborted) throw error;
+        if (waiting.isMatched || context.interruption.aborted) throw error;
         failures.push(messageOf(error));
       }
     }
     if (failures.length > 0) throw new Error(failures.join("\n"));
-    return this.#notes;
+    return notes;
   }
 
-  async #restore({ survives }: LostPart, { holder, volumes }: Source): Promise<void> {
-    const { log } = this;
-    const backup = await this.#backupOf(holder);
-    if (backup === undefined) return;
+  /** @returns what the owner must know */
+  async #restore(part: LostPart, { holder, volumes }: Source): Promise<readonly string[]> {
+    const [{ log }, { survives, isShared }, title] = [this, part, titleOf(holder)];
+    const backup = part.backup ?? (await this.#backupOf(part, holder));
+    if (backup === undefined) return [`${title}: had no backup`];
     this.#anchor ??= backup;
-    if (backup.isIncomplete)
-      this.#notes.push(
-        `${titleOf(holder)}: its backup is incomplete, after a failed run or a repair. 'hybrid backups ${holder.owner}' lists the others`,
+    const explain = (error: unknown): never => {
+      if (this.context.interruption.aborted || error instanceof JobGoesOnError) throw error;
+      throw new Error(
+        `${messageOf(error)}\nIf this backup is damaged or gone, choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> --replace --all`,
+        { cause: error },
       );
+    };
     for (const volume of volumes ?? [undefined]) {
-      const prepared = await holder.prepareRestore?.({
-        backup,
-        volume,
-        log,
-        isAfterLoss: !survives,
-      });
-      if (prepared === undefined) throw new Error(`${titleOf(holder)}: no command restores it`);
+      const isAfterLoss = !survives && !isShared;
+      const prepared = await holder
+        .prepareRestore?.({ backup, volume, log, isAfterLoss })
+        .catch(explain);
+      if (prepared === undefined) throw new Error(`${title}: no command restores it`);
       try {
+        const step = `saved.${holder.owner}.${holder.kind}`;
+        const isUndone = survives ?? holder.isContinuous;
         // The script that saves a bucket also creates it.
         const undo =
           (survives ?? ["bucket", "database"].includes(holder.kind)) && (await prepared.save());
-        const step = `saved.${holder.owner}.${holder.kind}`;
         // A second attempt has saved the result of the first.
-        if (undo && (survives ?? holder.isContinuous) && !this.record.has(step)) {
+        if (undo && isUndone && !this.record.has(step)) {
           await this.record.finish(step, [
-            `${titleOf(holder)}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
+            `${title}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
           ]);
         }
-        await prepared.write(true);
+        await prepared.write(!isShared).catch(explain);
       } finally {
         await prepared.cleanUp?.();
       }
     }
+    if (holder.isContinuous) return [];
+    const lack = backup.isIncomplete
+      ? `. That is incomplete, after a failed run or a repair: 'hybrid backups ${holder.owner}' lists the others`
+      : "";
+    return [`${title}: restored from ${shortId(backup.id)} of ${timeText(backup.time)}${lack}`];
   }
 
-  async #backupOf(holder: Holder): Promise<Backup | undefined> {
+  /** For a database, and for a plan of 0.4.0. Undefined for a bucket of a tenant that is newer than its last backup. */
+  async #backupOf(part: LostPart, holder: Holder): Promise<Backup | undefined> {
     const { at } = this.record.recovery;
     const anchor = this.waiting.isMatched ? this.#anchor : undefined;
-    if (holder.isContinuous) {
-      const time = anchor?.time ?? at;
-      return time === undefined ? undefined : { id: time, time };
-    }
+    const { time } = anchor ?? part;
+    if (holder.isContinuous) return { id: time, time };
     const backups = await confirmedBackups(this.context, holder, this.log);
     const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
-    if (backup !== undefined) return backup;
-    if (backups.some(({ isBeforeRestore }) => !isBeforeRestore)) {
-      throw new Error(
-        `${titleOf(holder)}: has only backups after ${at ? timeText(at) : "now"}. Fix: restore one with 'hybrid app restore ${holder.owner} --at <id> --replace --all', then add --skip ${holder.owner}`,
-      );
-    }
-    this.#notes.push(`${titleOf(holder)}: had no backup`);
-    return undefined;
+    if (backup !== undefined || (holder.kind === "bucket" && holder.name && backups.length === 0))
+      return backup;
+    throw new Error(
+      `${titleOf(holder)}: expected the backup of ${timeText(part.time)}, got none. Fix: check the bucket, or restore another: hybrid app restore ${holder.owner} --at <id> --replace --all`,
+    );
   }
 
   async #sourcesOf({ kind, name = "" }: LostPart): Promise<readonly Source[]> {
@@ -157,7 +166,11 @@ export class NamespaceRestore {
           this.record.recovery.at,
           log,
         );
-        return (holders ?? []).map((holder) => ({ holder }));
+        const own = (holders ?? []).filter((one) => [one.name ?? name, ""].includes(name));
+        if (own.length > 0 || name === "") return own.map((holder) => ({ holder }));
+        throw new Error(
+          `${owner}: the bucket ${name} has no backup any more. Fix: hybrid backups ${owner}`,
+        );
       }
       case "database": {
         const searches = searchesOf(context.settings).filter(({ what }) => what === "databases");

@@ -3,6 +3,7 @@ import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";
 import { lastUntil } from "../../../backups/loss/files";
+import { RestoreLease } from "../../../backups/loss/lease";
 import type { DataContext } from "../../../backups/loss/loss";
 import {
   dataStep,
@@ -15,8 +16,9 @@ import {
 } from "../../../backups/loss/record";
 import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
+import { extended } from "../../../stack/context";
 import type { Deployer } from "./deployer";
-import { wakeControllers } from "./hold";
+import { endJobs, wakeControllers } from "./hold";
 import { NamespaceRestore } from "./namespace";
 import { enforce } from "./policy";
 import { keepOptIns } from "./sharedExport";
@@ -40,13 +42,18 @@ export interface DataResult {
 const width = 3;
 const quotedLines = 8;
 
-/** The order of a restore: the stores, the data of features, that of applications, their pods, their routes. */
+const bytesOf = ({ parts }: Waiting): number =>
+  parts.reduce((sum, { backup }) => sum + (backup?.sizeBytes ?? 0), 0);
+
+/** The order of a restore: the stores, the data of features, and then of each application its data, pods and routes. */
 class DataRestore {
   readonly #failures = new Map<string, string>();
+  readonly #woken = new Set<string>();
   readonly #databases = queue();
   readonly #policies = queue();
-  /** The URNs that the last run of the program has left out. */
-  #deferred: string | undefined;
+  readonly #starts = queue();
+  /** The URNs that each run of the program has left out. */
+  readonly #runs: (readonly string[])[] = [];
 
   public constructor(
     private readonly context: DataContext,
@@ -60,13 +67,7 @@ class DataRestore {
     if (!record.isDataBack) await this.#restoreAll();
     await record.finish(steps.flux);
     await enforce(context, record);
-    const back = record.recovery.waiting.filter((one) => !record.waiting.includes(one));
-    // A killed run may not have woken the controllers of these namespaces.
-    for (const { name } of back) await wakeControllers(context, name);
-    await this.#attempt("", () => this.#deploy("starting the applications", "pods"));
-    for (const waiting of back)
-      await this.#attempt(waiting.name, () => this.#publishTenant(waiting));
-    await this.#attempt("", () => this.#deploy("publishing the applications", "routes"));
+    await this.#start();
     if (record.isDataBack && [...this.#failures.keys()].every((name) => name === "")) {
       await keepOptIns(context, record.recovery);
       await record.finish(steps.end);
@@ -91,24 +92,52 @@ class DataRestore {
       await this.#namespaces(({ name }) => name === namespace);
     }
     if (record.waiting.length > 0) await deploy();
-    await this.#namespaces(() => true);
+    // The start after the last data is that of `run`.
+    const hasWork = (): boolean => record.waiting.some(({ name }) => !this.#failures.has(name));
+    const start = (): Promise<unknown> =>
+      this.#starts(async () => hasWork() && this.#start()).catch(() => undefined);
+    void start();
+    await this.#namespaces(
+      () => true,
+      () => void start(),
+    ).finally(start);
+  }
+
+  /** Starts and publishes all that waits for no data. */
+  async #start(): Promise<void> {
+    const [{ context, record }, held] = [this, this.#held];
+    const back = record.recovery.waiting.filter(({ name }) => !held.includes(name));
+    // A killed run may not have woken the controllers of these namespaces.
+    for (const { name } of back.filter((one) => !this.#woken.has(one.name))) await this.#wake(name);
+    await this.#attempt("", () => this.#deploy("starting the applications", "pods", held));
+    for (const waiting of back.filter(({ name }) => !this.#failures.has(name)))
+      await this.#attempt(waiting.name, () => this.#publishTenant(waiting));
+    await this.#attempt("", () => this.#deploy("publishing the applications", "routes", held));
+    context.interruption.throwIfAborted();
+  }
+
+  async #wake(name: string): Promise<void> {
+    await wakeControllers(this.context, name);
+    this.#woken.add(name);
   }
 
   get #held(): readonly string[] {
     return this.record.waiting.map(({ name }) => name);
   }
 
-  async #deploy(title: string, stage: Stage): Promise<void> {
+  async #deploy(title: string, stage: Stage, held = this.#held): Promise<void> {
     const pending = this.record.stores.map(({ name }) => name);
     const stores = storesOf(this.context.settings).filter(({ name }) => pending.includes(name));
     const deferred = this.deployer.objects.filter(
       (object) =>
-        isDeferred(object, stage, this.#held) ||
+        isDeferred(object, stage, held) ||
         stores.some(({ name, defers }) => defers?.(object, this.#failures.has(name))),
     );
-    const urns = deferred.map(({ urn }) => urn).join();
-    if (urns === this.#deferred) return;
-    this.#deferred = urns;
+    const urns = deferred.map(({ urn }) => urn);
+    if (this.#runs.some((earlier) => earlier.every((urn) => urns.includes(urn)))) return;
+    this.#runs.push(urns);
+    // The engine writes past the client, which checks the lease here.
+    await this.context.cluster.announce();
     await this.deployer.deploy(title, deferred);
     this.#failures.delete("");
   }
@@ -130,9 +159,13 @@ class DataRestore {
     }
   }
 
-  async #release(name: string, step: string, notes: readonly string[]): Promise<void> {
+  async #release(
+    name: string,
+    step: string,
+    notes: readonly string[],
+    isSkipped: boolean,
+  ): Promise<void> {
     const { context, record, options } = this;
-    const isSkipped = options.skipped.includes(name);
     await record.finish(
       step,
       isSkipped ? [`${name}: was skipped, and lacks data`, ...notes] : notes,
@@ -157,6 +190,7 @@ class DataRestore {
         name,
         storeStep(name),
         isSkipped && store?.afterSkip ? [store.afterSkip] : [],
+        isSkipped,
       );
     });
   }
@@ -174,36 +208,50 @@ class DataRestore {
     const isRemoved = ({ kind }: LostPart): boolean =>
       kind === "volumes" && !deployer.apps.includes(name);
     const parts = waiting.parts.filter((part) => !isRemoved(part));
-    const restore = new NamespaceRestore(
-      context,
-      record,
-      { ...waiting, parts },
-      log,
-      this.#databases,
-    );
-    const notes = await (this.options.skipped.includes(name)
-      ? restore.createObjects().catch((error: unknown) => [messageOf(error)])
-      : restore.run());
+    const isSkipped = this.options.skipped.includes(name);
+    const notes = await RestoreLease.during(context, name, async (cluster) => {
+      await record.refresh();
+      const own = extended(context, { cluster });
+      const restore = new NamespaceRestore(
+        own,
+        record,
+        { ...waiting, parts },
+        log,
+        this.#databases,
+      );
+      const result = await (isSkipped
+        ? restore.createObjects().catch((error: unknown) => [messageOf(error)])
+        : restore.run());
+      await endJobs(own, name);
+      return result;
+    });
+    const isRepaired = parts.length > 0 && parts.every((part) => record.hasPart(name, part));
     context.interruption.throwIfAborted();
     const removed = `${name}: is not in the stack file. If you add it again, run: hybrid app restore ${name}`;
     await this.#release(
       name,
       dataStep(name),
       waiting.parts.some(isRemoved) ? [...notes, removed] : notes,
+      isSkipped && !isRepaired,
     );
-    await wakeControllers(context, name);
+    await this.#wake(name);
   }
 
-  async #namespaces(isDue: (waiting: Waiting) => boolean): Promise<void> {
-    const due = this.record.waiting.filter((one) => isDue(one) && !this.#failures.has(one.name));
+  /** The smallest first. */
+  async #namespaces(isDue: (waiting: Waiting) => boolean, afterEach?: () => void): Promise<void> {
+    const due = this.record.waiting
+      .filter((one) => isDue(one) && !this.#failures.has(one.name))
+      .toSorted((one, other) => bytesOf(one) - bytesOf(other));
     if (due.length === 0) return;
     const title = `restoring ${due.length > width ? `${due.length} applications` : due.map(({ name }) => name).join(", ")}`;
     const next = due.values();
     const worker = async (): Promise<void> => {
-      for (const waiting of next)
+      for (const waiting of next) {
         await this.#attempt(waiting.name, (log) => this.#namespace(waiting, log));
+        afterEach?.();
+      }
     };
-    // After Ctrl-C, each worker deletes its Job first.
+    // After Ctrl-C, each worker gives up its lease first.
     await this.options.progress.phase(title, () =>
       Promise.allSettled(Array.from({ length: width }, worker)),
     );

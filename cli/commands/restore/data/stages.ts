@@ -23,7 +23,7 @@ const isOfFeature = (object: ProgramObject): boolean => typesOf(object).includes
 
 /**
  * Whether the program must not create an object yet. Applications without data wait for the stage `pods` too: they can
- * need those with data, and their failure must not stop the return of any.
+ * need those with data, and the return of data must not wait for them.
  *
  * @param held the namespaces that wait for data
  */

@@ -1,0 +1,161 @@
+import { EventEmitter, once } from "node:events";
+import type { Backup } from "../../../cli/backups/data/holder";
+import { type Recovery, RestoreRecord, steps } from "../../../cli/backups/loss/record";
+import type { ProgramObject } from "../../../cli/backups/loss/store";
+import { Progress } from "../../../cli/base/terminal/progress";
+import { type DataResult, restoreData } from "../../../cli/commands/restore/data/run";
+import { extended } from "../../../cli/stack/context";
+import { listScript } from "../../../components/apps/backupScripts";
+import { ApiError } from "../../../components/kubernetes/connection";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { closeFakes } from "../../support/fakeCluster";
+import { BackupCluster, bucket, scriptOf, wiki } from "../backups/cluster";
+
+/* The order and the record of the data step. The drills `restore-whole` and `restore-data` run the real programs. */
+
+afterEach(closeFakes);
+
+const sizes = { photos: 300e9, videos: 200e9, music: 100e9, vault2: 1e6 };
+const names = Object.keys(sizes);
+const time = "2024-12-01T03:13:00.000Z";
+const backupOf = (name: string, sizeBytes: number): Backup => ({
+  id: `of-${name}`,
+  time,
+  sizeBytes,
+});
+
+const recovery: Recovery = {
+  id: "1",
+  isNewCluster: true,
+  waiting: Object.entries(sizes).map(([name, size]) => ({
+    name,
+    parts: [{ kind: "volumes", time, backup: backupOf(name, size) }],
+    stores: [],
+    isMatched: false,
+    jobs: [],
+  })),
+  volumes: [],
+  stores: [],
+  namespaces: [],
+  claims: [],
+  databases: [],
+  adopted: [],
+  withoutBackup: [],
+};
+
+const objects = [...names, "blog"].flatMap((name) =>
+  ["Deployment", "HTTPRoute"].map((kind): ProgramObject => ({
+    urn: `urn::::::${kind} ${name}`,
+    kind,
+    namespace: name,
+    name,
+    isAwaited: true,
+  })),
+);
+
+const snapshotOf = (pod: Json): string =>
+  textAt(
+    objectsAt(objectsAt(pod, "containers")[0], "env").find(({ name }) => name === "SNAPSHOT"),
+    "value",
+  );
+
+async function start() {
+  const apps = names.map((name) => ({ ...wiki, name }));
+  const cluster = await BackupCluster.start({ appBackups: bucket, apps });
+  const policy = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/hybrid-restore";
+  cluster.answer = ({ query }) => {
+    const inForce = cluster.api.objects.get(policy);
+    if (query["dryRun"] && inForce) throw new ApiError(403, "Forbidden", JSON.stringify(inForce));
+  };
+  const context = extended(cluster.context(), { identity: undefined });
+  await (await RestoreRecord.create(context.cluster, recovery)).finish(steps.claims);
+  /** The snapshots that Jobs have read, and the objects in the order of their creation. */
+  const [read, created] = [new Set<string>(), new Set<string>()];
+  cluster.run = (pod) => (read.add(snapshotOf(pod)), "");
+  const restore = (afterRun?: () => void, skipped: readonly string[] = []): Promise<DataResult> =>
+    restoreData(
+      context,
+      {
+        objects,
+        apps: names,
+        deploy: (_, deferred) => {
+          for (const { kind, name } of objects.filter((one) => !deferred.includes(one)))
+            created.add(`${kind} ${name}`);
+          afterRun?.();
+          return Promise.resolve();
+        },
+      },
+      { progress: new Progress({ screen: { write: () => undefined } }), skipped },
+    );
+  return { cluster, read, created, restore };
+}
+
+it("starts the smallest first, and publishes each application while the largest is still written", async () => {
+  const { cluster, read, created, restore } = await start();
+  const { answer } = cluster;
+  const events = new EventEmitter();
+  const others = once(events, "published");
+  cluster.answer = async (request) => {
+    if (request.method === "POST" && request.path.endsWith("/photos/jobs")) await others;
+    return answer(request);
+  };
+  const { failures, notes } = await restore(() => {
+    if (created.size === objects.length - 2) events.emit("published");
+  });
+  expect([failures, [...read].toSorted(), [...read].at(-1)]).toEqual([
+    [],
+    names.map((name) => `of-${name}`).toSorted(),
+    "of-photos",
+  ]);
+  const order = [...created];
+  expect(order.slice(-2)).toEqual(["Deployment photos", "HTTPRoute photos"]);
+  expect(cluster.api.requests.find((one) => one.includes("/leases/"))).toContain("/vault2/");
+  expect(notes).toContain("volumes of photos: restored from of-photos of 2024-12-01 03:13 UTC");
+}, 60_000);
+
+describe("an application whose confirmed backup is gone", () => {
+  async function failed() {
+    const own = await start();
+    const { run } = own.cluster;
+    const listed = JSON.stringify([{ id: "older", time: "2024-11-30T03:13:00Z", hostname: "app" }]);
+    own.cluster.run = (pod) => {
+      if (scriptOf(pod) === listScript) return listed;
+      return snapshotOf(pod) === "of-music" ? new Error("no matching ID found") : run(pod);
+    };
+    return { ...own, ...(await own.restore()) };
+  }
+
+  it("stays held, gets no other backup, and holds no other application back", async () => {
+    const { failures, created, read } = await failed();
+    expect(failures).toEqual([
+      {
+        name: "music",
+        cause: expect.stringContaining("hybrid app restore music --at <id>") as string,
+      },
+    ]);
+    expect([created.size, created.has("Deployment music"), read.has("older")]).toEqual([
+      objects.length - 2,
+      false,
+      false,
+    ]);
+  }, 60_000);
+
+  it.each([[[]], [["music"]]])(
+    "starts after a restore by hand, with --skip %j",
+    async (skipped) => {
+      const { cluster, restore, created, read } = await failed();
+      const { run } = cluster;
+      cluster.run = (pod) => (scriptOf(pod) === listScript ? run(pod) : "snapshot abc saved");
+      const { code, stdout } = await cluster.hybrid("app restore music --at older --replace");
+      expect([code, stdout]).toEqual([0, expect.stringContaining("Next: hybrid restore")]);
+      cluster.run = run;
+      read.clear();
+      const { failures, notes } = await restore(undefined, skipped);
+      expect([failures, [...read], created.size]).toEqual([[], [], objects.length]);
+      expect(notes.filter((note) => note.includes("music"))).toEqual([
+        "volumes of music: 'hybrid app restore' has restored the backup of 2024-11-30 03:13 UTC",
+      ]);
+    },
+    60_000,
+  );
+});
