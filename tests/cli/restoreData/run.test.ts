@@ -59,7 +59,7 @@ const snapshotOf = (pod: Json): string =>
     "value",
   );
 
-async function start() {
+async function start(plan = recovery) {
   const apps = names.map((name) => ({ ...wiki, name }));
   const cluster = await BackupCluster.start({ appBackups: bucket, apps });
   const policy = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/hybrid-restore";
@@ -68,7 +68,7 @@ async function start() {
     if (query["dryRun"] && inForce) throw new ApiError(403, "Forbidden", JSON.stringify(inForce));
   };
   const context = extended(cluster.context(), { identity: undefined });
-  await (await RestoreRecord.create(context.cluster, recovery)).finish(steps.claims);
+  await (await RestoreRecord.create(context.cluster, plan)).finish(steps.claims);
   /** The snapshots that Jobs have read, and the objects in the order of their creation. */
   const [read, created] = [new Set<string>(), new Set<string>()];
   cluster.run = (pod) => (read.add(snapshotOf(pod)), "");
@@ -112,6 +112,37 @@ it("starts the smallest first, and publishes each application while the largest 
   expect(cluster.api.requests.find((one) => one.includes("/leases/"))).toContain("/vault2/");
   expect(notes).toContain("volumes of photos: restored from of-photos of 2024-12-01 03:13 UTC");
 }, 60_000);
+
+it.each([false, true])(
+  "holds the users of a lost export until it is back (it fails: %s)",
+  async (fails) => {
+    const user = {
+      name: "blog",
+      parts: [],
+      stores: [],
+      isMatched: false,
+      jobs: [],
+      exportOf: "photos",
+    };
+    const { cluster, created, restore } = await start({
+      ...recovery,
+      waiting: [user, ...recovery.waiting],
+    });
+    const { run } = cluster;
+    cluster.run = (pod) =>
+      fails && snapshotOf(pod) === "of-photos" ? new Error("damaged") : run(pod);
+    let wasEarly = false;
+    const { failures } = await restore(() => {
+      wasEarly ||= created.has("Deployment blog") && !created.has("Deployment photos");
+    });
+    expect([failures.map(({ name }) => name), wasEarly, created.has("HTTPRoute blog")]).toEqual([
+      fails ? ["photos", "blog"] : [],
+      false,
+      !fails,
+    ]);
+  },
+  60_000,
+);
 
 describe("an application whose confirmed backup is gone", () => {
   async function failed() {

@@ -115,8 +115,6 @@ async function restore(
     terminal,
     interruption,
   } = invocation;
-  if ((options.list ?? options.download ?? options.to) !== undefined)
-    return (await import("./files/run")).readFiles(invocation, findOthers);
   const log = terminal.print;
   const app = new Application(invocation, name, log);
   const { at = "latest", all, only, volume } = options;
@@ -168,7 +166,9 @@ export async function run(
   invocation: Invocation<AppRestoreOptions>,
   findOthers: FindOthers = otherHolders,
 ): Promise<number> {
-  const { all, only, volume } = invocation.options;
+  const { all, only, volume, list, download, to } = invocation.options;
+  if ((list ?? download ?? to) !== undefined)
+    return (await import("./files/run")).readFiles(invocation, findOthers);
   const given = [all && "--all", only.length > 0 && "--only", volume !== undefined && "--volume"];
   if (given.filter(Boolean).length > 1) {
     throw new UsageError(

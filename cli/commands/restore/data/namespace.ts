@@ -145,14 +145,14 @@ export class NamespaceRestore {
     );
   }
 
-  async #sourcesOf({ kind, name = "" }: LostPart): Promise<readonly Source[]> {
+  async #sourcesOf({ kind, name = "", claims }: LostPart): Promise<readonly Source[]> {
     const { context, log } = this;
     const owner = this.waiting.name;
     switch (kind) {
       case "objects":
         return [];
       case "volumes":
-        return this.#volumes();
+        return this.#volumes(claims);
       case "claim":
         return [{ holder: claimHolder(await this.#jobs("volumes", name, name)) }];
       case "dump":
@@ -183,7 +183,8 @@ export class NamespaceRestore {
     }
   }
 
-  async #volumes(): Promise<readonly Source[]> {
+  /** @param planned the claims to write; a plan of 0.4.0 names none */
+  async #volumes(planned?: readonly string[]): Promise<readonly Source[]> {
     const { context } = this;
     const { recovery } = this.record;
     const { name } = this.waiting;
@@ -197,7 +198,7 @@ export class NamespaceRestore {
     }
     const lost = recovery.claims.map(({ object }) => qualifiedName(object));
     const all = claimsOfCronJob(template);
-    const volumes = all.filter((claim) => lost.includes(`${name}/${claim}`));
+    const volumes = planned ?? all.filter((claim) => lost.includes(`${name}/${claim}`));
     // A plan that knows none of the claims restores all volumes.
     const isPart = volumes.length > 0 && volumes.length < all.length;
     return [{ holder: volumeHolder(context, name), ...(isPart && { volumes }) }];

@@ -25,8 +25,8 @@ const [backupKey = ""] = Object.keys(backupLabel);
 const probeName = `${recordName}-probe`;
 
 /** Elsewhere, only the pods that mount a lost claim wait: the namespace can be `default` or `kube-system`. */
-export const waitsAsWhole = ({ parts, stores }: Waiting): boolean =>
-  stores.length > 0 || parts.some(({ kind }) => kind !== "claim");
+export const waitsAsWhole = ({ parts, stores, exportOf }: Waiting): boolean =>
+  stores.length > 0 || exportOf !== undefined || parts.some(({ kind }) => kind !== "claim");
 
 const isAmong = (expression: string, texts: readonly string[]): string =>
   texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;

@@ -101,6 +101,8 @@ class DataRestore {
       () => true,
       () => void start(),
     ).finally(start);
+    // Those that have only waited for the shared directories.
+    await this.#namespaces(() => true);
   }
 
   /** Starts and publishes all that waits for no data. */
@@ -225,6 +227,13 @@ class DataRestore {
       await endJobs(own, name);
       return result;
     });
+    const { exportOf = "" } = waiting;
+    if (!isSkipped && this.#held.includes(exportOf)) {
+      if (!this.#failures.has(exportOf)) return;
+      throw new Error(
+        `${name}: needs the shared directories. Fix: restore or skip ${exportOf} first`,
+      );
+    }
     const isRepaired = parts.length > 0 && parts.every((part) => record.hasPart(name, part));
     context.interruption.throwIfAborted();
     const removed = `${name}: is not in the stack file. If you add it again, run: hybrid app restore ${name}`;
