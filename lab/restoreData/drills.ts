@@ -185,7 +185,11 @@ async function checkHold(context: Context): Promise<void> {
   context.check("one of the objects", await backUp(backupNamespace, objectsJob), true);
   context.check("one of Vault, which is back", await backUp("vault", "vault-snapshot"), false);
   context.check("an object of Flux", await isRefused(`create configmap early ${asFlux}`), true);
-  context.check("routes", await context.stage.kubectl("get", "httproutes", "-A", "-o=name"), "");
+  context.check(
+    "its routes",
+    await context.stage.kubectl("get", "httproutes", "-n=wiki", "-o=name"),
+    "",
+  );
 }
 
 const restrictedPod = {
