@@ -85,7 +85,8 @@ export async function readSnapshot(api: Pick<ClusterReader, "ask">): Promise<Sna
       return objectsAt(await api.ask({ method: "GET", path: listPaths[name], query }), "items");
     } catch (error) {
       if (name in required || !(error instanceof ApiError)) throw error;
-      if (!isNotFound(error)) unread[name] = error.message;
+      // The record of a restore only changes the advice.
+      if (!isNotFound(error) && name !== "restores") unread[name] = error.message;
       return [];
     }
   };
