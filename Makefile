@@ -198,7 +198,7 @@ soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS
 	@node start.js lab/drills/main.ts interrupted-soak
 
 .PHONY: bench
-bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(DRILL_life)) ## measure, and write docs/development/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
+bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(DRILL_life)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(DRILL_volumes)) ## measure, and write docs/development/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
 	@ROUNDS=$(call argument,ROUNDS,3) node start.js lab/bench/main.ts $(call optional,NAME)
 
 .PHONY: recover

@@ -1,4 +1,6 @@
 import { listSnapshotsScript } from "../backup/client";
+import { refusalCode, restoreMarker } from "../backup/names";
+import { downloads, readPacks } from "../backup/reading";
 import { failedRun } from "../backup/series";
 import {
   copyDirectory,
@@ -25,68 +27,123 @@ export const listScript = listSnapshotsScript(
 );
 
 /**
- * Defines two functions of a mount point. `copies_in` prints the lines of the snapshot's index for files in that volume.
- * `source_of` prints the volume's directory in the snapshot: a copy, if the whole volume is a data directory.
+ * Resolves `$SNAPSHOT`, and defines functions of a mount point. `saved_as` prints its owner and its mode as Go has it.
+ * `is_saved` reports a volume that is newer than the snapshot; with `$REQUIRED`, that ends the script. `copies_in`
+ * prints the lines of the snapshot's index for files in the volume. `source_of` prints the volume's directory in the
+ * snapshot: a copy, if the whole volume is a data directory. `has_files` also succeeds for a path that it cannot read.
  */
 const readIndex = `
 set -eu
+${downloads}
+refuse() { echo "$1"; exit ${refusalCode}; }
 [ "$SNAPSHOT" != latest ] || export RESTIC_HOST=${snapshotHosts.backup}
-restic ls --no-lock "$SNAPSHOT" ${copyDirectory} >/tmp/listed
+restic ls --no-lock --json "$SNAPSHOT" ${volumeDirectory} ${copyDirectory} >/tmp/top
+SNAPSHOT=$(head -n 1 /tmp/top | jq -er .id)
+saved_as() { jq -r --arg path "$1" 'select(.path == $path) | "\\(.uid):\\(.gid) \\(.mode)"' /tmp/top; }
+is_saved() {
+  found=$(saved_as "$1") && [ -n "$(saved_as ${volumeDirectory})" ] || refuse "The backup has no volumes"
+  [ -z "$found" ] || return 0
+  [ -z "\${REQUIRED:-}" ] || refuse "The backup lacks the volume \${1##*/}"
+  echo "The volume \${1##*/} is newer than the backup, and stays as it is"
+  return 1
+}
 : >/tmp/index
-! grep -qxF ${copyDirectory}/index /tmp/listed ||
+[ -z "$(saved_as ${copyDirectory}/index)" ] ||
   restic dump --no-lock "$SNAPSHOT" ${copyDirectory}/index >/tmp/index
 copies_in() { grep "^[^ ]* $1/" /tmp/index || [ $? = 1 ]; }
 source_of() { sed -n "s,^\\([^ ]*\\) $1\\$,${copyDirectory}/\\1/\${1##*/},p" /tmp/index | grep . || echo "$1"; }
+exists() { [ -e "$1" ] || [ -L "$1" ]; }
+has_files() {
+  exists "$1" && [ -n "$(find "$1" -name lost+found -prune -o ! -type d ! -name ${restoreMarker} -print 2>&1 | head -n 1)" ]
+}
 `;
 
-/** Volume by volume: the mount points belong to root, so restic cannot restore their own metadata. */
-const forEachVolume = (commands: string): string => `${readIndex}
+/** `missing_in <target>` prints the paths of /tmp/plan that do not exist, relative to the volume. */
+const start = `${readIndex}
 ${literal}
+missing_in() {
+  sed -nE 's, with size [0-9.]+ [KMGTi]*B$,,; s,^restored +/,/,p' /tmp/plan | while IFS= read -r item; do
+    exists "$1$item" || printf '%s\\n' "\${1#"$volume"}$item"
+  done
+}`;
+
+/** Volume by volume: restic fails for a mount point that belongs to another user. */
+const forEachVolume = (commands: string): string => `
 for volume in ${volumeDirectory}/*; do
+  is_saved "$volume" || continue
   copies_in "$volume" >/tmp/copies
   source=$(source_of "$volume")
   ${commands}
 done
 `;
 
-const restore = `restic restore --no-lock "$SNAPSHOT:$source" --target "$volume" --exclude /lost+found`;
+const ofVolume = `"$SNAPSHOT:$source" --target "$volume" --exclude /lost+found --exclude /${restoreMarker}`;
 
 /** For a `line` of the index, and its `file`. */
-const restoreCopy = `restic restore --no-lock "$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}" </dev/null`;
+const ofCopy = `"$SNAPSHOT:${copyDirectory}/\${line%% *}" --target "\${file%/*}"`;
 
-/** Prints `differs <count> <claim>` and the first files that a restore would replace or delete. */
-export const compareScript = forEachVolume(`set --
+/** Writes what a restore would do to /tmp/plan. */
+const plan = (options: string): string =>
+  `restic restore --no-lock ${options} --dry-run --verbose=2 </dev/null >/tmp/plan`;
+
+/** Writes what a restore would replace or delete to /tmp/differences, and what it would add to /tmp/missing. */
+const findDifferences = `set --
   : >/tmp/differences
+  : >/tmp/missing
   while IFS= read -r line; do
     file=\${line#* }
     for suffix in '' ${journals}; do set -- "$@" --exclude "$(literal "\${file#"$volume"}$suffix")"; done
-    [ -e "$file" ] || continue
-    ${restoreCopy} --include "$(literal "/\${file##*/}")" --delete --dry-run --verbose=2 >/tmp/plan
+    [ -e "$file" ] || { printf '%s\\n' "$file" >>/tmp/missing; continue; }
+    ${plan(`${ofCopy} --include "$(literal "/\${file##*/}")" --delete`)}
+    missing_in "\${file%/*}" >>/tmp/missing
     if [ -s "$file-wal" ] || grep -qE '^(updated|deleted) ' /tmp/plan; then
       printf 'updated %s with size unknown\\n' "\${file#"$volume"}" >>/tmp/differences
     fi
   done </tmp/copies
-  ${restore} "$@" --delete --dry-run --verbose=2 >/tmp/plan
-  grep -E '^(updated|deleted) ' /tmp/plan >>/tmp/differences || [ $? = 1 ]
+  ${plan(`${ofVolume} "$@" --delete`)}
+  missing_in "$volume" >>/tmp/missing
+  grep -E '^(updated|deleted) ' /tmp/plan >>/tmp/differences || [ $? = 1 ]`;
+
+const compareVolumes = forEachVolume(`${findDifferences}
   echo "differs $(wc -l </tmp/differences) \${volume##*/}"
   head -n 10 /tmp/differences`);
 
-/** Reads the backup of each of CLAIMS, so that damage ends a restore before the application stops. */
-export const verifyScript = `${readIndex}
+/** Prints `differs <count> <claim>` and the first files that a restore would replace or delete. */
+export const compareScript = `${start}${compareVolumes}`;
+
+/**
+ * Reads the backup of each of CLAIMS that has files or is not mounted, so that damage ends a restore before the
+ * application stops. `read_packs` reads the other volumes too, so a small part of the snapshot is read file by file:
+ * a request takes about as long as a MiB. So is a part of a snapshot that is damaged somewhere.
+ */
+export const verifyScript = `${readIndex}${readPacks}
+set --
 for claim in $CLAIMS; do
-  echo "reading $claim"
-  restic dump --no-lock "$SNAPSHOT:$(source_of "${volumeDirectory}/$claim")" / >/dev/null
-  for id in $(copies_in "${volumeDirectory}/$claim" | cut -d ' ' -f 1); do
-    restic dump --no-lock "$SNAPSHOT:${copyDirectory}/$id" / >/dev/null
-  done
+  volume=${volumeDirectory}/$claim
+  is_saved "$volume" || continue
+  if [ -d "$volume" ] && ! has_files "$volume"; then echo "The volume $claim has no files to lose"; continue; fi
+  set -- "$@" "$(source_of "$volume")"
+  for id in $(copies_in "$volume" | cut -d ' ' -f 1); do set -- "$@" "${copyDirectory}/$id"; done
 done
+if [ $# != 0 ]; then
+  way=$(restic ls --no-lock --long "$SNAPSHOT" | awk -v wanted="$*" 'BEGIN { count = split(wanted, paths) }
+    /^[ugt]*-/ && $7 != "${copyDirectory}/index" {
+      for (i = 1; i <= count; i++) if (index($7, paths[i] "/") == 1) { files++; next }
+      others += $4 + 1
+    }
+    END { print (others == 0 ? "all" : others > files * 1048576 ? "files" : "packs") }')
+  if [ "$way" = all ]; then read_packs
+  elif [ "$way" = files ] || ! read_packs; then
+    for path; do download dump --target /dev/null "$SNAPSHOT:$path" /; done
+  fi
+fi
 `;
 
 /**
  * For a file of `files` within a volume, the runtime creates missing directories as root. No other user can delete
  * them, so those that are newer than the snapshot stay. Their names have no spaces.
  */
-const keepMountPoints = `[ "$OVERWRITE" = never ] || [ "$(id -u)" = 0 ] ||
+const keepMountPoints = `[ "$(id -u)" = 0 ] ||
     for directory in $(find "$volume" -mindepth 1 -type d -user 0 ! -perm -020 -prune ! -name lost+found -print); do
       saved=$source\${directory#"$volume"}
       listed=$(restic ls --no-lock "$SNAPSHOT" "$saved")
@@ -95,17 +152,23 @@ const keepMountPoints = `[ "$OVERWRITE" = never ] || [ "$(id -u)" = 0 ] ||
 
 /** Defines `stays <path>`, which succeeds for a file, and for a directory with files. It reports such a directory. */
 const stays = `stays() {
-  [ -n "$(find "$1" -name lost+found -prune -o ! -type d -print 2>/dev/null | head -n 1)" ] || return 1
+  has_files "$1" || return 1
   [ ! -d "$1" ] || echo "$1 stays as it is, because files of two times would damage it. --replace restores it"
 }`;
 
 /** Files that mark a data directory of PostgreSQL, MySQL, MariaDB or MongoDB. */
 const dataMarkers = "global/pg_control|ibdata1|aria_log_control|WiredTiger";
 
-/** A database that stays gets no file of the snapshot: no journal of SQLite, and nothing in a data directory. */
-const keepDatabases = `if [ "$OVERWRITE" = never ]; then
-    restic ls --no-lock --recursive "$SNAPSHOT" "$source" >/tmp/saved
-    sed -n "s,^$source/,$volume/,p" /tmp/saved >/tmp/listed
+/**
+ * A database that stays gets no file of the snapshot: no journal of SQLite, and nothing in a data directory. restic
+ * would also delete a file or a link that has the name of a directory in the snapshot.
+ */
+const keepFiles = `restic ls --no-lock --long --recursive "$SNAPSHOT" "$source" >/tmp/saved
+    sed -n "s,^d[^/]* $source/,$volume/,p" /tmp/saved >/tmp/directories
+    while IFS= read -r directory; do
+      if [ -L "$directory" ] || [ -f "$directory" ]; then set -- "$@" --exclude "$(literal "\${directory#"$volume"}")"; fi
+    done </tmp/directories
+    sed -n "s,^[^/]* $source/,$volume/,p" /tmp/saved >/tmp/listed
     grep -E -- '-(wal|shm|journal)$' /tmp/listed >/tmp/journals || [ $? = 1 ]
     while IFS= read -r file; do
       [ "$(head -c 15 "\${file%-*}" 2>/dev/null | tr -d '\\0')" != "SQLite format 3" ] ||
@@ -114,21 +177,84 @@ const keepDatabases = `if [ "$OVERWRITE" = never ]; then
     sed -nE 's,/(${dataMarkers})$,,p' /tmp/listed | sort -u >/tmp/databases
     while IFS= read -r directory; do
       ! stays "$directory" || set -- "$@" --exclude "$(literal "\${directory#"$volume"}")/*"
-    done </tmp/databases
-  fi`;
+    done </tmp/databases`;
+
+/** Succeeds for a volume that equals the snapshot, as after an earlier attempt. */
+const refuseFiles = `${findDifferences}
+    sed 's/^/missing /' /tmp/missing | cat /tmp/differences - | head -n 10 | grep . &&
+      refuse "The volume \${volume##*/} has files that differ from the backup, so it stays as it is"
+    echo "The volume \${volume##*/} equals the backup"
+    continue`;
+
+/**
+ * Chooses the `mode`, and writes the marker. Its first line has the snapshot and the mode: `replace`, `fill` for a
+ * volume without files, or `keep`. Without `replace`, the missing files follow. restic gives a file its full size
+ * before its content, so the next attempt overwrites all files of the first two modes, or else deletes those listed.
+ */
+const markVolume = `marker=$volume/${restoreMarker} earlier=
+  [ ! -e "$marker" ] || earlier=$(head -n 1 "$marker")
+  if [ -n "\${ONLY_EMPTY:-}" ] && [ ! -e "$marker" ] && has_files "$volume"; then
+    ${refuseFiles}
+  fi
+  set --
+  case "$OVERWRITE $earlier" in
+    always*)
+      mode=replace
+      set -- --delete
+      ${keepMountPoints}
+      echo "$SNAPSHOT $mode" | dd of="$marker" conv=fsync 2>/dev/null ||
+        echo "The top of the volume \${volume##*/} is not writable, so it gets no marker" ;;
+    *" $SNAPSHOT fill" | *" $SNAPSHOT replace") mode=fill ;;
+    *" replace") refuse "The restore of another backup has replaced a part of the volume \${volume##*/}. Fix: add --replace" ;;
+    *)
+      [ -z "$earlier" ] || tail -n +2 "$marker" | while IFS= read -r item; do
+        [ -d "$volume$item" ] || printf '%s\\0' "$volume$item"
+      done | xargs -0 -r rm -f
+      mode=fill
+      if has_files "$volume"; then
+        mode=keep
+        set -- --overwrite never
+        ${keepFiles}
+      fi
+      echo "$SNAPSHOT $mode" >/tmp/marker
+      ${plan(`${ofVolume} "$@"`)}
+      missing_in "$volume" >>/tmp/marker
+      while IFS= read -r line; do
+        file=\${line#* }
+        ! has_files "$file" || continue
+        ${plan(ofCopy)}
+        missing_in "\${file%/*}" >>/tmp/marker
+      done </tmp/copies
+      dd if=/tmp/marker of="$marker" conv=fsync 2>/dev/null ||
+        refuse "The top of the volume \${volume##*/} is full, or not writable" ;;
+  esac`;
 
 /** With `--delete`, the restore of the volume has removed the originals. */
 const placeCopies = `while IFS= read -r line; do
     file=\${line#* }
-    ! stays "$file" || continue
+    if [ "$mode" = keep ] && stays "$file"; then continue; fi
     for suffix in ${journals}; do rm -f "$file$suffix"; done
-    ${restoreCopy}
+    download restore ${ofCopy}
   done </tmp/copies`;
 
-/** Keeps existing files. With OVERWRITE=always, makes the volumes identical to the snapshot. */
-export const restoreScript = `${stays}${forEachVolume(`set -- --overwrite "$OVERWRITE"
-  [ "$OVERWRITE" = never ] || set -- "$@" --delete
-  ${keepMountPoints}
-  ${keepDatabases}
-  ${restore} "$@"
-  ${placeCopies}`)}`;
+/** Only root and the owner may do this. Go has the bits setuid, setgid and sticky at 23, 22 and 20. */
+const restoreMountPoint = `saved=$(saved_as "$volume")
+  bits=\${saved#* }
+  [ "$mode" = keep ] ||
+    { chown "\${saved% *}" "$volume" && chmod "$(printf %o $((bits & 511 | bits >> 12 & 3072 | bits >> 11 & 512)))" "$volume"; } 2>/dev/null ||
+    [ "$(id -u)" != 0 ] || echo "The top of the volume \${volume##*/} keeps its owner: the storage refuses the change"`;
+
+/**
+ * Keeps existing files. With OVERWRITE=always, makes the volumes identical to the snapshot. With ONLY_EMPTY, it writes
+ * to no volume that has files, unless they are from an interrupted restore.
+ */
+export const restoreScript = `${start}
+${stays}${forEachVolume(`${markVolume}
+  download restore ${ofVolume} "$@"
+  ${placeCopies}
+  ${restoreMountPoint}
+  sync -f "$volume"
+  rm -f "$marker"`)}`;
+
+/** Restores into a scratch volume, and then prints what `compareScript` does. */
+export const testScript = `${restoreScript}${compareVolumes}`;

@@ -1,3 +1,4 @@
+import { restoreMarker } from "../backup/names";
 import { failedRun, openSeries } from "../backup/series";
 
 /* Scripts that take a snapshot of an application's volumes, for the restic image. Kubernetes would turn `$$` into `$`. */
@@ -21,7 +22,7 @@ const takeSnapshot = (host: string, options = ""): string => `
 ${openSeries}
 ${literal}
 # Only root may be able to read lost+found.
-set -- --exclude '${volumeDirectory}/*/lost+found'
+set -- --exclude '${volumeDirectory}/*/lost+found' --exclude '${volumeDirectory}/*/${restoreMarker}'
 [ ! -e ${copyDirectory}/index ] || while IFS= read -r line; do
   # A copy of a whole volume leaves its mount point in the snapshot.
   case \${line#* } in

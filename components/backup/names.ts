@@ -25,3 +25,9 @@ export const admittedConfigMap = "admitted";
 
 /** The Secret with the `htpasswdLine` of each name that the program knows. */
 export const loginsSecret = { name: "logins", key: "htpasswd" } as const;
+
+/** The exit code of a script that restores, if another attempt would fail too. */
+export const refusalCode = 65;
+
+/** This file is at the top of a volume while a restore writes to it. No backup has it. */
+export const restoreMarker = ".hybrid-restore";

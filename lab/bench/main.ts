@@ -11,6 +11,7 @@ import { firstRuns } from "./firstRuns";
 import { labTimes } from "./labTimes";
 import { policyPack } from "./policyPack";
 import { growth, plain, release } from "./ratios";
+import { restore } from "./restoreTimes";
 import { status } from "./statusTimes";
 import { tests } from "./testTimes";
 import { waiting } from "./waitingTimes";
@@ -26,6 +27,7 @@ const benches: readonly Bench[] = [
   status,
   waiting,
   labTimes,
+  restore,
 ];
 
 /** They take much longer than all others together, and run only by name. */

@@ -10,6 +10,7 @@ import { damage } from "./damage";
 import { isolation } from "./isolation";
 import { resticProgram } from "./kubelet";
 import { besideOthers, slowLine, stall } from "./longBackups";
+import { afterLoss, interruptedKeep, onePass, mountPoint } from "./onePass";
 import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
 import { kindsOfDamage, stepsOfRepair } from "./repairs";
@@ -87,7 +88,7 @@ const restores: Drill<VolumeStage> = {
 
 const interruptions: Drill<VolumeStage> = {
   name: "interruptions",
-  description: "Ctrl-C leaves no Job, and never starts the application on a partial restore",
+  description: "Ctrl-C never starts the application on a partial restore",
   run: async (context) => {
     const { restore, runsWith } = await backedUpWiki(context);
     for (const claim of ["data", "config"]) await write(pages("wiki", claim), "text", "new");
@@ -98,7 +99,10 @@ const interruptions: Drill<VolumeStage> = {
     await runsWith("a wrong day, Ctrl-C and 'keep' change nothing", newer);
     const oneVolume = ["latest", "1", "/data"];
     await restore(130, oneVolume, { after: "restoring the volumes", keys: ctrlC });
-    context.check("what runs after Ctrl-C in a write", await context.stage.active("wiki"), []);
+    const others = (await context.stage.active("wiki")).filter(
+      (one) => !one.startsWith("restore-"),
+    );
+    context.check("what runs beside the Job after Ctrl-C in a write", others, []);
     await restore(0, oneVolume);
     context.check("after the next run", await context.stage.active("wiki"), ["backup", "wiki"]);
     const texts = ["data", "config"].map((claim) =>
@@ -114,6 +118,7 @@ export const drills = [
   isolation,
   damage,
   consistency,
+  onePass,
   stall,
   ...(options.soak ? [interruptions] : []),
 ];
@@ -130,4 +135,7 @@ export const longDrills = [
   stepsOfRepair,
   kindsOfDamage,
   ...sweeps,
+  afterLoss,
+  interruptedKeep,
+  mountPoint,
 ];

@@ -13,6 +13,10 @@ export type Fault = (line: string) => Answer | undefined;
 
 /** Stands before an S3 server, and fails the requests that a drill chooses. */
 export class FaultyProxy {
+  /** The bytes of all answers so far. */
+  public downloaded = 0;
+  /** Before each request. */
+  public delayMilliseconds = 0;
   #fault: Fault = () => undefined;
   readonly #unanswered: ServerResponse[] = [];
 
@@ -21,7 +25,11 @@ export class FaultyProxy {
     private readonly serverPort: number,
   ) {
     createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (incoming, response) => {
-      this.#answer(incoming, response);
+      if (this.delayMilliseconds === 0) this.#answer(incoming, response);
+      else
+        setTimeout(() => {
+          this.#answer(incoming, response);
+        }, this.delayMilliseconds);
     }).listen(port, "127.0.0.1");
   }
 
@@ -48,6 +56,7 @@ export class FaultyProxy {
     const target = { host: "127.0.0.1", port: this.serverPort, method, path, headers };
     const forwarded = request({ ...target, agent: false }, (result) => {
       response.writeHead(result.statusCode ?? 502, result.headers);
+      result.on("data", (chunk: Buffer) => (this.downloaded += chunk.length));
       if (answer === undefined) return void result.pipe(response);
       void result.toArray().then((chunks: Buffer[]) => {
         const body = Buffer.concat(chunks);

@@ -20,7 +20,7 @@ import type { VolumeStage } from "./stage";
 let runs = 0;
 
 /** Starts the last container of a pod beside the cluster, with another script and more variables. */
-function start(
+export function start(
   { stage }: Context,
   namespace: string,
   pod: JsonObject,
@@ -39,14 +39,18 @@ function start(
   return { child: startContainer(plan), logFile };
 }
 
-async function backUp(context: Context, app: string, variables: Readonly<Record<string, string>>) {
-  const cronJob = context.stage.objects.find(
+export function podOfCronJob({ stage }: Context, app: string, name: string): JsonObject {
+  const cronJob = stage.objects.find(
     ({ kind, metadata }) =>
       kind === "CronJob" &&
       textAt(metadata, "namespace") === app &&
-      textAt(metadata, "name") === "backup",
+      textAt(metadata, "name") === name,
   );
-  const pod = objectAt(cronJob, "spec", "jobTemplate", "spec", "template", "spec");
+  return objectAt(cronJob, "spec", "jobTemplate", "spec", "template", "spec");
+}
+
+async function backUp(context: Context, app: string, variables: Readonly<Record<string, string>>) {
+  const pod = podOfCronJob(context, app, "backup");
   const { child, logFile } = start(context, app, pod, backupScript(), variables);
   const [code] = (await once(child, "exit")) as [number];
   return { code, log: readFileSync(logFile, "utf8") };

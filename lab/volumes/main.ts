@@ -1,13 +1,14 @@
 import { podDirectory } from "../daemons/container";
 import { runInside } from "../daemons/inside";
 import { missingPrerequisites } from "../daemons/prerequisites";
-import { keepLogs, options, runDrills } from "../daemons/run";
+import { argumentOf, keepLogs, options, runDrills } from "../daemons/run";
 import { drills, longDrills, volumeNeeds } from "./drills";
 import { recordTo } from "./recorded";
+import { restoreTimes } from "./restoreTimes";
 import { VolumeStage } from "./stage";
 
 /*
- * `node start.js lab/volumes/main.ts [--long] [--seed <n>] [--only <part of a name>] [--logs <directory>] [--record <directory>]`:
+ * `node start.js lab/volumes/main.ts [--long] [--seed <n>] [--only <part of a name>] [--logs <directory>] [--record <directory>] [--bench <file>]`:
  * the drill of volume backups. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
@@ -15,7 +16,9 @@ runInside(
   __filename,
   () => missingPrerequisites(volumeNeeds),
   async () => {
-    const scenarios = process.argv.includes("--long") ? longDrills : drills;
+    const table = argumentOf("bench");
+    const usual = process.argv.includes("--long") ? longDrills : drills;
+    const scenarios = table === undefined ? usual : [restoreTimes(table)];
     const chosen = options.record === undefined ? scenarios : [recordTo(options.record)];
     const code = await runDrills(await VolumeStage.open(), chosen);
     keepLogs(podDirectory);

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { restoreScript } from "../../components/apps/backupScripts";
+import * as scripts from "../../components/apps/backupScripts";
 import { ApiError } from "../../components/kubernetes/connection";
-import { numberAt } from "../../config/json";
+import { type JsonObject, numberAt, objectAt } from "../../config/json";
 import { closeFakes, FakeCluster, fakeStackFile } from "../support/fakeCluster";
 import { backupCronJob, deployment, project, sections } from "./appProject";
 import { type BackupCluster, scriptOf, wiki } from "./backups/cluster";
@@ -10,6 +10,8 @@ import { type BackupCluster, scriptOf, wiki } from "./backups/cluster";
 /* The commands of applications in the wrong cluster, and with a connection that fails. */
 
 afterEach(closeFakes);
+
+const { restoreScript } = scripts;
 
 const [restore, copy] = [
   "app restore wiki --only volumes --replace",
@@ -207,11 +209,117 @@ describe("the Job that writes the volumes", () => {
     );
   });
 
-  it("is deleted after Ctrl-C", async () => {
-    const { jobs, runs } = await restored(({ interruption }) => {
-      interruption.abort();
-    });
-    expect([jobs(), runs()]).toEqual([[], false]);
+  /** Ctrl-C comes while the first command writes. `again` runs another command, whose Jobs end at once. */
+  async function interrupted(line: string) {
+    const own = await project();
+    const { cluster } = own;
+    const stop = new AbortController();
+    const snapshots = ["a1", "a2"].map((id, day) => ({
+      id,
+      time: `2026-01-0${day + 1}T03:00:00Z`,
+    }));
+    const answer = `${JSON.stringify(snapshots)}\nsnapshot b2 saved`;
+    cluster.run = (pod) => {
+      if (scriptOf(pod) === restoreScript) stop.abort();
+      return stop.signal.aborted ? undefined : answer;
+    };
+    const first = await own.hybrid(line, { interruption: stop.signal });
+    const [job = ""] = own.jobs();
+    const pod = job.replace("apis/batch", "api").replace("jobs", "pods");
+    const spec = objectAt(own.api.objects.get(job), "spec", "template");
+    own.api.set(pod, spec, { spec: { nodeName: "a" }, status: { phase: "Running" } });
+    const again = async (next: string, status: JsonObject = { succeeded: 1 }) => {
+      const steps: string[] = [];
+      cluster.run = (one) => {
+        const name = Object.entries(scripts).find(([, text]) => text === scriptOf(one))?.[0];
+        steps.push(name ?? "another");
+        return answer;
+      };
+      const onPause = (): void => {
+        if (own.api.objects.has(job)) own.api.set(job, { status });
+      };
+      const { code, output } = await own.hybrid(next, { onPause });
+      return {
+        code,
+        output,
+        steps: steps.filter((name) => !["listScript", "another"].includes(name)),
+      };
+    };
+    return { ...own, first, job, again };
+  }
+
+  it.each([" --replace", ""])(
+    "outlives Ctrl-C with '%s', and the plain command adopts it",
+    async (option) => {
+      const { first, job, jobs, runs, again } = await interrupted(
+        `app restore wiki --at a1${option}`,
+      );
+      expect([jobs(), runs()]).toEqual([[job], false]);
+      expect(first.output).toMatch(
+        /goes on in the cluster.*To end it: kubectl -n wiki delete job restore-/,
+      );
+      expect(first.output).toContain(`Fix: hybrid app restore wiki --at a1${option}\n`);
+      const { code, steps, output } = await again("app restore wiki");
+      expect([code, steps, jobs(), runs()]).toEqual([0, [], [], true]);
+      expect(output).toContain("still works: hybrid app restore wiki --at b2 --replace");
+    },
+  );
+
+  it("has no deadline, and is not taken for failed between its attempts", async () => {
+    const { api, job, again } = await interrupted(restore);
+    const spec = objectAt(api.objects.get(job), "spec");
+    expect([spec["activeDeadlineSeconds"], spec["backoffLimit"]]).toEqual([undefined, 3]);
+    api.set(job, { status: { failed: 1 } });
+    expect(await again(restore)).toMatchObject({ code: 0, steps: [] });
+  });
+
+  it("starts again if it has given up", async () => {
+    const { api, job, again } = await interrupted(restore);
+    api.set(job, { status: { conditions: [{ type: "Failed", status: "True" }] } });
+    expect(await again(restore)).toMatchObject({ code: 0, steps: ["restoreScript"] });
+  });
+
+  it("is ended for another backup, which saves no half-written files", async () => {
+    const { again, jobs } = await interrupted(restore);
+    const { code, steps } = await again(`${restore} --at a1`, {});
+    expect([code, steps, jobs()]).toEqual([0, ["verifyScript", "restoreScript"], []]);
+  });
+
+  it("is not adopted once the application has run", async () => {
+    const { api, job, again } = await interrupted(restore);
+    api.set(job, { status: { succeeded: 1 } });
+    api.set(deployment, { spec: { replicas: 1 } });
+    expect((await again(restore)).steps).toEqual(["verifyScript", "saveScript", "restoreScript"]);
+  });
+
+  it("shows bytes, rate and time left in a few lines a day", async () => {
+    const own = await project();
+    const { cluster, api } = own;
+    const { run } = cluster;
+    let [seconds, isWriting] = [0, false];
+    const line = (time: number): string =>
+      `[${Math.floor(time / 60)}:00] 1.00%  9 files/dirs ${time}.000 MiB, total 90 files/dirs 300.000 GiB\n`;
+    cluster.run = (pod) => {
+      isWriting = scriptOf(pod) === restoreScript;
+      return isWriting ? undefined : run(pod);
+    };
+    cluster.answer = ({ path: own }) => {
+      if (!isWriting || !own.endsWith("/log")) return undefined;
+      return line(seconds) + line(seconds + 60);
+    };
+    const onPause = (now: number): void => {
+      seconds = now - (now % 60);
+      const [job = ""] = own.jobs();
+      api.set(job.replace("apis/batch", "api").replace("jobs", "pods"), {
+        status: { phase: "Running" },
+      });
+      if (now > 86_400) api.set(job, { status: { succeeded: 1 } });
+    };
+    const { stdout } = await own.hybrid(restore, { onPause, pauseSeconds: 600 });
+    const shown =
+      stdout.match(/^ {2}[\d.]+ [MG]iB of 300.0 GiB, 8.4 Mbit\/s, \d+ \w+ left$/gm) ?? [];
+    expect(shown.length).toBeGreaterThan(40);
+    expect(shown.length).toBeLessThan(70);
   });
 });
 

@@ -39,17 +39,20 @@ async function prepareRestore(
   app: Application,
   template: Json,
   { owner, bucket }: OwnBucket,
-  { backup }: RestoreRequest,
+  { backup, isAfterLoss, isContinued }: RestoreRequest,
 ): Promise<PreparedRestore> {
   const variables = { BUCKET: bucket, SNAPSHOT: backup.id, SINCE: backup.time };
   const target = { template, variables };
-  await runStep(app, {
-    ...target,
-    title: `verifying the backup of the bucket ${bucket}`,
-    script: bucketVerifyScript,
-    fix: damageFix(owner),
-    givesUp: true,
-  });
+  if (!isAfterLoss && !isContinued)
+    await runStep(app, {
+      ...target,
+      verifies: true,
+      sizeBytes: backup.sizeBytes,
+      title: `verifying the backup of the bucket ${bucket}`,
+      script: bucketVerifyScript,
+      fix: damageFix(owner),
+      givesUp: true,
+    });
   return {
     compare: async () =>
       newerObjects(
@@ -69,10 +72,11 @@ async function prepareRestore(
         script: bucketSaveScript,
         fix: bucketFix,
       }),
-    write: async (replaces) => {
+    write: async (replaces, restoreId) => {
       await runStep(app, {
         template,
-        variables: { ...variables, OVERWRITE: replaces ? "always" : "never" },
+        writes: { targets: [`bucket/${bucket}`], restoreId },
+        variables: { ...variables, OVERWRITE: replaces && !isAfterLoss ? "always" : "never" },
         title: `restoring the bucket ${bucket}`,
         script: bucketRestoreScript,
         fix: "if the bucket is read-only, raise hybrid:buckets.sizeGiB, or hybrid:selfService.bucketGiB for a tenant",
@@ -98,6 +102,7 @@ export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boo
       await runStep(app(log), {
         template: await template(),
         title: isOnly ? "backing up the bucket" : "backing up the buckets",
+        isBackup: true,
         fix: bucketFix,
         givesUp: true,
       });

@@ -31,8 +31,10 @@ export interface RestoreRequest {
   readonly backup: Backup;
   /** `--volume`: a path or a claim. */
   readonly volume?: string | undefined;
-  /** The volume is new, and other restores wait for the end of this one. */
+  /** The target is empty, so the backup is not read first. `write` replaces no file or object that it finds there. */
   readonly isAfterLoss?: boolean;
+  /** An earlier command has verified this backup, and has begun to write it. */
+  readonly isContinued?: boolean;
   readonly log: Log;
 }
 
@@ -42,8 +44,13 @@ export interface PreparedRestore {
   readonly compare?: () => Promise<readonly string[]>;
   /** Saves the current data. @returns the value of `--at` that undoes the restore */
   readonly save: () => Promise<string>;
-  /** Can be repeated after a failure. @param replaces false: add only what is missing */
-  readonly write: (replaces: boolean) => Promise<void>;
+  /**
+   * Can be repeated after a failure, and adopts the Job of an interrupted command.
+   *
+   * @param replaces false: add only what is missing
+   * @param restoreId the same for all attempts of one restore. The Job of another restore is ended, and never adopted
+   */
+  readonly write: (replaces: boolean, restoreId?: string) => Promise<void>;
   /** Runs last, also after a failure or Ctrl-C. */
   readonly cleanUp?: () => Promise<void>;
 }

@@ -12,6 +12,8 @@ import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { claimNamesOf, controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
+import { endEarlierJobs, isWriter } from "../../stack/cluster/writingJobs";
+import { begunAnnotation, type BegunRestore, parseBegunRestore } from "./begunRestore";
 
 export interface WorkloadSelection {
   /** Only the workloads that mount one of these claims. By default, all workloads of the namespace. */
@@ -75,11 +77,35 @@ export class Workloads {
     );
   }
 
-  /** Returns when their pods have ended. A backup can run for days, so the others run until its end. */
-  public async stop(): Promise<void> {
+  /** The restore that has begun to write, unless one of its workloads has run since. */
+  public async begun(): Promise<BegunRestore | undefined> {
+    const marked = (await this.#workloads()).filter(isMarked);
+    const texts = marked.map((one) =>
+      replicasOf(one) > 0 ? "" : annotationOf(one, begunAnnotation),
+    );
+    return texts.includes("") ? undefined : parseBegunRestore(texts[0] ?? "");
+  }
+
+  /** Records a restore on the workloads that `stop` has stopped. */
+  public async begin(restore: BegunRestore): Promise<void> {
+    for (const one of (await this.#workloads()).filter(isMarked))
+      await this.#patch(one, 0, { [begunAnnotation]: JSON.stringify(restore) });
+  }
+
+  /**
+   * Returns when their pods have ended. A backup can run for days, so the others run until its end.
+   *
+   * @param adopts the Jobs of an earlier restore go on. By default, they are ended
+   */
+  public async stop(adopts = false): Promise<void> {
     await this.app.cluster.announce();
+    const { claims } = this.selection;
+    const isOwn = (target: string): boolean => claims?.includes(target) ?? true;
+    if (!adopts)
+      await endEarlierJobs(this.app, (job, targets) => isWriter(job) && targets.some(isOwn));
     const workloads = await this.#workloads();
-    const isInTheWay = (pod: JsonObject): boolean => this.#isInTheWay(pod, workloads);
+    const isInTheWay = (pod: JsonObject): boolean =>
+      !isWriter(pod) && this.#isInTheWay(pod, workloads);
     const running = workloads.filter((one) => replicasOf(one) > 0);
     const backups = running.filter(({ object }) => isVolumeBackup(object));
     await this.#stop(backups, (pod) => isOfBackup(pod) && isInTheWay(pod));
@@ -97,7 +123,7 @@ export class Workloads {
       if (!/^\d+$/.test(count)) continue;
       const pauses = Object.values(fluxPauses).filter((key) => keys.includes(key));
       const removed = Object.fromEntries(
-        [restoringAnnotation, ...pauses].map((key) => [key, null]),
+        [restoringAnnotation, begunAnnotation, ...pauses].map((key) => [key, null]),
       );
       const isBackup = isVolumeBackup(one.object);
       const isStopped = !isBackup && annotationOf(one, stoppedAnnotation) === "true";
@@ -121,6 +147,7 @@ export class Workloads {
         .filter((key) => annotationOf(one, key) === "");
       await this.#patch(one, 0, {
         [restoringAnnotation]: [replicasOf(one), ...pauses].join(" "),
+        [begunAnnotation]: null,
         ...Object.fromEntries(pauses.map((key) => [key, "disabled"])),
       });
     }

@@ -2,6 +2,7 @@ import {
   compareScript,
   restoreScript,
   saveScript,
+  testScript,
   verifyScript,
 } from "../../../components/apps/backupScripts";
 import { volumeName } from "../../../components/apps/names";
@@ -21,6 +22,7 @@ import type {
   RestoreRequest,
 } from "../data/holder";
 import { withScratchVolume } from "../data/scratchVolume";
+import { shortId } from "../data/text";
 import { refuseUnfinishedJob } from "../data/unfinishedJob";
 import { fetchOldSnapshot } from "../server/oldRepository";
 import { bucketFix, listSnapshots, saveSnapshot } from "./snapshots";
@@ -34,6 +36,7 @@ export async function backUpVolumes(app: Application): Promise<void> {
     title: "backing up the volumes",
     fix: bucketFix,
     template: await app.cronJob("backup"),
+    isBackup: true,
     givesUp: true,
   });
 }
@@ -79,21 +82,34 @@ export async function saveVolume(app: Application, claim: string): Promise<strin
 const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
   isOld ? fetchOldSnapshot(app, id) : id;
 
+/** For `restoreScript`. */
+export const writeVariables = (replaces: boolean, isAfterLoss = false) => ({
+  OVERWRITE: replaces ? "always" : "never",
+  ONLY_EMPTY: isAfterLoss ? "1" : "",
+});
+
+/** Follows another fix, for a volume that should have been empty. */
+export const filesFix = (owner: string, { id }: Backup): string =>
+  `. If it has other files, this saves them, and asks before it replaces them: hybrid app restore ${owner} --at ${shortId(id)}`;
+
 async function prepareRestore(
   app: Application,
-  { backup, volume, isAfterLoss }: RestoreRequest,
+  { backup, volume, isAfterLoss, isContinued }: RestoreRequest,
 ): Promise<PreparedRestore> {
   const template = await app.cronJob("restore");
   const claims = selectClaims(claimsOfCronJob(template), volume);
   const variables = { SNAPSHOT: await readableId(app, backup), CLAIMS: claims.join(" ") };
   const target = { template, claims, variables, ...(isAfterLoss && { givesUp: true as const }) };
-  await runStep(app, {
-    ...target,
-    claims: [],
-    title: "verifying the backup",
-    script: verifyScript,
-    fix: `if a download has failed, check the bucket; otherwise choose another --at from 'hybrid app backups ${app.name}', or one volume with --volume <path>`,
-  });
+  if (!isAfterLoss && !isContinued)
+    await runStep(app, {
+      ...target,
+      verifies: true,
+      givesUp: true,
+      sizeBytes: backup.sizeBytes,
+      title: "verifying the backup",
+      script: verifyScript,
+      fix: `if a download has failed, check the bucket; otherwise choose another --at from 'hybrid app backups ${app.name}', or one volume with --volume <path>`,
+    });
   return {
     compare: async () =>
       differencesIn(
@@ -106,13 +122,14 @@ async function prepareRestore(
         }),
       ),
     save: () => save(app, target),
-    write: async (replaces) => {
+    write: async (replaces, restoreId) => {
       await runStep(app, {
         ...target,
         title: "restoring the volumes",
         script: restoreScript,
-        variables: { ...variables, OVERWRITE: replaces ? "always" : "never" },
-        fix: "if a volume is full, enlarge it in the stack file",
+        writes: { targets: claims, restoreId },
+        variables: { ...variables, ...writeVariables(replaces, isAfterLoss) },
+        fix: `if a volume is full, enlarge it in the stack file${isAfterLoss ? filesFix(app.name, backup) : ""}`,
       });
     },
   };
@@ -140,9 +157,9 @@ async function test(app: Application, backup: Backup): Promise<void> {
       const lines = await runStep(app, {
         template: withClaim(template, scratch),
         claims: [claim],
-        variables: { SNAPSHOT: id, OVERWRITE: "always" },
+        variables: { SNAPSHOT: id, OVERWRITE: "always", REQUIRED: "1" },
         title: `restoring ${claim} into a scratch volume`,
-        script: `${restoreScript}\n${compareScript}`,
+        script: testScript,
         fix: `if the volume is newer than the backup, run 'hybrid backup ${app.name}'; otherwise ${bucketFix}`,
         results: differenceLine,
         givesUp: true,

@@ -1,7 +1,7 @@
-import { ageText, sizeText } from "../../backups/data/text";
+import { ageText } from "../../backups/data/text";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import type { ResticProgress } from "../../stack/cluster/resticProgress";
+import { progressText } from "../../stack/cluster/resticProgress";
 import {
   isOfOwner,
   type NodeStatus,
@@ -55,19 +55,6 @@ function serviceTables({ platform, applications }: Report): readonly string[] {
     ...(platform.length > 0 ? ["", "Platform", ...lines.slice(0, platform.length)] : []),
     ...(applications.length > 0 ? ["", "Applications", ...lines.slice(platform.length)] : []),
   ];
-}
-
-function progressText({
-  bytes,
-  totalBytes,
-  bytesPerSecond,
-  secondsLeft,
-}: Partial<ResticProgress>): string {
-  if (bytes === undefined) return "its log cannot be read";
-  const left = secondsLeft && ageText(secondsLeft + 59).replace("ago", "left");
-  const rate = bytesPerSecond && `${(bytesPerSecond / 125_000).toFixed(1)} Mbit/s`;
-  const done = sizeText(bytes) + (totalBytes ? ` of ${sizeText(totalBytes)}` : "");
-  return [done, rate, left].filter(Boolean).join(", ");
 }
 
 function runningSection({ platform, applications }: Report): readonly string[] {

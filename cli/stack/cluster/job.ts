@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { refusalCode } from "../../../components/backup/names";
 import { isNotFound } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { backupDeadlineSeconds } from "../../../config/backups/schedule";
 import {
   type Json,
   type JsonObject,
@@ -13,10 +13,21 @@ import {
   valueAt,
 } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { checksumOf } from "../../base/files/checksum";
 import { printable } from "../../base/terminal/printable";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Application } from "./application";
-import { conditionOf, controllerOf, isActive, nameOf, nodeNameOf } from "./objects";
+import {
+  claimNamesOf,
+  conditionOf,
+  controllerOf,
+  isActive,
+  isOfTenant,
+  nameOf,
+  nodeNameOf,
+} from "./objects";
+import { progressIn, progressText } from "./resticProgress";
+import { endEarlierJobs, hasGivenUp, isWriter, writesAnnotation } from "./writingJobs";
 
 /** One run of restic in the cluster. */
 export interface JobStep {
@@ -34,7 +45,35 @@ export interface JobStep {
   readonly results?: RegExp;
   /** It fails if its pod has not started after five minutes. By default it waits. */
   readonly givesUp?: true;
+  /** It waits for the running Jobs of its CronJob, and holds back the schedule. */
+  readonly isBackup?: true;
+  /** It reads a whole backup: on the node of the pod that mounts its claims, and without a deadline. The next command adopts its Job. */
+  readonly verifies?: true;
+  /**
+   * Its Job retries, has no deadline, and outlives the command. The next command adopts it, or ends it if it writes
+   * something else to one of the targets.
+   */
+  readonly writes?: {
+    /** Claims by their names, and other data as `<kind>/<name>`. */
+    readonly targets: readonly string[];
+    /** Tells its Job from that of an earlier restore of the same backup. */
+    readonly restoreId: string | undefined;
+  };
+  /** Of the backup that it reads, for the progress. */
+  readonly sizeBytes?: number | undefined;
 }
+
+/** restic itself repeats each request for 15 minutes. A complete Job waits a week for the next command. */
+const writerSpec = {
+  backoffLimit: 3,
+  ttlSecondsAfterFinished: 7 * 86_400,
+  podFailurePolicy: {
+    rules: [
+      { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
+      { action: "FailJob", onExitCodes: { operator: "In", values: [refusalCode] } },
+    ],
+  },
+};
 
 const startLimitSeconds = 300;
 /** How long the looks at a Job may fail. */
@@ -47,22 +86,44 @@ export const claimsOfCronJob = (template: Json): readonly string[] =>
     .filter((volume) => "persistentVolumeClaim" in volume)
     .map((volume) => textAt(volume, "name"));
 
+const podOf = ({ template }: JobStep): JsonObject => objectAt(jobSpec(template), "template");
+
+const isPlaced = (pod: Json): boolean => isActive(pod) && nodeNameOf(pod) !== "";
+
+/** The name of a Job that is adopted follows from what it does. New disks under the same names get another. */
+async function jobNameOf(app: Application, step: JobStep): Promise<string> {
+  const { template, script, variables, writes, verifies, claims } = step;
+  if (!writes && !verifies) return `${nameOf(template)}-${randomBytes(4).toString("hex")}`;
+  const disks = (await app.cluster.list(app.path("core", "persistentvolumeclaims")))
+    .filter((claim) => claimNamesOf(podOf(step)).includes(nameOf(claim)))
+    .map((claim) => textAt(claim, "metadata", "uid"));
+  const work = JSON.stringify([script, variables, writes, claims, disks]);
+  return `${nameOf(template)}-${checksumOf(work).slice(0, 8)}`;
+}
+
 /** A backup runs beside the pod that mounts the volumes. Without that pod, such a rule matches no node. */
-async function affinityOf(app: Application, { template }: JobStep): Promise<JsonObject> {
-  const affinity = objectAt(jobSpec(template), "template", "spec", "affinity");
+async function affinityOf(app: Application, step: JobStep): Promise<JsonObject> {
+  const affinity = objectAt(podOf(step), "spec", "affinity");
+  const isUser = (pod: Json): boolean =>
+    isPlaced(pod) && claimNamesOf(pod).some((claim) => claimNamesOf(podOf(step)).includes(claim));
+  const user = step.verifies && (await app.pods()).find(isUser);
+  if (user) {
+    const matchFields = [{ key: "metadata.name", operator: "In", values: [nodeNameOf(user)] }];
+    const required = { nodeSelectorTerms: [{ matchFields }] };
+    return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
+  }
   const { podAffinity, ...others } = affinity;
   const [term] = objectsAt(podAffinity, "requiredDuringSchedulingIgnoredDuringExecution");
   if (term === undefined) return affinity;
   const selector = Object.entries(objectAt(term, "labelSelector", "matchLabels"))
     .map(([key, value]) => `${key}=${templateText(value)}`)
     .join(",");
-  const isPlaced = (pod: Json): boolean => isActive(pod) && nodeNameOf(pod) !== "";
   return (await app.pods(selector)).some(isPlaced) ? affinity : others;
 }
 
 function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
   const { template, script, claims = claimsOfCronJob(template), variables = {} } = step;
-  const pod = objectAt(jobSpec(template), "template");
+  const pod = podOf(step);
   const unused = claimsOfCronJob(template).filter((claim) => !claims.includes(claim));
   const isUsed = (volume: Json): boolean => !unused.includes(textAt(volume, "name"));
   const values = { RESTIC_PROGRESS_FPS: "0.1", ...variables };
@@ -88,16 +149,19 @@ function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
   };
   const [name, uid] = [textAt(template, "metadata", "name"), textAt(template, "metadata", "uid")];
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true };
+  const { writes, verifies } = step;
+  const marks = writes ? { annotations: { [writesAnnotation]: writes.targets.join(" ") } } : {};
+  const { activeDeadlineSeconds: _deadline, ...unlimited } = jobSpec(template);
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: { name: jobName, ownerReferences: script === undefined ? [owner] : [] },
+    metadata: { name: jobName, ownerReferences: script === undefined ? [owner] : [], ...marks },
     spec: {
       // Kubernetes deletes the Job that has outlived its command.
       ...(script !== undefined && { ttlSecondsAfterFinished: 86_400 }),
-      ...jobSpec(template),
-      backoffLimit: 0,
-      template: { ...pod, spec },
+      ...(writes || verifies ? unlimited : jobSpec(template)),
+      ...(writes ? writerSpec : { backoffLimit: 0 }),
+      template: { metadata: { ...objectAt(pod, "metadata"), ...marks }, spec },
     },
   };
 }
@@ -125,6 +189,22 @@ export class JobGoesOnError extends Error {}
 
 class StartError extends Error {}
 
+/** Of restic, or of rclone. */
+const isProgress = (line: string): boolean => /^\[[\d:]+\] |%, .*, ETA /.test(line);
+
+/** Prints the progress in a log, ever more rarely: after three hours, every 30 minutes. */
+function progressPrinter({ wait, log }: Application, { sizeBytes }: JobStep) {
+  const start = wait.clock.milliseconds();
+  let [due, shown] = [start, ""];
+  return (lines: readonly string[]): void => {
+    const [now, last] = [wait.clock.milliseconds(), lines.findLast(isProgress) ?? shown];
+    if (now < due || last === shown) return;
+    [due, shown] = [now + Math.min(1_800_000, 10_000 + (now - start) / 6), last];
+    const progress = last.startsWith("[") && progressIn(lines.join("\n"), sizeBytes);
+    log(`  ${progress ? progressText(progress) : printable(last)}`);
+  };
+}
+
 /** Prints the log of a Job until its end. @returns the lines that match `results`, or the error of the step */
 async function watch(
   app: Application,
@@ -134,11 +214,16 @@ async function watch(
   const { cluster, wait } = app;
   const isResult = (line: string): boolean => step.results?.test(line) === true;
   const printed = new Set([""]);
+  const printProgress = progressPrinter(app, step);
   const running = new NotYet();
   const lookOnce = async () => {
     const job = await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) });
-    const [succeeded, failed] = ["succeeded", "failed"].map((key) => numberAt(job, "status", key));
-    const [pod] = await app.pods(`batch.kubernetes.io/job-name=${name}`);
+    const succeeded = numberAt(job, "status", "succeeded") > 0;
+    const failed = isWriter(job) ? hasGivenUp(job) : numberAt(job, "status", "failed") > 0;
+    const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
+    const [pod] = (await app.pods(`batch.kubernetes.io/job-name=${name}`)).toSorted((a, b) =>
+      createdAt(b).localeCompare(createdAt(a)),
+    );
     const path = app.path("core", `pods/${nameOf(pod)}/log`);
     // The log of a backup grows for days.
     const query = {
@@ -150,10 +235,11 @@ async function watch(
       return "";
     });
     const lines = log.split("\n").slice(0, -1);
-    for (const line of [obstacleOf(pod), ...lines]) {
+    for (const line of [obstacleOf(pod), ...lines.filter((one) => !isProgress(one))]) {
       if (!printed.has(line) && !isResult(line)) app.log(`  ${printable(line)}`);
       printed.add(line);
     }
+    if (!succeeded && !failed) printProgress(lines);
     if (succeeded) return lines.filter(isResult);
     if (failed)
       return new Error(`${app.name}: ${step.title} failed, see the log above. Fix: ${step.fix}`);
@@ -175,17 +261,23 @@ async function watch(
     },
     { what: `the pod of the Job ${name}`, seconds: Infinity },
   );
-  // The log shows the progress, and the Job has a deadline.
+  // The log shows the progress, and the Job ends if there is none.
   return early ?? wait.until(look, { what: step.title, seconds: Infinity, isSilent: true });
 }
 
 /**
- * Two backups at once would upload the same data, so this waits for the Jobs of the CronJob that run. It deletes one
- * whose pod has not started: that holds back the schedule, and may have an outdated template.
+ * Two backups at once would upload the same data, so a backup waits for the Jobs of its CronJob that run. A tenant's
+ * quota has room for one pod of a command, so its steps wait for a Job that writes. This deletes a Job whose pod has
+ * not started: that holds back the others, and may have an outdated template.
  */
 async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> {
+  const hasQuota = isOfTenant(podOf(step));
+  if (!step.isBackup && !hasQuota) return;
   for (const job of await app.cluster.list(app.path("batch", "jobs"))) {
-    if (textAt(controllerOf(job), "name") !== nameOf(step.template)) continue;
+    const isInTheWay = hasQuota
+      ? isWriter(job)
+      : textAt(controllerOf(job), "name") === nameOf(step.template);
+    if (!isInTheWay) continue;
     const name = nameOf(job);
     const pod =
       numberAt(job, "status", "active") > 0 &&
@@ -219,8 +311,19 @@ async function holdSchedule(app: Application, { template }: JobStep, job: Json):
   await app.cluster.patch(path, { status: { active: [active] } }).catch(() => undefined);
 }
 
+/** Ends the Jobs that are in the way of a step. @returns whether its own Job runs already, or is complete */
+async function adopts(app: Application, { writes }: JobStep, name: string): Promise<boolean> {
+  await endEarlierJobs(app, (job, targets) =>
+    nameOf(job) === name
+      ? hasGivenUp(job) || textAt(job, "metadata", "deletionTimestamp") !== ""
+      : targets.some((target) => writes?.targets.includes(target)),
+  );
+  return (await app.cluster.find(app.path("batch", `jobs/${name}`))) !== undefined;
+}
+
 /**
- * Runs a step to its end, and prints its log meanwhile. Ctrl-C ends its pod, and an error of the connection does not.
+ * Runs a step to its end, and prints its log meanwhile. Ctrl-C ends its pod, unless it writes. An error of the
+ * connection does not.
  *
  * @returns the lines that match `results`
  * @throws JobGoesOnError
@@ -230,35 +333,42 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   interruption.throwIfAborted();
   await app.cluster.announce();
   app.log(`${step.title} …`);
-  const isLong =
-    step.script === undefined &&
-    numberAt(jobSpec(step.template), "activeDeadlineSeconds") === backupDeadlineSeconds;
-  if (isLong) await awaitEarlierJobs(app, step);
   // Ctrl-C can come before the response that would have the name.
-  const name = `${nameOf(step.template)}-${randomBytes(4).toString("hex")}`;
+  const name = await jobNameOf(app, step);
+  const isAdoptable = step.writes !== undefined || step.verifies === true;
+  let isCreated = isAdoptable && (await adopts(app, step, name));
+  if (isCreated) app.log(`  continuing with the Job ${name} of an earlier command`);
+  else await awaitEarlierJobs(app, step);
   const job = jobOf(step, name, await affinityOf(app, step));
   const path = app.path("batch", `jobs/${name}`);
   const deleteJob = (): Promise<void> =>
     app.cluster.remove(path, { propagationPolicy: "Background" });
-  let isCreated = false;
-  const result = await app.cluster
-    .create(app.path("batch", "jobs"), job)
-    .then(async (created) => {
-      isCreated = true;
-      if (isLong) await holdSchedule(app, step, created);
-      return watch(app, step, name);
-    })
+  const create = async (): Promise<void> => {
+    if (isCreated) return;
+    const created = await app.cluster.create(app.path("batch", "jobs"), job);
+    isCreated = true;
+    if (step.isBackup) await holdSchedule(app, step, created);
+  };
+  const result = await create()
+    .then(() => watch(app, step, name))
     .catch(async (error: unknown) => {
       const kubectl = `kubectl -n ${app.name}`;
+      const state = `The Job ${name} ${isCreated ? "goes on" : "may run"}`;
+      const toContinue = `repeat the command, which continues with it. To end it: ${kubectl} delete job ${name}`;
       if (interruption.aborted) {
-        await deleteJob().catch(() => {
-          app.log(`the Job ${name} may go on. Fix: ${kubectl} delete job ${name}`);
-        });
+        if (step.writes) app.log(`${state} in the cluster. Fix: ${toContinue}`);
+        else
+          await deleteJob().catch(() => {
+            app.log(`the Job ${name} may go on. Fix: ${kubectl} delete job ${name}`);
+          });
         throw error;
       }
       if (isNotFound(error) || !(isCreated || isTransient(error))) throw error;
+      const fix = isAdoptable
+        ? toContinue
+        : `when '${kubectl} get job ${name}' shows that it has ended, repeat the command`;
       throw new JobGoesOnError(
-        `${app.name}: ${step.title}: ${messageOf(error)}\nThe Job ${name} ${isCreated ? "goes on" : "may run"}. Fix: when '${kubectl} get job ${name}' shows that it has ended, repeat the command`,
+        `${app.name}: ${step.title}: ${messageOf(error)}\n${state}. Fix: ${fix}`,
         { cause: error },
       );
     });

@@ -1,3 +1,5 @@
+import { ageText, sizeText } from "../../base/terminal/amounts";
+
 /** How far a run of restic is. It counts the bytes that it has processed, also those that need no transfer. */
 export interface ResticProgress {
   readonly bytes: number;
@@ -14,16 +16,33 @@ const linePattern = new RegExp(
   "gm",
 );
 
+/** Such as `[1:02:03] 5.00%  3 / 60 packs copied`. */
+const packsPattern = /^\[([\d:]{4,12})\] ([\d.]+)% +\d+ \/ \d+ packs/gm;
+
 const bytesOf = (number = "0", prefix = ""): number =>
   Math.round(Number(number) * 1_024 ** (["Ki", "Mi", "Gi", "Ti"].indexOf(prefix) + 1));
 
-/** Reads the end of a log. The rate is that of these lines. Undefined if none of them states a progress. */
-export function progressIn(log: string): ResticProgress | undefined {
-  const lines = [...log.matchAll(linePattern)].map(([, time = "", ...sizes]) => ({
-    seconds: time.split(":").reduce((sum, part) => sum * 60 + Number(part), 0),
-    bytes: bytesOf(sizes[0], sizes[1]),
-    totalBytes: bytesOf(sizes[2], sizes[3]),
-  }));
+const secondsOf = (time: string): number =>
+  time.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+
+/**
+ * Reads the end of a log. The rate is that of these lines. Undefined if none of them states a progress.
+ *
+ * @param sizeBytes of all data, for a run that counts only packs
+ */
+export function progressIn(log: string, sizeBytes = 0): ResticProgress | undefined {
+  const lines = [
+    ...[...log.matchAll(linePattern)].map(([, time = "", ...sizes]) => ({
+      seconds: secondsOf(time),
+      bytes: bytesOf(sizes[0], sizes[1]),
+      totalBytes: bytesOf(sizes[2], sizes[3]),
+    })),
+    ...[...(sizeBytes > 0 ? log : "").matchAll(packsPattern)].map(([, time = "", percent]) => ({
+      seconds: secondsOf(time),
+      bytes: Math.round((sizeBytes * Number(percent)) / 100),
+      totalBytes: sizeBytes,
+    })),
+  ];
   // One log can have several runs.
   const first = lines.findLast(({ seconds }, at) => seconds < (lines[at - 1]?.seconds ?? Infinity));
   const last = lines.at(-1);
@@ -36,4 +55,17 @@ export function progressIn(log: string): ResticProgress | undefined {
     ...(rate > 0 && { bytesPerSecond: rate }),
     ...(rate > 0 && totalBytes > bytes && { secondsLeft: Math.ceil((totalBytes - bytes) / rate) }),
   };
+}
+
+export function progressText({
+  bytes,
+  totalBytes,
+  bytesPerSecond,
+  secondsLeft,
+}: Partial<ResticProgress>): string {
+  if (bytes === undefined) return "its log cannot be read";
+  const left = secondsLeft && ageText(secondsLeft + 59).replace("ago", "left");
+  const rate = bytesPerSecond && `${(bytesPerSecond / 125_000).toFixed(1)} Mbit/s`;
+  const done = sizeText(bytes) + (totalBytes ? ` of ${sizeText(totalBytes)}` : "");
+  return [done, rate, left].filter(Boolean).join(", ");
 }

@@ -1,3 +1,4 @@
+import { downloads, readPacks } from "../reading";
 import { openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
 
 /*
@@ -72,7 +73,13 @@ save "$BUCKET"`;
 
 const inSnapshot = `"$SNAPSHOT:${bucketPath("$BUCKET")}"`;
 
-export const bucketVerifyScript = `restic dump --no-lock ${inSnapshot} / >/dev/null`;
+/** A bucket without objects has nothing to lose. Exit code 3: there is no such bucket. */
+export const bucketVerifyScript = `set -eu
+${useCopiedPrograms}
+${downloads}${readPacks}
+restic ls --no-lock ${inSnapshot} / >/dev/null
+rclone lsf --quiet --max-depth 1 "${remote}:$BUCKET" >/tmp/objects 2>/dev/null || [ $? = 3 ] || echo unknown >/tmp/objects
+[ ! -s /tmp/objects ] || read_packs`;
 
 /** Prints `newer <count>`, and the first objects that were written since `$SINCE`. Exit code 3: there is no such bucket. */
 export const bucketCompareScript = `${useCopiedPrograms}
@@ -82,12 +89,13 @@ echo "newer $(wc -l </tmp/newer)"
 head -n 10 /tmp/newer | sed 's/^/object /'`;
 
 export const bucketTestScript = `set -eu
-${staging}
+${downloads}${staging}
 bucket=$BUCKET
 clear
-restic restore --no-lock --verify ${inSnapshot} --target ${directory}`;
+download restore --verify ${inSnapshot} --target ${directory}`;
 
 /** Adds the missing objects. With OVERWRITE=always, makes the bucket identical to the snapshot. */
 export const bucketRestoreScript = `${bucketTestScript}
+${createsBucket}
 if [ "$OVERWRITE" = always ]; then set -- sync --ignore-times; else set -- copy --ignore-existing; fi
 ${transfer("upload", `"$@" --s3-no-check-bucket --name-transform file,trimsuffix=${fileSuffix} ${directory} "${remote}:$bucket"`)}`;

@@ -1,4 +1,5 @@
 import { volumeDirectory } from "../../apps/backupScripts";
+import { restoreMarker } from "../names";
 import { openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
 
 /* Scripts for the pods in the namespace of a claim. `$NAME` is the claim, or the cluster of CloudNativePG. */
@@ -20,7 +21,7 @@ if [ -n "\${FINDS_USER:-}" ]; then
 fi
 ${openSeries}
 add_volume ${volume}
-${takeSeriesSnapshot} --exclude ${volume}/lost+found ${volume} || {
+${takeSeriesSnapshot} --exclude ${volume}/lost+found --exclude ${volume}/${restoreMarker} ${volume} || {
   code=$?
   [ $code != 3 ] || echo "The backup lacks files that the user $(id -u) cannot read. Fix: make them readable for the group of fsGroup"
   exit $code

@@ -133,7 +133,8 @@ export class BackupCluster {
     if (result === undefined) return;
     this.#logs.set(`${pod}/log`, `${result instanceof Error ? result.message : result}\n`);
     this.api.set(pod, { status: { phase } });
-    this.api.set(path, { status: { [count]: 1 } });
+    const conditions = [{ type: phase === "Failed" ? phase : "Complete", status: "True" }];
+    this.api.set(path, { status: { [count]: 1, conditions } });
   }
 }
 

@@ -200,7 +200,7 @@ describe("hybrid app restore", () => {
       "clean bucket",
       "clean database",
     ]);
-    expect(cluster.api.changes.filter((one) => one === "PATCH deployments/wiki")).toHaveLength(2);
+    expect(cluster.api.changes.filter((one) => one === "PATCH deployments/wiki")).toHaveLength(3);
     expect(output).toContain(
       "To undo the restore: hybrid app restore wiki --at 5aved000 --replace --all\n",
     );
@@ -284,10 +284,13 @@ describe("hybrid app restore", () => {
     expect([replicas, steps.at(-1)]).toEqual([0, "clean database, stopped"]);
     expect(output).toContain(`Fix: hybrid app restore ${name} --at ${id} --replace --all`);
     expect(
-      (await restored({ name, cluster, options: all, failing: "save database" })).replicas,
+      (await restored({ name, cluster, options: all, failing: "write bucket" })).replicas,
     ).toBe(0);
     const last = await restored({ name, cluster, options: all });
-    expect(last.replicas).toBe(count);
+    expect([last.replicas, last.steps.filter((one) => one.startsWith("save"))]).toEqual([
+      count,
+      [],
+    ]);
     expect([output, last.output].map((text) => text.includes("To undo the restore"))).toEqual([
       true,
       false,

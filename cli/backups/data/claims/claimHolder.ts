@@ -1,6 +1,7 @@
 import {
   compareScript,
   restoreScript,
+  testScript,
   verifyScript,
 } from "../../../../components/apps/backupScripts";
 import { type ClaimAccess, claimPod, nobody } from "../../../../components/backup/claims/pods";
@@ -9,11 +10,19 @@ import {
   claimPath,
   listGroupsScript,
 } from "../../../../components/backup/claims/podScripts";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../../config/json";
+import {
+  type Json,
+  type JsonObject,
+  mergeJson,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../../config/json";
 import { runStep } from "../../../stack/cluster/job";
 import { claimNamesOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
-import { differenceLine, differencesIn } from "../../volumes/volumes";
+import { differenceLine, differencesIn, filesFix, writeVariables } from "../../volumes/volumes";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
 import { withScratchVolume } from "../scratchVolume";
 import { regularOf } from "../selection";
@@ -111,19 +120,36 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     backup,
     log,
     isAfterLoss = false,
+    isContinued,
   }: RestoreRequest): Promise<PreparedRestore> {
     const app = jobs.app(log);
-    const isNew = textAt(await existingClaim(log), "status", "phase") !== "Bound" || isAfterLoss;
-    const variables = { SNAPSHOT: backup.id, CLAIMS: name };
-    const lines = await runStep(app, {
-      template: unmounted,
-      variables,
-      title: `verifying the backup of ${name}`,
-      script: `${verifyScript}\n${listGroupsScript}`,
-      fix: anotherBackup,
-      results: /^group \d{1,9}$/,
-      givesUp: true,
+    const claim = await existingClaim(log);
+    const isNew = textAt(claim, "status", "phase") !== "Bound" || isAfterLoss;
+    const verifies = !isNew && !isContinued;
+    const variables = { SNAPSHOT: backup.id, REQUIRED: "1" };
+    const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
+    const isExclusive = [valueAt(claim, "spec", "accessModes")].flat().includes("ReadWriteOncePod");
+    // For `fsGroup`, the kubelet would change the files.
+    const reader = jobs.template(claimPod(found, { isRoot }), {
+      securityContext: objectAt(
+        mergeJson(securityContext, { fsGroup: null, fsGroupChangePolicy: null }),
+      ),
+      tolerations: await tolerationsOf(jobs, log),
     });
+    const lines =
+      isRoot && !verifies
+        ? []
+        : await runStep(app, {
+            template: verifies && !isExclusive ? reader : unmounted,
+            variables: { ...variables, CLAIMS: verifies ? name : "" },
+            title: `${verifies ? "verifying" : "looking at"} the backup of ${name}`,
+            script: `${verifyScript}\n${listGroupsScript}`,
+            fix: anotherBackup,
+            results: /^group \d{1,9}$/,
+            givesUp: true,
+            verifies: true,
+            sizeBytes: backup.sizeBytes,
+          });
     const groups = lines.map((line) => Number(line.split(" ")[1]));
     const template = await writable(log, isNew, { groups });
     const target = { template, variables, givesUp: true } as const;
@@ -147,13 +173,14 @@ export function claimHolder(jobs: ClaimJobs): Holder {
           script: claimBackupScript,
           fix: bucketFix,
         }),
-      write: async (replaces) => {
+      write: async (replaces, restoreId) => {
         await runStep(app, {
           ...target,
-          variables: { ...variables, OVERWRITE: replaces ? "always" : "never" },
+          writes: { targets: [name], restoreId },
+          variables: { ...variables, ...writeVariables(replaces, isAfterLoss) },
           title: `restoring ${name}`,
           script: restoreScript,
-          fix: "if the volume is full, enlarge its claim",
+          fix: `if the volume is full, enlarge its claim${isAfterLoss ? `${filesFix(namespace, backup)} --volume ${name}` : ""}`,
         });
       },
     };
@@ -165,9 +192,9 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     await withScratchVolume(jobs.app(log), request, async (claimName) => {
       const lines = await runStep(jobs.app(log), {
         template: await writable(log, true, { claimName }),
-        variables: { SNAPSHOT: backup.id, OVERWRITE: "always" },
+        variables: { SNAPSHOT: backup.id, OVERWRITE: "always", REQUIRED: "1" },
         title: `restoring ${name} into a scratch volume`,
-        script: `${restoreScript}\n${compareScript}`,
+        script: testScript,
         fix: anotherBackup,
         results: differenceLine,
         givesUp: true,

@@ -19,7 +19,11 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
   const { found } = jobs;
   const { namespace, name } = found;
 
-  async function verified(backup: Backup, log: Log): Promise<Omit<JobStep, "title" | "fix">> {
+  async function verified(
+    backup: Backup,
+    log: Log,
+    skips = false,
+  ): Promise<Omit<JobStep, "title" | "fix">> {
     const pods = await jobs.app(log).pods(`${databaseLabel}=${name}`);
     const instance = pods
       .filter(isActive)
@@ -32,6 +36,7 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
     }
     const template = jobs.template(databasePod(found, textAt(instance, "image")));
     const target = { template, variables: { SNAPSHOT: backup.id }, givesUp: true } as const;
+    if (skips) return target;
     await runStep(jobs.app(log), {
       ...target,
       title: `verifying the dump of ${name}`,
@@ -54,8 +59,8 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
     test: async (backup, log) => {
       await verified(backup, log);
     },
-    prepareRestore: async ({ backup, log }) => {
-      const target = await verified(backup, log);
+    prepareRestore: async ({ backup, log, isAfterLoss = false, isContinued = false }) => {
+      const target = await verified(backup, log, isAfterLoss || isContinued);
       return {
         save: () =>
           saveForUndo(jobs.app(log), "database", {
@@ -64,9 +69,10 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
             script: databaseBackupScript,
             fix: bucketFix,
           }),
-        write: async () => {
+        write: async (_replaces, restoreId) => {
           await runStep(jobs.app(log), {
             ...target,
+            writes: { targets: [`database/${name}`], restoreId },
             title: `restoring ${name}`,
             script: databaseRestoreScript,
             fix: "the database is unchanged. Its volume needs room for the old rows and the restored ones: raise its sizeGiB",

@@ -12,7 +12,7 @@ export interface Wish {
   readonly all: boolean;
   /** Kinds and names. */
   readonly only: readonly string[];
-  readonly volume: string | undefined;
+  readonly volume?: string | undefined;
 }
 
 interface Part {
@@ -25,6 +25,8 @@ export interface RestoreChoice {
   readonly parts: readonly Part[];
   /** The options that select the same parts again. */
   readonly flags: string;
+  /** The values of `--only` that do so. */
+  readonly only: readonly string[];
   /** What a script has not asked for. */
   readonly omitted: readonly Holder[];
 }
@@ -153,5 +155,6 @@ export async function choose(
     parts.push({ holder, backup });
   }
   if (parts.length === 0) throw new Error("cancelled; nothing was changed");
-  return { parts, flags: flagsOf(all, parts, wish), omitted };
+  const only = parts.map(({ holder }) => exactWord(holder, all));
+  return { parts, flags: flagsOf(all, parts, wish), only, omitted };
 }

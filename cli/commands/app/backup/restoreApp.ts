@@ -117,7 +117,11 @@ async function restore(
   } = invocation;
   const log = terminal.print;
   const app = new Application(invocation, name, log);
-  const { at = "latest", all, only, volume } = options;
+  const { all } = options;
+  const begun = await new Workloads(app).begun();
+  // The command that `hybrid status` names continues an unfinished restore.
+  const isPlain = !all && (options.at ?? options.only[0] ?? options.volume) === undefined;
+  const { at = "latest", only, volume } = (isPlain ? begun?.wish : undefined) ?? options;
   const hasVolumes = (await appsWithBackups(app, name)).length > 0;
   const own = hasVolumes ? [volumeHolder(app, name)] : [];
   const needsNoOthers = hasVolumes && (volume !== undefined || only.join() === "volumes");
@@ -147,6 +151,7 @@ async function restore(
     name,
     choice,
     volume,
+    begun,
     users: usersOf(app, hasVolumes, choice),
     isConfirmed: options.replace,
     confirmsReplacement: () => confirmsReplacement(terminal),

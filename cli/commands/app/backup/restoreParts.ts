@@ -1,4 +1,5 @@
 import { messageOf } from "../../../../config/messageOf";
+import type { BegunRestore } from "../../../backups/data/begunRestore";
 import type { Log, PreparedRestore } from "../../../backups/data/holder";
 import { shortId, titleOf } from "../../../backups/data/text";
 import type { Workloads } from "../../../backups/data/workloads";
@@ -17,50 +18,80 @@ interface Restore {
   readonly confirmsReplacement: () => Promise<boolean>;
   /** Given if a copy has left the files incomplete. From the first write on, that is the restore's doing. */
   readonly forgetCopy?: () => Promise<void>;
+  /** The restore that an earlier command has left unfinished. */
+  readonly begun: BegunRestore | undefined;
   readonly log: Log;
   readonly interruption: AbortSignal;
 }
 
-const commandOf = ({ command, choice }: Restore, at: string): string =>
-  `${command} --at ${shortId(at)} --replace${choice.flags}`;
+const commandOf = ({ command, choice }: Restore, at: string, replaces = true): string =>
+  `${command} --at ${shortId(at)}${replaces ? " --replace" : ""}${choice.flags}`;
 
-/** Everything between the stop and the first write. @returns whether to replace what differs */
+const wishOf = ({ choice, volume }: Restore): BegunRestore["wish"] => ({
+  at: choice.parts[0]?.backup.id ?? "",
+  ...(volume === undefined ? { only: choice.only } : { only: [], volume }),
+});
+
+/** The unfinished restore, if it has saved the same parts. What they hold now is half written, and no undo. */
+function earlierOf(restore: Restore): BegunRestore | undefined {
+  const { begun, forgetCopy } = restore;
+  const partsOf = ({ only, volume }: BegunRestore["wish"]): string => [volume, ...only].join();
+  return begun && !forgetCopy && partsOf(begun.wish) === partsOf(wishOf(restore))
+    ? begun
+    : undefined;
+}
+
+const timeOf = ({ choice }: Restore): string => choice.parts[0]?.backup.time ?? "";
+
+const continues = (restore: Restore): boolean => earlierOf(restore)?.time === timeOf(restore);
+
+/** @returns whether to replace what differs */
+async function decide(restore: Restore, prepared: readonly PreparedRestore[]): Promise<boolean> {
+  const { isConfirmed, log } = restore;
+  if (isConfirmed || continues(restore)) return isConfirmed || restore.begun?.replaces === true;
+  const differences: string[] = [];
+  for (const { compare } of prepared) differences.push(...((await compare?.()) ?? []));
+  if (differences.length === 0) return false;
+  for (const line of differences) log(line);
+  if (prepared.some(({ compare }) => compare === undefined))
+    log("The database is set back in any case, so files that are kept may not match it.");
+  const replaces = await restore.confirmsReplacement();
+  if (!replaces) log("Files that exist are kept. --replace replaces them.");
+  return replaces;
+}
+
+/** Everything between the stop and the first write. */
 async function save(
   restore: Restore,
   prepared: readonly PreparedRestore[],
   isRepeated: boolean,
-): Promise<boolean> {
-  const { isConfirmed, log } = restore;
-  for (const users of restore.users) await users.stop();
-  const differences: string[] = [];
-  for (const { compare } of isConfirmed ? [] : prepared)
-    differences.push(...((await compare?.()) ?? []));
-  for (const line of differences) log(line);
-  const asks = differences.length > 0;
-  if (asks && prepared.some(({ compare }) => compare === undefined))
-    log("The database is set back in any case, so files that are kept may not match it.");
-  const replaces = asks ? await restore.confirmsReplacement() : isConfirmed;
-  if (asks && !replaces) log("Files that exist are kept. --replace replaces them.");
+): Promise<BegunRestore> {
+  const earlier = earlierOf(restore);
+  for (const users of restore.users) await users.stop(continues(restore));
+  const replaces = await decide(restore, prepared);
   const saved: string[] = [];
-  for (const part of prepared) saved.push(await part.save());
+  for (const part of earlier ? [] : prepared) saved.push(await part.save());
   restore.interruption.throwIfAborted();
   // The other parts follow the time of the first part.
-  const undo = commandOf(restore, saved[0] ?? "");
-  log(
+  const undo = earlier?.undo ?? saved[0] ?? "";
+  restore.log(
     isRepeated
-      ? `An earlier ${restore.forgetCopy ? "copy" : "restore"} has not finished. The undo that it has printed still works. To return to the data as it is now: ${undo}`
-      : `To undo the restore: ${undo}`,
+      ? `An earlier ${restore.forgetCopy ? "copy" : "restore"} has not finished. The undo that it has printed still works${earlier ? "" : ". To return to the data as it is now"}: ${commandOf(restore, undo)}`
+      : `To undo the restore: ${commandOf(restore, undo)}`,
   );
-  return replaces;
+  const begun = { wish: wishOf(restore), time: timeOf(restore), replaces, undo };
+  for (const users of restore.users) await users.begin(begun);
+  return begun;
 }
 
 async function write(restore: Restore, prepared: readonly PreparedRestore[]): Promise<void> {
-  const { name, choice, users, log } = restore;
+  const { name, users, log } = restore;
   const wereRunning = await Promise.all(users.map((one) => one.isRunning()));
+  let replaces = restore.isConfirmed;
   const staysStopped =
     (why: string) =>
     (error: unknown): never => {
-      const again = commandOf(restore, choice.parts[0]?.backup.id ?? "");
+      const again = commandOf(restore, wishOf(restore).at, replaces);
       log(`${name} stays stopped, because ${why}. Fix: ${again}`);
       throw error;
     };
@@ -68,7 +99,7 @@ async function write(restore: Restore, prepared: readonly PreparedRestore[]): Pr
     for (const one of all)
       await one.start().catch(staysStopped(`its start has failed; its data is ${state}`));
   };
-  const replaces = await save(restore, prepared, wereRunning.includes(false)).catch(
+  const begun = await save(restore, prepared, wereRunning.includes(false)).catch(
     async (error: unknown) => {
       // The first error is the cause.
       await start(
@@ -78,10 +109,11 @@ async function write(restore: Restore, prepared: readonly PreparedRestore[]): Pr
       throw error;
     },
   );
+  ({ replaces } = begun);
   await restore.forgetCopy?.();
   for (const part of prepared)
     await part
-      .write(replaces || part.compare === undefined)
+      .write(replaces || part.compare === undefined, begun.undo)
       .catch(staysStopped("its data may be incomplete"));
   await start(users, "restored");
 }
@@ -96,7 +128,7 @@ export async function restoreParts(restore: Restore): Promise<void> {
   try {
     for (const { holder, backup } of choice.parts) {
       const part = await holder
-        .prepareRestore?.({ backup, volume, log })
+        .prepareRestore?.({ backup, volume, log, isContinued: continues(restore) })
         .catch((error: unknown) => {
           if (interruption.aborted) throw error;
           const others = choice.parts.length > 1 ? " --only restores the other parts." : "";

@@ -118,7 +118,7 @@ export class NamespaceRestore {
             `${title}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
           ]);
         }
-        await prepared.write(!isShared).catch(explain);
+        await prepared.write(!isShared, this.record.recovery.id).catch(explain);
       } finally {
         await prepared.cleanUp?.();
       }

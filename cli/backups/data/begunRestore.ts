@@ -1,0 +1,29 @@
+import { z } from "zod";
+
+/** On the workloads that `hybrid app restore` has stopped, from its first write until they start again. */
+export const begunAnnotation = "hybrid.cluster/restore";
+
+const schema = z.object({
+  /** The options that select the same backups. */
+  wish: z.object({
+    at: z.string(),
+    only: z.array(z.string()).readonly(),
+    volume: z.string().optional(),
+  }),
+  /** Of the backup of the first part. Its id changes if it is from an earlier release. */
+  time: z.string(),
+  replaces: z.boolean(),
+  /** The value of `--at` with the former data. */
+  undo: z.string().regex(/^[\w:.+-]+$/),
+});
+
+/** What the next command needs to continue a restore. */
+export type BegunRestore = z.infer<typeof schema>;
+
+export function parseBegunRestore(text: string): BegunRestore | undefined {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

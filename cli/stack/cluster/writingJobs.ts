@@ -1,0 +1,39 @@
+import { backupLabel } from "../../../components/backup/names";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
+import type { Application } from "./application";
+import { claimNamesOf, conditionOf, controllerOf, nameOf } from "./objects";
+import { waitUntilGone } from "./waits";
+
+/* The Jobs of restores, which outlive their command. */
+
+/** On a Job that writes, and on its pods: its targets. */
+export const writesAnnotation = "hybrid.cluster/writes";
+
+export const isWriter = (jobOrPod: Json): boolean =>
+  textAt(jobOrPod, "metadata", "annotations", writesAnnotation) !== "";
+
+/** Whether a Job has used up its attempts. */
+export const hasGivenUp = (job: Json): boolean =>
+  textAt(conditionOf(job, "Failed"), "status") === "True";
+
+/** A Job of 0.4.0 names no targets, and can write to each claim that it mounts. */
+function targetsOf(job: Json): readonly string[] {
+  if (isWriter(job)) return textAt(job, "metadata", "annotations", writesAnnotation).split(" ");
+  const pod = objectAt(job, "spec", "template");
+  const isOwn = Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
+  return isOwn && controllerOf(job) === undefined ? claimNamesOf(pod) : [];
+}
+
+/** Deletes the chosen Jobs of earlier commands, and waits for the end of their pods. */
+export async function endEarlierJobs(
+  app: Application,
+  isChosen: (job: JsonObject, targets: readonly string[]) => boolean,
+): Promise<void> {
+  for (const job of await app.cluster.list(app.path("batch", "jobs"))) {
+    if (!isChosen(job, targetsOf(job))) continue;
+    const path = app.path("batch", `jobs/${nameOf(job)}`);
+    app.log(`  ending the Job ${nameOf(job)} of an earlier command`);
+    await app.cluster.remove(path, { propagationPolicy: "Foreground" });
+    await waitUntilGone(app, path, "its pod has not ended, perhaps on a node that is down");
+  }
+}

@@ -1,0 +1,136 @@
+import { bucketHolder } from "../../../cli/backups/data/bucketHolder";
+import { claimHolder } from "../../../cli/backups/data/claims/claimHolder";
+import { dumpHolder } from "../../../cli/backups/data/claims/dumpHolder";
+import { ClaimJobs } from "../../../cli/backups/data/claims/jobs";
+import type { Holder, RestoreRequest } from "../../../cli/backups/data/holder";
+import { volumeHolder } from "../../../cli/backups/volumes/volumes";
+import { isWriter, writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
+import { claimClientName } from "../../../components/backup/claims/pods";
+import { backupLabel } from "../../../components/backup/names";
+import { bucketJobName } from "../../../config/backups/buckets";
+import { databaseLabel } from "../../../config/backups/claims";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { tenantLabel } from "../../../config/tenantLabel";
+import { closeFakes } from "../../support/fakeCluster";
+import { backupAt, BackupCluster, bucket, wiki } from "./cluster";
+
+/* The Jobs that each kind of data starts for a restore. The drill `volumes` runs the scripts. */
+
+afterEach(closeFakes);
+
+const [core, batch] = ["/api/v1/namespaces/wiki", "/apis/batch/v1/namespaces/wiki"];
+const snapshots = JSON.stringify([{ id: "a1", time: "2024-12-01", tags: ["user=0"] }]);
+const kinds = ["volumes", "claim", "dump", "bucket"] as const;
+
+async function holderOf(kind: (typeof kinds)[number]) {
+  const cluster = await BackupCluster.start({ appBackups: bucket, apps: [wiki] });
+  const { api } = cluster;
+  const context = cluster.context();
+  api.set(`${core}/secrets/${claimClientName}`, {});
+  api.set(`${core}/persistentvolumeclaims/data`, {
+    metadata: { uid: "1" },
+    status: { phase: "Bound" },
+  });
+  api.set(`${core}/pods/user`, {
+    metadata: { labels: { [databaseLabel]: "data" } },
+    spec: {
+      nodeName: "home-0",
+      containers: [{ name: "postgres" }],
+      volumes: [{ persistentVolumeClaim: { claimName: "data" } }],
+    },
+  });
+  api.set(`${batch}/cronjobs/${bucketJobName("wiki")}`, {
+    spec: objectAt(api.objects.get(`${batch}/cronjobs/restore`), "spec"),
+  });
+  const found = {
+    kind: "volumes",
+    namespace: "wiki",
+    name: "data",
+    site: "home",
+    isBackedUp: true,
+  } as const;
+  const jobs = new ClaimJobs(context, found, { metadata: { labels: { [tenantLabel]: "wiki" } } });
+  const holders: Readonly<Record<typeof kind, Holder>> = {
+    volumes: volumeHolder(context, "wiki"),
+    claim: claimHolder(jobs),
+    dump: dumpHolder(jobs),
+    bucket: bucketHolder(context, { owner: "wiki", bucket: "files", namespace: "wiki" }, true),
+  };
+  const created: JsonObject[] = [];
+  cluster.run = () => snapshots;
+  cluster.afterChange = ({ method, body }) => {
+    if (method === "POST" && !JSON.stringify(body).includes("restic snapshots"))
+      created.push(objectAt(body));
+  };
+  const restore = async (
+    request: Partial<RestoreRequest>,
+    restoreId?: string,
+  ): Promise<readonly JsonObject[]> => {
+    const prepared = await holders[kind].prepareRestore?.({
+      backup: backupAt("a1", "01T03:13"),
+      log: jest.fn(),
+      ...request,
+    });
+    await prepared?.write(true, restoreId);
+    return created.splice(0);
+  };
+  return { cluster, restore };
+}
+
+const names = (jobs: readonly JsonObject[]): readonly string[] =>
+  jobs.map((job) => textAt(job, "metadata", "name"));
+
+it.each(kinds)(
+  "%s: is read first only over existing data, and a Job belongs to one restore",
+  async (kind) => {
+    const { restore } = await holderOf(kind);
+    expect((await restore({})).map(isWriter)).toEqual([false, true]);
+    const first = await restore({ isAfterLoss: true }, "one");
+    expect(first.map(isWriter)).toEqual([true]);
+    expect(names(await restore({ isAfterLoss: true }, "one"))).toEqual(names(first));
+    expect(names(await restore({ isAfterLoss: true }, "two"))).not.toEqual(names(first));
+  },
+);
+
+it.each(["volumes", "claim"] as const)(
+  "%s: is verified beside its user, and a new disk gets another Job",
+  async (kind) => {
+    const { cluster, restore } = await holderOf(kind);
+    const jobs = await restore({});
+    expect(JSON.stringify(objectAt(jobs[0], "spec", "template", "spec", "affinity"))).toContain(
+      "home-0",
+    );
+    cluster.api.set(`${core}/persistentvolumeclaims/data`, { metadata: { uid: "2" } });
+    expect(names(await restore({}))[1]).not.toBe(names(jobs)[1]);
+  },
+);
+
+it("replaces no object of a bucket after a loss", async () => {
+  const [job] = await (await holderOf("bucket")).restore({ isAfterLoss: true });
+  const [container] = objectsAt(job, "spec", "template", "spec", "containers");
+  expect(objectsAt(container, "env")).toContainEqual({ name: "OVERWRITE", value: "never" });
+});
+
+it("ends the Jobs that write to its volume, also one of 0.4.0, and no other", async () => {
+  const { cluster, restore } = await holderOf("volumes");
+  const template = {
+    metadata: { labels: backupLabel },
+    spec: { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] },
+  };
+  for (const target of ["data", "other"])
+    cluster.api.set(`${batch}/jobs/${target}`, {
+      metadata: { annotations: { [writesAnnotation]: target } },
+    });
+  cluster.api.set(`${batch}/jobs/old`, { spec: { template } });
+  cluster.api.set(`${batch}/jobs/nightly`, {
+    metadata: { ownerReferences: [{ controller: true }] },
+    spec: { template },
+  });
+  const [name] = names(await restore({ isAfterLoss: true }));
+  expect(cluster.api.changes).toEqual([
+    "DELETE jobs/data",
+    "DELETE jobs/old",
+    `POST jobs/${name}`,
+    `DELETE jobs/${name}`,
+  ]);
+});
