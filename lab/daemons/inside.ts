@@ -18,11 +18,14 @@ export const isInside = (): boolean => process.argv.includes(insideMarker);
  * and the files below /run, which is empty at first.
  *
  * The process exits with the code that `work` returns, or with 3 if a prerequisite is missing.
+ *
+ * @param reapsOrphans makes a shell the first process, so that the children of a killed program do not stay as zombies
  */
 export function runInside(
   file: string,
   missingPrerequisites: () => readonly string[],
   work: () => Promise<number>,
+  { reapsOrphans = false } = {},
 ): void {
   if (isInside()) {
     void work().then(
@@ -40,12 +43,13 @@ export function runInside(
     process.exitCode = cannotRun;
     return;
   }
-  enter(file);
+  enter(file, reapsOrphans);
 }
 
-function enter(file: string): void {
+function enter(file: string, reapsOrphans: boolean): void {
   const [command = "", ...args] = unshare(process.getuid?.() === 0);
-  const prepare = 'mount -t tmpfs tmpfs /run && mkdir /run/netns && ip link set lo up && exec "$@"';
+  const start = reapsOrphans ? '"$@"; exit $?' : 'exec "$@"';
+  const prepare = `mount -t tmpfs tmpfs /run && mkdir /run/netns && ip link set lo up && ${start}`;
   const again = [
     process.execPath,
     ...program(path.relative(root, file)),

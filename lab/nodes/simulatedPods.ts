@@ -92,8 +92,12 @@ async function end(client: ApiClient, pod: ApiObject): Promise<void> {
   await client.delete(referenceTo(pod), { isForced: true });
 }
 
-/** Replaces the kubelets of the nodes that run: starts and ends pods, and reports the nodes as ready. */
-export function simulatedPods(): Controller {
+/**
+ * Replaces the kubelets of the nodes that run: starts and ends pods, and reports the nodes as ready.
+ *
+ * @param isReal selects the pods that another controller starts and ends
+ */
+export function simulatedPods(isReal?: (pod: ApiObject) => boolean): Controller {
   /** Resource versions of the pods that were changed here, until the watch delivers a newer version. */
   const handled = new Map<string, string>();
   const reconcile = async (client: ApiClient): Promise<void> => {
@@ -112,7 +116,7 @@ export function simulatedPods(): Controller {
       for (const pod of pods) {
         const version = textAt(pod, "metadata", "resourceVersion");
         if (textAt(pod, "spec", "nodeName") !== node.metadata.name) continue;
-        if (handled.get(uidOf(pod)) === version) continue;
+        if (handled.get(uidOf(pod)) === version || isReal?.(pod)) continue;
         if (isDeleted(pod)) {
           work.push(end(client, pod));
         } else if (pullError(objectAt(pod, "spec")) !== undefined) {

@@ -12,6 +12,7 @@ import { type TimingProfile, timings } from "../controlPlane/timing";
 import { runControllers } from "../kubernetes/controllers";
 import { WatchedClient } from "../kubernetes/watchedClient";
 import { Kubelets } from "../nodes/kubelets";
+import { isRealTask, realPodsFile } from "../nodes/realPods";
 import { simulatedPods } from "../nodes/simulatedPods";
 import type { Changes } from "./changes";
 import { identityOf } from "./processIdentity";
@@ -162,8 +163,9 @@ export class Supervisor {
     this.#running = { client, controllers, kubelets: new Kubelets(client, timing) };
     this.#phase = "ready";
     const { signal: ending } = controllers;
+    const pods = simulatedPods(existsSync(realPodsFile(directory)) ? isRealTask : undefined);
     Promise.all([
-      runControllers(client, [simulatedPods()], { signal: ending, say }),
+      runControllers(client, [pods], { signal: ending, say }),
       runOperators?.(client, ending),
     ]).catch((error: unknown) => {
       say(`the simulated pods have stopped working: ${messageOf(error)}`);

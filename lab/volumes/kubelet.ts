@@ -1,20 +1,21 @@
-import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type ServerOptions } from "node:https";
+import { setTimeout as sleep } from "node:timers/promises";
 import { images } from "../../catalog/images";
-import { Connection } from "../../components/kubernetes/connection";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { messageOf } from "../../config/messageOf";
 import { onSite } from "../../config/siteLabel";
 import { timings } from "../controlPlane/timing";
 import { podDirectory, startContainer } from "../daemons/container";
 import { programOf } from "../daemons/prerequisites";
 import { ApiClient } from "../kubernetes/apiClient";
-import { type ApiObject, referenceTo } from "../kubernetes/apiObject";
-import { runControllers } from "../kubernetes/controllers";
+import { type ApiObject, referenceTo, uidOf } from "../kubernetes/apiObject";
+import { type Controller, runControllers } from "../kubernetes/controllers";
 import { volumes } from "../kubernetes/volumes";
 import { WatchedClient } from "../kubernetes/watchedClient";
 import { Kubelets } from "../nodes/kubelets";
+import { isRealPod, isRealTask } from "../nodes/realPods";
 import { simulatedPods } from "../nodes/simulatedPods";
 
 export const resticProgram = "../restic/bin/restic";
@@ -42,16 +43,7 @@ export const programsOf = (image: string): Readonly<Record<string, string>> =>
     [images.python]: { python3: "/usr/bin/python3" },
   })[image] ?? {};
 
-const isReal = (pod: JsonObject): boolean =>
-  objectsAt(pod, "spec", "containers").some(({ name }) => name === "restic" || name === "rclone");
 const logOf = (pod: string): string => `${podDirectory}/${pod}.log`;
-
-/** Hides the pods that really run from the simulation of all others. */
-class OtherPods extends WatchedClient {
-  public override async list(...args: Parameters<WatchedClient["list"]>) {
-    return (await super.list(...args)).filter((object) => !isReal(object));
-  }
-}
 
 /** Writes the keys of a Secret or ConfigMap as files. */
 export function project(directory: string, object: Json | undefined): string {
@@ -63,15 +55,23 @@ export function project(directory: string, object: Json | undefined): string {
 
 export const configMapDirectory = (name: string): string => `${podDirectory}/configmap-${name}`;
 
+/** What the volumes and variables of real pods refer to. */
+export interface PodSources {
+  /** The Secrets of a namespace, with `stringData`, and its ConfigMaps. */
+  readonly objectsIn: (namespace: string) => Promise<readonly JsonObject[]>;
+  /** The directory of a claim that a pod mounts. Default: `claimDirectory`. */
+  readonly mountClaim?: (pod: ApiObject, claim: string) => Promise<string>;
+}
+
 /** Runs the containers of a pod one after the other, until one fails. @returns the status of the last one */
 async function runPod(
   pod: ApiObject,
-  all: readonly JsonObject[],
-  onStart: (child: ChildProcess) => void,
+  { objectsIn, mountClaim }: PodSources,
+  deletion: AbortSignal,
 ): Promise<JsonObject> {
   const { name } = pod.metadata;
   const namespace = textAt(pod, "metadata", "namespace");
-  const objects = all.filter((one) => textAt(one, "metadata", "namespace") === namespace);
+  const objects = await objectsIn(namespace);
   const spec = objectAt(pod, "spec");
   const directoryOf = (volume: JsonObject): readonly [string, string][] => {
     const own = `${podDirectory}/${name}-${textAt(volume, "name")}`;
@@ -88,8 +88,13 @@ async function runPod(
     ];
   };
   const mounted = Object.fromEntries(objectsAt(spec, "volumes").flatMap(directoryOf));
+  for (const volume of objectsAt(spec, "volumes")) {
+    const claim = textAt(volume, "persistentVolumeClaim", "claimName");
+    if (claim !== "" && mountClaim) mounted[textAt(volume, "name")] = await mountClaim(pod, claim);
+  }
   let status = {};
   for (const container of ["initContainers", "containers"].flatMap((key) => objectsAt(spec, key))) {
+    deletion.throwIfAborted();
     const image = textAt(container, "image");
     const command = [container["command"], container["args"] ?? []].flat() as string[];
     const child = startContainer({
@@ -101,7 +106,7 @@ async function runPod(
       programs: programsOf(image),
       volumes: mounted,
     });
-    onStart(child);
+    deletion.addEventListener("abort", () => child.kill("SIGKILL"));
     const [code] = (await once(child, "exit")) as [number | null];
     const file = textAt(container, "terminationMessagePath").replace(
       /^\/tmp\//,
@@ -119,43 +124,83 @@ async function runPod(
   return status;
 }
 
+/** Serves the logs of the real pods as a kubelet does. @param onRead receives the name of the pod */
+export async function serveLogs(
+  tls: ServerOptions,
+  address: string,
+  onRead?: (pod: string) => void,
+): Promise<void> {
+  const logs = createServer(tls, ({ url = "" }, response) => {
+    const pod = url.split("/")[3] ?? "";
+    onRead?.(pod);
+    response.end(existsSync(logOf(pod)) ? readFileSync(logOf(pod)) : "");
+  });
+  await once(logs.listen(10_250, address), "listening");
+}
+
+/** Runs the pods of restic and of the backup server. @param powerFailure kills all of them */
+export function realPods(
+  client: ApiClient,
+  sources: PodSources,
+  powerFailure: AbortSignal,
+): Controller {
+  const started = new Map<string, AbortController>();
+  powerFailure.addEventListener("abort", () => {
+    for (const deletion of started.values()) deletion.abort();
+  });
+  const report = (pod: ApiObject, status: JsonObject): Promise<unknown> =>
+    client.patch(referenceTo(pod), { status }, "status").catch(() => undefined);
+  const run = (pod: ApiObject, deletion: AbortSignal): Promise<JsonObject> =>
+    runPod(pod, sources, deletion).catch((error: unknown) => {
+      if (!deletion.aborted) console.error(`${pod.metadata.name}: ${messageOf(error)}`);
+      return { phase: "Failed" };
+    });
+  const start = async (pod: ApiObject, deletion: AbortSignal): Promise<void> => {
+    if (isRealTask(pod)) {
+      await report(pod, { phase: "Running" });
+      await report(pod, await run(pod, deletion));
+      return;
+    }
+    while (!deletion.aborted) {
+      await run(pod, deletion);
+      await sleep(1_000);
+    }
+  };
+  const reconcile = async (watched: ApiClient): Promise<void> => {
+    const pods = (await watched.list("v1", "Pod")).filter(isRealPod);
+    powerFailure.throwIfAborted();
+    const wanted = pods.filter(
+      (pod) => !("deletionTimestamp" in pod.metadata) && textAt(pod, "spec", "nodeName") !== "",
+    );
+    for (const [uid, deletion] of started)
+      if (!wanted.some((pod) => uidOf(pod) === uid)) deletion.abort();
+    for (const pod of wanted.filter((one) => !started.has(uidOf(one)))) {
+      const deletion = new AbortController();
+      started.set(uidOf(pod), deletion);
+      void start(pod, deletion.signal);
+    }
+    for (const pod of pods.filter((one) => isRealTask(one) && "deletionTimestamp" in one.metadata))
+      await client.delete(referenceTo(pod), { isForced: true });
+  };
+  return { name: "restic", reconcile };
+}
+
 /** Runs one node at home, on which the pods of restic and of the backup server are real and serve their logs. */
 export async function startKubelet(
   kubeconfig: string,
   tls: ServerOptions,
   objects: readonly JsonObject[],
 ): Promise<void> {
-  const logs = createServer(tls, ({ url = "" }, response) => {
-    const file = logOf(url.split("/")[3] ?? "");
-    response.end(existsSync(file) ? readFileSync(file) : "");
-  });
-  await once(logs.listen(10_250, "127.0.0.1"), "listening");
+  await serveLogs(tls, "127.0.0.1");
   const client = ApiClient.fromKubeconfig(kubeconfig);
-  const started = new Map<string, ChildProcess>();
-  const report = (pod: ApiObject, status: JsonObject): Promise<unknown> =>
-    client.patch(referenceTo(pod), { status }, "status").catch(() => undefined);
-  const reconcile = async (watched: ApiClient): Promise<void> => {
-    for (const pod of (await watched.list("v1", "Pod")).filter(isReal)) {
-      const { name } = pod.metadata;
-      if ("deletionTimestamp" in pod.metadata) {
-        started.get(name)?.kill("SIGKILL");
-        await client.delete(referenceTo(pod), { isForced: true });
-      } else if (!started.has(name) && textAt(pod, "spec", "nodeName") !== "") {
-        await report(pod, { phase: "Running" });
-        void runPod(pod, objects, (child) => started.set(name, child)).then((status) =>
-          report(pod, status),
-        );
-      }
-    }
-  };
   const kubelets = new Kubelets(client, timings.fast);
   const lease = { name: "lease", reconcile: () => kubelets.reconcile([node]) };
   const options = { signal: new AbortController().signal, say: console.error };
-  const others = new OtherPods(Connection.fromKubeconfig(kubeconfig));
-  void runControllers(others, [lease, volumes(), simulatedPods()], options);
-  void runControllers(
-    WatchedClient.fromKubeconfig(kubeconfig),
-    [{ name: "restic", reconcile }],
-    options,
-  );
+  const objectsIn: PodSources["objectsIn"] = (namespace) =>
+    Promise.resolve(objects.filter((one) => textAt(one, "metadata", "namespace") === namespace));
+  for (const controllers of [
+    [lease, volumes(), simulatedPods(isRealTask)],
+    [realPods(client, { objectsIn }, options.signal)],
+  ])
+    void runControllers(WatchedClient.fromKubeconfig(kubeconfig), controllers, options);
 }
