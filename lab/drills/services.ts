@@ -61,6 +61,11 @@ export const serviceDrills: readonly Drill[] = [
     "lab/restoreData/main.ts",
   ),
   programDrill(
+    "restore-whole",
+    "'hybrid restore' with real restic: every file, a vanished backup, second runs, kills and cut connections",
+    "lab/restoreWhole/main.ts",
+  ),
+  programDrill(
     "git-chart",
     "real Flux installs a chart on a real node: it uses its database, is scraped, and alerts",
     "features/gitops/drill/chart.ts",

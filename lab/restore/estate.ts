@@ -11,6 +11,11 @@ import type { HetznerTokens } from "../../simulation/http/hetzner";
 import type { ServedVendors } from "../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { stopVm } from "../../simulation/proxmox/vmPower";
+import {
+  type RunningProcess,
+  runningProcesses,
+  withDescendants,
+} from "../../simulation/runningProcesses";
 import { ApiClient } from "../kubernetes/apiClient";
 import { createDisk } from "../destroy/disks";
 import type { DrillContext } from "../drills/drill";
@@ -104,12 +109,14 @@ export interface StackChoice {
   readonly shape: string;
   /** By their keys. */
   readonly sections: JsonObject;
+  /** Of a proxy before the bucket. */
+  readonly endpoint?: string;
 }
 
 export async function initStack(
   { context, vendors, bucket }: Estate,
   owner: Owner,
-  { name = stack, shape, sections }: StackChoice,
+  { name = stack, shape, sections, endpoint = bucket.endpoint }: StackChoice,
 ): Promise<void> {
   const args = [
     [
@@ -124,7 +131,7 @@ export async function initStack(
       "--email",
       `ops@${domain}`,
     ],
-    ["--backup-endpoint", bucket.endpoint, "--backup-bucket", "drill"],
+    ["--backup-endpoint", endpoint, "--backup-bucket", "drill"],
     shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox],
   ].flat();
   const env = {
@@ -198,6 +205,26 @@ export function burnHome({ context }: Estate): void {
   for (const { vmId } of proxmox.all("vm")) stopVm(proxmox, vmId);
   for (const kind of ["vm", "volume", "file", "role", "user", "token", "acl"] as const) {
     for (const [id] of proxmox.objects(kind).entries()) proxmox.objects(kind).remove(id);
+  }
+}
+
+/** A command and all that it has started. */
+export function processesOf(command: ChildProcess): readonly RunningProcess[] {
+  const processes = runningProcesses();
+  return withDescendants(
+    processes,
+    processes.filter(({ pid }) => pid === command.pid),
+  );
+}
+
+/** Kills a command and its engine. */
+export function killCommand(command: ChildProcess): void {
+  for (const { pid } of processesOf(command)) {
+    try {
+      process.kill(pid, "SIGKILL");
+    } catch {
+      // It has ended with its parent.
+    }
   }
 }
 

@@ -1,4 +1,3 @@
-import type { ChildProcess } from "node:child_process";
 import { rmSync } from "node:fs";
 import { localRemote } from "../../cli/backups/state/settings";
 import { readStackFile } from "../../config/stackFile";
@@ -6,7 +5,6 @@ import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { disableProtections } from "../../simulation/hetzner/protection";
 import { deleteServer } from "../../simulation/hetzner/servers";
 import { soldOutSetting } from "../../simulation/http/hetzner";
-import { runningProcesses, withDescendants } from "../../simulation/runningProcesses";
 import { changeSetting } from "../../simulation/settings";
 import type { Drill } from "../drills/drill";
 import { checkEnd } from "../firstCluster/drill";
@@ -20,6 +18,7 @@ import {
   fieldOf,
   hetznerToken,
   initStack,
+  killCommand,
   requireEnd,
   volumeOf,
   withEstate,
@@ -41,21 +40,8 @@ async function killedAt(
   text: string,
 ): Promise<void> {
   const { directory } = context.stage.lab;
-  const kill = (command: ChildProcess): void => {
-    const processes = runningProcesses();
-    for (const { pid } of withDescendants(
-      processes,
-      processes.filter((own) => own.pid === command.pid),
-    )) {
-      try {
-        process.kill(pid, "SIGKILL");
-      } catch {
-        // It has ended with its parent.
-      }
-    }
-  };
   const end = await owner.hybrid(["restore", "--yes", "--verbose", ...args], {
-    at: { [text]: kill },
+    at: { [text]: killCommand },
   });
   requireEnd(context, end, 137);
   await context.eventually("engines", [], () => enginesOf(directory));

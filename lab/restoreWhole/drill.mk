@@ -1,0 +1,1 @@
+DRILL_restore-whole := $(DRILL_restore-node) $(RESTIC)

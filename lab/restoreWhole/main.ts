@@ -1,0 +1,34 @@
+import { root } from "../../config/root";
+import { runInside } from "../daemons/inside";
+import { keepLogs, runDrills } from "../daemons/run";
+import { DrillContext } from "../drills/drill";
+import { Stage } from "../drills/stage";
+import { withEstate } from "../restore/estate";
+import { seed } from "./disturbances";
+import { drillsOn, missingForRestore } from "./drills";
+import { Line } from "./line";
+import { HomeNode } from "./node";
+
+/*
+ * `[SEED=<n>] node start.js lab/restoreWhole/main.ts [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `hybrid restore` with data. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ */
+
+runInside(
+  __filename,
+  missingForRestore,
+  async () => {
+    console.log(`SEED=${seed}`);
+    const stage = await Stage.open({ root, directory: "/run/lab" });
+    const context = new DrillContext(stage, (text) => process.stdout.write(text));
+    const node = await HomeNode.start(stage.lab.directory);
+    let code = 1;
+    await withEstate(context, async (estate) => {
+      const line = new Line(`${stage.lab.networks.homePrefix}.251`, estate.bucket.endpoint);
+      code = await runDrills(stage, drillsOn({ ...estate, node, line }));
+      keepLogs("/run");
+    });
+    return context.problems.length === 0 ? code : 1;
+  },
+  { reapsOrphans: true },
+);
