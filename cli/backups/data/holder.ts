@@ -68,6 +68,8 @@ export interface Holder {
   readonly sharedAs?: string;
   /** The data can return to any moment since its first backup. */
   readonly isContinuous?: true;
+  /** It is the NFS export, to which others write too. */
+  readonly isExport?: boolean;
   /** Oldest first. Empty before the first backup. */
   readonly list: (log: Log) => Promise<readonly Backup[]>;
   /** Of a claim: a template for `runStep` whose pod reads the backups, and mounts nothing. */

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { restoreVariable } from "../../../config/backups/restoreRun";
 import { messageOf } from "../../../config/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { LeaseError, RestoreLease } from "../../backups/loss/lease";
@@ -17,7 +18,7 @@ import { bucketContextOf, nodesOf, type RestoreRun } from "./context";
 import { engineDeployer } from "./data/deployer";
 import { holdBack } from "./data/hold";
 import { type DataResult, restoreData } from "./data/run";
-import { withoutBackupText } from "./data/text";
+import { notRestoredText } from "./data/text";
 import { forgetLost } from "./lostResources";
 import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } from "./machines";
 import { takeOverDns } from "./move/dns";
@@ -138,6 +139,8 @@ export async function carryOut(
   let run = opened;
   let outcome: DataResult;
   const tenure: Tenure = {};
+  // The program refuses every other deployment meanwhile.
+  process.env[restoreVariable] = "true";
   try {
     if (movedFrom !== undefined) await carryOver(run, movedFrom);
     if (isContinued) run = await withAccess(run, await pulumi.state());
@@ -149,11 +152,14 @@ export async function carryOut(
     if (error instanceof LeaseError) throw error;
     // A locked state has no backup. The next run takes it.
     await saveProgress(run).catch(() => undefined);
-    const cause = interruption.aborted ? "interrupted" : messageOf(error);
+    const cause = interruption.aborted
+      ? "interrupted. A Job that has begun to write data goes on in the cluster"
+      : messageOf(error);
     throw new Error(`${cause}\nThe restore has not ended. Fix: '${again}' continues it`, {
       cause: error,
     });
   } finally {
+    Reflect.deleteProperty(process.env, restoreVariable);
     await tenure.lease?.release();
   }
   const isComplete = outcome.failures.length === 0;
@@ -167,7 +173,7 @@ export async function carryOut(
   });
   const texts = [
     outcome.notes.join("\n"),
-    withoutBackupText(recovery),
+    notRestoredText(recovery),
     isComplete && recovery.isNewCluster ? earlierBackups : "",
     isComplete ? otherDeployers(run) : "",
     isComplete ? `${stack}: restored` : failureText(again, outcome),

@@ -6,9 +6,8 @@ import type { Plan, PlannedResource } from "../../deploy/guard/plan";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import { guardPlan } from "../../deploy/up/guard";
 import { previewDeployment, refreshMovedVms } from "../../deploy/up/preview";
-import { engineFailure } from "../../stack/state/runEngine";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import type { RestoreRun } from "./context";
-import { runAsRestore } from "./data/deployer";
 
 const containers: readonly string[] = [
   resourceType.hybridCluster,
@@ -49,7 +48,7 @@ export async function createMachines(run: RestoreRun, plan: Plan): Promise<boole
     "--skip-preview",
     ...resources.flatMap(({ urn }) => ["--target", urn]),
   ];
-  const result = await progress.phase("creating the machines", () => runAsRestore(run, args));
+  const result = await progress.phase("creating the machines", () => runEngine(run, args));
   if (result.code !== 0) throw new Error(engineFailure("up", result, run));
   return true;
 }

@@ -343,6 +343,21 @@ it("lets an application run while the restore waits for its backup", async () =>
   ]);
 });
 
+it.each([
+  [{ all: true }, [undefined]],
+  [{ only: ["volumes"] }, [undefined]],
+  [{ volume: "shared-1" }, ["shared-1"]],
+])("restores the NFS export only by its name, with %j", async (given, names) => {
+  const list = () => Promise.resolve(volumes);
+  const holders = [
+    holder("wiki", "volumes", { list }),
+    holder("wiki", "volumes", { list, name: "shared-1", isExport: true }),
+  ];
+  const wish = { at: "latest", all: false, only: [], ...given };
+  const { parts } = await choose(holders, wish, { log: () => undefined });
+  expect(parts.map((part) => part.holder.name)).toEqual(names);
+});
+
 it("names the last complete backup beside an incomplete one", async () => {
   const backups = [
     backupAt("a1", "01T03:13"),

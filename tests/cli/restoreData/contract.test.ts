@@ -243,7 +243,7 @@ describe("the NFS export", () => {
       expect(Object.keys(partsOf(recovery))).toEqual(["wiki", "tenant-alice", "blog"]);
       expect(recoveryText(recovery)).toMatch(
         new RegExp(
-          `left as it is\n +photos +shared directories .* 1.0 MiB\n.*hybrid app restore photos --volume ${name}\n`,
+          `left as it is\n +photos +shared directories .* 1.0 MiB\n.*hybrid app restore photos --volume ${name} --at \\w+\n`,
         ),
       );
     },

@@ -132,6 +132,24 @@ describe("a loss during a restore", () => {
     expect(fates.volumes.map((one) => textAt(one, "spec", "volumeName"))).toEqual(["pvc-old"]);
   });
 
+  it("keeps the volumes that the first restore has not written", async () => {
+    const planned = await planRecovery(bucketWith(), lossOf(/^wiki/, false));
+    const withClaims = (...claims: string[]) => ({
+      ...planned,
+      waiting: planned.waiting.map((one) => ({
+        ...one,
+        parts: [{ kind: "volumes" as const, time: "", claims }],
+      })),
+    });
+    const recovery = withClaims("data", "photos");
+    const joined = withUnfinished(withClaims("data"), {
+      recovery,
+      stores: [],
+      waiting: recovery.waiting,
+    });
+    expect(joined.waiting[0]?.parts[0]?.claims).toEqual(["data", "photos"]);
+  });
+
   it("keeps what still waits, adds the new loss, and drops what is back", async () => {
     const recovery = await planRecovery(bucketWith(), lossOf(/^(wiki|blog)/, false));
     const waiting = recovery.waiting.filter(({ name }) => name === "blog");

@@ -4,6 +4,7 @@ import { type Recovery, RestoreRecord, steps } from "../../../cli/backups/loss/r
 import type { ProgramObject } from "../../../cli/backups/loss/store";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { type DataResult, restoreData } from "../../../cli/commands/restore/data/run";
+import { writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
 import { extended } from "../../../cli/stack/context";
 import { listScript } from "../../../components/apps/backupScripts";
 import { ApiError } from "../../../components/kubernetes/connection";
@@ -143,6 +144,27 @@ it.each([false, true])(
   },
   60_000,
 );
+
+it("ends the Job that writes the bucket of a skipped application, and no other", async () => {
+  const parts = [{ kind: "bucket", name: "blog", time, survives: true }] as const;
+  const blog = {
+    name: "blog",
+    parts,
+    stores: [],
+    isMatched: true,
+    jobs: ["seaweedfs/backup-blog"],
+  };
+  const { cluster, restore } = await start({ ...recovery, waiting: [blog] });
+  const jobs = "/apis/batch/v1/namespaces/seaweedfs/jobs";
+  for (const name of ["blog", "shop"])
+    cluster.api.set(`${jobs}/${name}`, {
+      metadata: { annotations: { [writesAnnotation]: `bucket/${name}` } },
+    });
+  expect((await restore(undefined, ["blog"])).failures).toEqual([]);
+  expect([...cluster.api.objects.keys()].filter((path) => path.startsWith(jobs))).toEqual([
+    `${jobs}/shop`,
+  ]);
+}, 60_000);
 
 describe("an application whose confirmed backup is gone", () => {
   async function failed() {

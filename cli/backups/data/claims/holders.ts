@@ -1,8 +1,10 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { reportsOf, reportsPath } from "../../../../config/backups/reports";
+import { textAt } from "../../../../config/json";
+import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { once } from "../../../base/once";
 import { queue } from "../../../base/queue";
-import { nameOf } from "../../../stack/cluster/objects";
+import { nameOf, qualifiedName } from "../../../stack/cluster/objects";
 import type { BackupContext, Holder, HolderSearch } from "../holder";
 import { claimHolder } from "./claimHolder";
 import { dumpHolder } from "./dumpHolder";
@@ -38,7 +40,12 @@ async function find(context: BackupContext): Promise<readonly Holder[]> {
   const holders = findClaims(listed, searchSettings(settings)).map((found) => {
     const namespace = namespaces.find((one) => nameOf(one) === found.namespace) ?? null;
     const jobs = new ClaimJobs(context, found, namespace);
-    return found.kind === "database" ? dumpHolder(jobs) : claimHolder(jobs);
+    if (found.kind === "database") return dumpHolder(jobs);
+    const claim = claims.find((one) => qualifiedName(one) === `${found.namespace}/${found.name}`);
+    return {
+      ...claimHolder(jobs),
+      isExport: textAt(claim, "spec", "storageClassName") === sharedStorageClass,
+    };
   });
   return inTurns(holders);
 }

@@ -121,7 +121,17 @@ export async function choose(
   wish: Wish,
   { log, confirm }: Chooser,
 ): Promise<RestoreChoice> {
-  const all = holders.toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
+  const isLeft = ({ isExport, name = "" }: Holder): boolean =>
+    isExport === true &&
+    holders.length > 1 &&
+    ![wish.volume, ...wish.only].some((word) => word?.replace("volumes/", "") === name);
+  for (const { name = "" } of holders.filter(isLeft))
+    log(
+      `The shared directories stay as they are. To restore them instead: --volume ${shellWord(name)}`,
+    );
+  const all = holders
+    .filter((one) => !isLeft(one))
+    .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
   const wanted = named(all, wish) ?? (wish.all ? all : undefined);
   const isOptional = ({ kind }: Holder): boolean => wanted === undefined && kind !== "volumes";
   const omitted = confirm === undefined ? all.filter(isOptional) : [];

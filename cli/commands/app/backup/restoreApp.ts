@@ -145,6 +145,8 @@ async function restore(
       choice.parts.some(({ holder }) => own.includes(holder)) &&
       (volume === undefined || ["", volumeName(volume)].includes(claimOfCopy(incomplete))),
   );
+  // What an interrupted restore has left can be among the kept files.
+  const files = { areKept: begun?.replaces === false && !options.replace };
   await restoreParts({
     ...(copy?.incomplete !== undefined && { forgetCopy: () => lock.forget() }),
     command,
@@ -154,11 +156,15 @@ async function restore(
     begun,
     users: usersOf(app, hasVolumes, choice),
     isConfirmed: options.replace,
-    confirmsReplacement: () => confirmsReplacement(terminal),
+    confirmsReplacement: async () => {
+      files.areKept = !(await confirmsReplacement(terminal));
+      return !files.areKept;
+    },
     log,
     interruption,
   });
-  if (volume === undefined || own.length === 0) await recordParts(app, choice);
+  const isWhole = volume === undefined || choice.parts.every(({ holder }) => !own.includes(holder));
+  if (isWhole && !files.areKept) await recordParts(app, choice);
   if (choice.omitted.length === 0) return 0;
   const id = shortId(choice.parts[0]?.backup.id ?? "");
   log(

@@ -1,6 +1,4 @@
-import { restoreVariable } from "../../../../config/backups/restoreRun";
 import { type Json, textAt } from "../../../../config/json";
-import type { RunResult } from "../../../../config/processes";
 import { resourceType } from "../../../../config/resourceTypes";
 import type { ProgramObject } from "../../../backups/loss/store";
 import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
@@ -30,10 +28,6 @@ export function programObject(urn: string, type: string, inputs: Json): ProgramO
 
 const inputsOf = ({ after }: PlannedResource): Json => (after?.inputs ?? {}) as Json;
 
-/** The program refuses every other deployment during a restore. */
-export const runAsRestore = (context: UpContext, args: readonly string[]): Promise<RunResult> =>
-  runEngine(context, args, { env: { ...process.env, [restoreVariable]: "true" } });
-
 /** @param plan of the whole program. The policy pack has accepted it, and cannot judge a part of it */
 export function engineDeployer(context: UpContext, { resources }: Plan): Deployer {
   const { progress, interruption } = context;
@@ -54,7 +48,7 @@ export function engineDeployer(context: UpContext, { resources }: Plan): Deploye
           : ["--exclude-dependents", ...deferred.flatMap(({ urn }) => ["--exclude", urn])];
       const args = ["up", "--yes", "--skip-preview", "--continue-on-error", ...scope];
       interruption.throwIfAborted();
-      const result = await progress.phase(title, () => runAsRestore(context, args));
+      const result = await progress.phase(title, () => runEngine(context, args));
       interruption.throwIfAborted();
       if (result.code !== 0) throw new Error(engineFailure("up", result, context));
     },

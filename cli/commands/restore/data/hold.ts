@@ -11,9 +11,12 @@ import {
   type Recovery,
   RestoreRecord,
   steps,
+  type Waiting,
 } from "../../../backups/loss/record";
+import { Application } from "../../../stack/cluster/application";
 import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
+import { endEarlierJobs } from "../../../stack/cluster/writingJobs";
 import { enforce, waitsAsWhole } from "./policy";
 import { isSharedClaim } from "./sharedExport";
 
@@ -196,4 +199,15 @@ export async function endJobs(context: DataContext, namespace: string): Promise<
     "the end of a Job of an earlier run",
     `kubectl -n ${namespace} get pods`,
   );
+}
+
+/** The same for the buckets of a namespace, whose Jobs run beside the server of the buckets. */
+export async function endBucketJobs(context: DataContext, { parts, jobs }: Waiting): Promise<void> {
+  const buckets = parts
+    .filter(({ kind }) => kind === "bucket")
+    .map(({ name = "" }) => `bucket/${name}`);
+  for (const job of jobs) {
+    const app = new Application(context, job.replace(/\/.*/, ""), () => undefined);
+    await endEarlierJobs(app, (_, targets) => targets.some((one) => buckets.includes(one)));
+  }
 }

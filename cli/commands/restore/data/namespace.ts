@@ -18,7 +18,7 @@ import { volumeHolder } from "../../../backups/volumes/volumes";
 import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
-import { createClaim, endJobs } from "./hold";
+import { createClaim } from "./hold";
 import { bucketsOf } from "./stores";
 import { restoreObjects } from "./tenantObjects";
 
@@ -64,9 +64,6 @@ export class NamespaceRestore {
   /** A part that fails does not keep the others back, unless they follow its time. @returns what the owner must know */
   public async run(): Promise<readonly string[]> {
     const { context, record, waiting } = this;
-    // The Jobs of 0.4.0 cannot be adopted.
-    if (waiting.parts.every(({ backup }) => backup === undefined))
-      await endJobs(context, waiting.name);
     const notes = await this.createObjects();
     const failures: string[] = [];
     for (const part of waiting.parts.filter((one) => !record.hasPart(waiting.name, one))) {
@@ -96,24 +93,22 @@ export class NamespaceRestore {
     const explain = (error: unknown): never => {
       if (this.context.interruption.aborted || error instanceof JobGoesOnError) throw error;
       throw new Error(
-        `${messageOf(error)}\nIf this backup is damaged or gone, choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> --replace --all`,
+        `${messageOf(error)}\nIf this backup is damaged or gone, choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> ${isShared ? `--volume ${part.name ?? ""}` : "--replace --all"}`,
         { cause: error },
       );
     };
     for (const volume of volumes ?? [undefined]) {
       const isAfterLoss = !survives && !isShared;
+      const step = `saved.${holder.owner}.${holder.kind}`;
+      // Nothing of an export is replaced, so its backup needs no verification.
+      const isContinued = isShared === true || this.record.has(step);
       const prepared = await holder
-        .prepareRestore?.({ backup, volume, log, isAfterLoss })
+        .prepareRestore?.({ backup, volume, log, isAfterLoss, isContinued })
         .catch(explain);
       if (prepared === undefined) throw new Error(`${title}: no command restores it`);
       try {
-        const step = `saved.${holder.owner}.${holder.kind}`;
-        const isUndone = survives ?? holder.isContinuous;
-        // The script that saves a bucket also creates it.
-        const undo =
-          (survives ?? ["bucket", "database"].includes(holder.kind)) && (await prepared.save());
-        // A second attempt has saved the result of the first.
-        if (undo && isUndone && !this.record.has(step)) {
+        if ((survives ?? holder.isContinuous) && !isContinued) {
+          const undo = await prepared.save();
           await this.record.finish(step, [
             `${title}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
           ]);
@@ -200,7 +195,7 @@ export class NamespaceRestore {
     const all = claimsOfCronJob(template);
     const volumes = planned ?? all.filter((claim) => lost.includes(`${name}/${claim}`));
     // A plan that knows none of the claims restores all volumes.
-    const isPart = volumes.length > 0 && volumes.length < all.length;
+    const isPart = volumes.length > 0 && all.some((claim) => !volumes.includes(claim));
     return [{ holder: volumeHolder(context, name), ...(isPart && { volumes }) }];
   }
 

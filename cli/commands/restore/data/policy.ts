@@ -26,7 +26,9 @@ const probeName = `${recordName}-probe`;
 
 /** Elsewhere, only the pods that mount a lost claim wait: the namespace can be `default` or `kube-system`. */
 export const waitsAsWhole = ({ parts, stores, exportOf }: Waiting): boolean =>
-  stores.length > 0 || exportOf !== undefined || parts.some(({ kind }) => kind !== "claim");
+  stores.length > 0 ||
+  exportOf !== undefined ||
+  parts.some(({ kind, isShared }) => kind !== "claim" || isShared);
 
 const isAmong = (expression: string, texts: readonly string[]): string =>
   texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;

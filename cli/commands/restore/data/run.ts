@@ -2,6 +2,7 @@ import { messageOf } from "../../../../config/messageOf";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";
+import { timeText } from "../../../backups/data/text";
 import { lastUntil } from "../../../backups/loss/files";
 import { RestoreLease } from "../../../backups/loss/lease";
 import type { DataContext } from "../../../backups/loss/loss";
@@ -18,7 +19,7 @@ import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
 import type { Deployer } from "./deployer";
-import { endJobs, wakeControllers } from "./hold";
+import { endBucketJobs, endJobs, wakeControllers } from "./hold";
 import { NamespaceRestore } from "./namespace";
 import { enforce } from "./policy";
 import { keepOptIns } from "./sharedExport";
@@ -48,6 +49,8 @@ const bytesOf = ({ parts }: Waiting): number =>
 /** The order of a restore: the stores, the data of features, and then of each application its data, pods and routes. */
 class DataRestore {
   readonly #failures = new Map<string, string>();
+  /** The namespaces that only wait for the shared directories. */
+  readonly #parked = new Set<Waiting>();
   readonly #woken = new Set<string>();
   readonly #databases = queue();
   readonly #policies = queue();
@@ -92,6 +95,8 @@ class DataRestore {
       await this.#namespaces(({ name }) => name === namespace);
     }
     if (record.waiting.length > 0) await deploy();
+    // `hybrid app restore` finds only the claims that have opted in.
+    await keepOptIns(this.context, record.recovery);
     // The start after the last data is that of `run`.
     const hasWork = (): boolean => record.waiting.some(({ name }) => !this.#failures.has(name));
     const start = (): Promise<unknown> =>
@@ -101,8 +106,6 @@ class DataRestore {
       () => true,
       () => void start(),
     ).finally(start);
-    // Those that have only waited for the shared directories.
-    await this.#namespaces(() => true);
   }
 
   /** Starts and publishes all that waits for no data. */
@@ -170,7 +173,9 @@ class DataRestore {
     const { context, record, options } = this;
     await record.finish(
       step,
-      isSkipped ? [`${name}: was skipped, and lacks data`, ...notes] : notes,
+      isSkipped
+        ? [`${name}: was skipped, and lacks data; what was written may be incomplete`, ...notes]
+        : notes,
     );
     await this.#policies(() => enforce(context, record));
     options.progress.say(`  ${name}: ${isSkipped ? "skipped" : "done"}`);
@@ -183,23 +188,24 @@ class DataRestore {
     return this.#attempt(name, async (log) => {
       if (!record.recovery.isNewCluster && (isSkipped || backup === undefined))
         await store?.reset?.(context, log);
+      const notes = isSkipped && store?.afterSkip ? [store.afterSkip] : [];
       if (!isSkipped && backup !== undefined) {
         // The owner may have moved a damaged one away.
         const last = store && lastUntil(await store.list(context), backup.time);
         await store?.restore(context, last ?? backup, log);
+        if (last && last.id !== backup.id && !store.isContinuous)
+          notes.push(
+            `${name}: the backup of the plan is gone, so it has that of ${timeText(last.time)}`,
+          );
       }
-      await this.#release(
-        name,
-        storeStep(name),
-        isSkipped && store?.afterSkip ? [store.afterSkip] : [],
-        isSkipped,
-      );
+      await this.#release(name, storeStep(name), notes, isSkipped);
     });
   }
 
   async #namespace(waiting: Waiting, log: Log): Promise<void> {
     const { context, record, deployer } = this;
     const { name } = waiting;
+    this.#parked.delete(waiting);
     const missing = record.stores.find((store) => waiting.stores.includes(store.name));
     if (missing !== undefined) {
       throw new Error(
@@ -213,6 +219,7 @@ class DataRestore {
     const isSkipped = this.options.skipped.includes(name);
     const notes = await RestoreLease.during(context, name, async (cluster) => {
       await record.refresh();
+      if (record.has(dataStep(name))) return [];
       const own = extended(context, { cluster });
       const restore = new NamespaceRestore(
         own,
@@ -225,11 +232,12 @@ class DataRestore {
         ? restore.createObjects().catch((error: unknown) => [messageOf(error)])
         : restore.run());
       await endJobs(own, name);
+      await endBucketJobs(own, waiting);
       return result;
     });
     const { exportOf = "" } = waiting;
     if (!isSkipped && this.#held.includes(exportOf)) {
-      if (!this.#failures.has(exportOf)) return;
+      if (!this.#failures.has(exportOf)) return void this.#parked.add(waiting);
       throw new Error(
         `${name}: needs the shared directories. Fix: restore or skip ${exportOf} first`,
       );
@@ -256,7 +264,12 @@ class DataRestore {
     const next = due.values();
     const worker = async (): Promise<void> => {
       for (const waiting of next) {
-        await this.#attempt(waiting.name, (log) => this.#namespace(waiting, log));
+        const users = (): Waiting[] =>
+          [...this.#parked].filter(({ exportOf }) => exportOf === waiting.name);
+        const restore = (one: Waiting): Promise<void> =>
+          this.#attempt(one.name, (log) => this.#namespace(one, log));
+        await restore(waiting);
+        for (const user of users()) await restore(user);
         afterEach?.();
       }
     };

@@ -38,9 +38,10 @@ export function withUnfinished(
   const all = [...waiting, ...next.waiting];
   const joined = unique(all, ({ name }) => name).map((one) => {
     const both = all.filter(({ name }) => name === one.name);
-    const parts = unique(
-      both.flatMap((each) => each.parts),
-      partTitle,
+    const listed = both.flatMap((each) => each.parts);
+    const claims = [...new Set(listed.flatMap((part) => part.claims ?? []))];
+    const parts = unique(listed, partTitle).map((part) =>
+      part.claims ? { ...part, claims } : part,
     );
     // A database follows the time of the other parts.
     const rank = ({ kind }: LostPart): number => Number(kind === "database");

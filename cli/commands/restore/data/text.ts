@@ -70,7 +70,7 @@ function exportText(recovery: Recovery): string {
     return `The NFS export gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`;
   return [
     ...titledTable("Has a backup, and its NFS export is left as it is", [rowOf(namespace, part)]),
-    `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""}`,
+    `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""} --at ${shortId(part.backup?.id ?? "")}`,
   ].join("\n");
 }
 
@@ -80,9 +80,15 @@ const listed = (title: string, lines: readonly string[] = []): string =>
     lines.map((line) => [line]),
   ).join("");
 
-/** Empty if all that was lost has a backup. */
-export const withoutBackupText = ({ withoutBackup }: Recovery): string =>
-  listed("Lost, and without a backup", withoutBackup);
+/** For the plan and for the result. Empty if everything returns. */
+export const notRestoredText = (recovery: Recovery): string =>
+  [
+    writesExport(recovery) ? "" : exportText(recovery),
+    listed("Has a backup, and is not restored", recovery.leftOut),
+    listed("Lost, and without a backup", recovery.withoutBackup),
+  ]
+    .filter(Boolean)
+    .join("\n\n");
 
 /** What returns, from which backup. */
 export function recoveryText(recovery: Recovery): string {
@@ -111,9 +117,8 @@ export function recoveryText(recovery: Recovery): string {
       "Has survived, and is bound again as it is",
       volumes.map((one) => [claimOfVolume(one), nameOf(one)]),
     ),
-    exportText(recovery),
-    listed("Has a backup, and is not restored", recovery.leftOut),
-    withoutBackupText(recovery),
+    writesExport(recovery) ? exportText(recovery) : "",
+    notRestoredText(recovery),
   ]
     .filter(Boolean)
     .join("\n\n");
