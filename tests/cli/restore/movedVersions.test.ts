@@ -29,7 +29,7 @@ function runOf(
     pulumi: fakePulumi(() => ({ stdout: state })),
     secrets: () => Promise.resolve({}),
     // The phases ask the vendors and the bucket.
-    progress: { phase: () => Promise.resolve() },
+    progress: { phase: () => Promise.resolve({ waiting: [] }) },
     open: () => other,
     options: {},
   } as unknown as RestoreRun;
