@@ -126,9 +126,8 @@ describe("the pod of a backup", () => {
 
   it("fails the copy of a script that hangs", async () => {
     const base = mkdtempSync(path.join(tmpdir(), "copy-"));
-    const [, , runner = ""] = objectsAt(podOf(dumped), "initContainers")[0]?.[
-      "command"
-    ] as string[];
+    const [step = {}] = objectsAt(podOf(dumped), "initContainers");
+    const [, , runner = ""] = step["command"] as string[];
     const script = runner
       .replaceAll(/\/volumes\/\.copies|\/tmp/g, base)
       .replace("KILL 82800", "KILL 1");

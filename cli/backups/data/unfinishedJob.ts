@@ -22,7 +22,8 @@ export async function markedWorkload(app: Application): Promise<MarkedWorkload> 
 /** The cause and the way out, if a restore or a copy has stopped the application. */
 export async function unfinishedJobOf(app: Application): Promise<Error | undefined> {
   const { mark } = await markedWorkload(app);
-  const isStopped = mark || !(await new Workloads(app, { isApplication: true }).isRunning());
+  const isStopped =
+    mark !== undefined || !(await new Workloads(app, { isApplication: true }).isRunning());
   return isStopped ? unfinishedJobError(app.name, mark) : undefined;
 }
 
