@@ -13,3 +13,6 @@ export const ownerLabel = "hybrid.cluster/backup-of";
 
 /** `hybrid app purge` deletes it together with the repository of the application. */
 export const bucketRepository = (owner: string): string => `${owner}.buckets`;
+
+/** The backups of the buckets of an owner within this time count as one run. A bucket with only older ones counts as deleted. */
+export const bucketRunMilliseconds = 23 * 3_600_000;

@@ -8,14 +8,11 @@ import { lastUntil } from "../../cli/backups/loss/files";
 import type { DataContext } from "../../cli/backups/loss/loss";
 import type { FeatureLoss } from "../../cli/backups/loss/store";
 import { waitUntil } from "../../cli/stack/cluster/waits";
-import { bucketJobName } from "../../config/backups/buckets";
+import { bucketJobName, bucketRunMilliseconds } from "../../config/backups/buckets";
 import { numberAt, textAt } from "../../config/json";
 import { usersIn } from "./access";
 import { declaredBuckets } from "./declared";
 import { namespace, serverName } from "./requests";
-
-/** The longest run of the CronJob. A bucket with an older last backup had been deleted. */
-const runMilliseconds = 23 * 3_600_000;
 
 /** A client can create a bucket without Kubernetes, so only the repository knows those of a tenant. */
 async function savedBuckets(
@@ -35,7 +32,7 @@ async function savedBuckets(
   );
   const end = Date.parse(lastUntil(all, at)?.time ?? "");
   const recent = regularOf(all).filter(
-    ({ time }) => end - Date.parse(time) < runMilliseconds && Date.parse(time) <= end,
+    ({ time }) => end - Date.parse(time) < bucketRunMilliseconds && Date.parse(time) <= end,
   );
   return recent.map((one) => one.path.replace(/.*\//, ""));
 }

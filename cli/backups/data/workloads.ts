@@ -1,4 +1,3 @@
-import { backupLabel } from "../../../components/backup/names";
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import {
   type JsonObject,
@@ -12,7 +11,7 @@ import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { claimNamesOf, controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
-import { endEarlierJobs, isWriter } from "../../stack/cluster/writingJobs";
+import { endEarlierJobs, hasBackupLabel, isWriter } from "../../stack/cluster/writingJobs";
 import { begunAnnotation, type BegunRestore, parseBegunRestore } from "./begunRestore";
 
 export interface WorkloadSelection {
@@ -46,9 +45,6 @@ const replicasOf = ({ object, isCronJob }: Workload): number =>
   isCronJob
     ? Number(valueAt(object, "spec", "suspend") !== true)
     : numberAt(object, "spec", "replicas");
-
-const isOfBackup = (pod: JsonObject): boolean =>
-  Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
 
 function mounts({ object, isCronJob }: Workload, claim: string): boolean {
   const owner = isCronJob ? objectAt(object, "spec", "jobTemplate") : object;
@@ -108,7 +104,7 @@ export class Workloads {
       !isWriter(pod) && this.#isInTheWay(pod, workloads);
     const running = workloads.filter((one) => replicasOf(one) > 0);
     const backups = running.filter(({ object }) => isVolumeBackup(object));
-    await this.#stop(backups, (pod) => isOfBackup(pod) && isInTheWay(pod));
+    await this.#stop(backups, (pod) => hasBackupLabel(pod) && isInTheWay(pod));
     await this.#stop(
       running.filter((one) => !backups.includes(one)),
       isInTheWay,

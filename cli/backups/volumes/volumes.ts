@@ -79,7 +79,8 @@ export async function saveVolume(app: Application, claim: string): Promise<strin
   return save(app, { template, claims: [claim] });
 }
 
-const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
+/** The id of a backup in the repository of the application, into which it first copies one of 0.2.0 or 0.3.0. */
+export const readableId = async (app: Application, { id, isOld }: Backup): Promise<string> =>
   isOld ? fetchOldSnapshot(app, id) : id;
 
 /** For `restoreScript`. */

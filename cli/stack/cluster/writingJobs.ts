@@ -12,6 +12,10 @@ export const writesAnnotation = "hybrid.cluster/writes";
 export const isWriter = (jobOrPod: Json): boolean =>
   textAt(jobOrPod, "metadata", "annotations", writesAnnotation) !== "";
 
+/** Whether a pod, or the template of one, belongs to a backup or a restore. */
+export const hasBackupLabel = (pod: Json): boolean =>
+  Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
+
 /** Whether a Job has used up its attempts. */
 export const hasGivenUp = (job: Json): boolean =>
   textAt(conditionOf(job, "Failed"), "status") === "True";
@@ -20,8 +24,7 @@ export const hasGivenUp = (job: Json): boolean =>
 function targetsOf(job: Json): readonly string[] {
   if (isWriter(job)) return textAt(job, "metadata", "annotations", writesAnnotation).split(" ");
   const pod = objectAt(job, "spec", "template");
-  const isOwn = Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
-  return isOwn && controllerOf(job) === undefined ? claimNamesOf(pod) : [];
+  return hasBackupLabel(pod) && controllerOf(job) === undefined ? claimNamesOf(pod) : [];
 }
 
 /** Deletes the chosen Jobs of earlier commands, and waits for the end of their pods. */

@@ -3,7 +3,11 @@ import { backedUpPaths } from "../../../../components/apps/volumeBackup";
 import { claimPath, dumpPath } from "../../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { appsIn } from "../../../../config/apps/resolved";
-import { bucketJobName, bucketRepository } from "../../../../config/backups/buckets";
+import {
+  bucketJobName,
+  bucketRepository,
+  bucketRunMilliseconds,
+} from "../../../../config/backups/buckets";
 import { backupMark, tenantNamespacesOf } from "../../../../config/backups/claims";
 import { inventoryOf } from "../../../../config/backups/inventory";
 import { type JsonObject, objectAt } from "../../../../config/json";
@@ -47,9 +51,6 @@ export interface NamespacePlan {
   /** The last backup of each of its claims of the NFS export. */
   readonly shared: readonly Pick<SavedExport, "namespace" | "part">[];
 }
-
-/** The longest run of the CronJob that saves the buckets of an owner. */
-const runMilliseconds = 23 * 3_600_000;
 
 /** Each method that finds no backup, or leaves one out, notes that. */
 class Planner {
@@ -135,7 +136,7 @@ class Planner {
     return [...groupBy(all, ({ path }) => path.replace(/.*\//, ""))].flatMap(([name, series]) => {
       const distance = ({ backup }: Snapshot): number =>
         Date.parse(last.time) - Date.parse(backup.time);
-      if (series.some((one) => distance(one) >= 0 && distance(one) < runMilliseconds)) {
+      if (series.some((one) => distance(one) >= 0 && distance(one) < bucketRunMilliseconds)) {
         const part = this.chosen({ kind: "bucket", name }, series, anchor);
         return part ? { ...part, ...(!isLost && { survives: true }) } : [];
       }

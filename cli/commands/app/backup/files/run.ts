@@ -6,8 +6,7 @@ import { formatValue } from "../../../../../config/problem";
 import type { FoundHolders } from "../../../../backups/data/searches";
 import { selectBackup } from "../../../../backups/data/selection";
 import { backupTable, sizeText, timeText } from "../../../../backups/data/text";
-import { fetchOldSnapshot } from "../../../../backups/server/oldRepository";
-import { appsWithBackups, volumeHolder } from "../../../../backups/volumes/volumes";
+import { appsWithBackups, readableId, volumeHolder } from "../../../../backups/volumes/volumes";
 import { UsageError } from "../../../../base/command/exitCodes";
 import { isTaken } from "../../../../base/files/newFile";
 import { withTemporaryFolder } from "../../../../base/files/temporaryFolder";
@@ -175,7 +174,7 @@ export async function readFiles(
     throw new Error(`${name}: has no backup yet. Fix: hybrid backup ${name}`);
   const backup = selectBackup(backups, options.at ?? "latest");
   app.log(backupTable([backup]));
-  const id = backup.isOld ? await fetchOldSnapshot(app, backup.id) : backup.id;
+  const id = await readableId(app, backup);
   await withReader(invocation, app, template, async (restic) => {
     const tops: SnapshotEntry[] = [];
     let [count, total] = [0, 0];
