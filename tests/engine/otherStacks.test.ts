@@ -3,7 +3,6 @@ import path from "node:path";
 import { parse } from "yaml";
 import { givenSecrets } from "../support/givenSecrets";
 import { EngineProject, root } from "../support/engine";
-import { readmeBlock } from "../support/readme";
 import { merged } from "../support/settings";
 
 /*
@@ -63,12 +62,6 @@ const stacks = [
     },
     makes: ["hybrid-vault-initialization"],
   },
-  {
-    what: "only the sections of the README",
-    base: {},
-    settings: configOf(readmeBlock("yaml")),
-    makes: ["immich", "vaultwarden", "wiki"],
-  },
 ];
 
 describe("a stack with", () => {
@@ -81,19 +74,16 @@ describe("a stack with", () => {
     project.dispose();
   });
 
-  it.each(stacks)(
-    "$what passes the policy pack",
-    async ({ base = production, settings, makes }) => {
-      const config = merged(base, settings) as Readonly<Record<string, unknown>>;
-      await project.configure("test", config, givenSecrets());
-      const pack = path.join(root, "policies");
-      const args = ["preview", "--stack", "test", "--policy-pack", pack];
-      const { code, stdout } = await project.pulumi(args);
+  it.each(stacks)("$what passes the policy pack", async ({ settings, makes }) => {
+    const config = merged(production, settings) as Readonly<Record<string, unknown>>;
+    await project.configure("test", config, givenSecrets());
+    const pack = path.join(root, "policies");
+    const args = ["preview", "--stack", "test", "--policy-pack", pack];
+    const { code, stdout } = await project.pulumi(args);
 
-      expect(stdout.match(/\[mandatory\].*\n.*\n.*/g)).toBeNull();
-      expect(stdout).toContain("hybrid-cluster@v");
-      for (const name of makes) expect(stdout).toContain(name);
-      expect(code).toBe(0);
-    },
-  );
+    expect(stdout.match(/\[mandatory\].*\n.*\n.*/g)).toBeNull();
+    expect(stdout).toContain("hybrid-cluster@v");
+    for (const name of makes) expect(stdout).toContain(name);
+    expect(code).toBe(0);
+  });
 });

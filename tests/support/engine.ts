@@ -106,12 +106,12 @@ export class EngineProject {
     return new EngineProject(fixtureDirectory(name));
   }
 
-  /** The project's own program. */
-  public static ofProgram(): EngineProject {
+  /** The project's own program, with links to further files of the project. */
+  public static ofProgram(links: readonly string[] = []): EngineProject {
     const files = { "Pulumi.yaml": readFileSync(path.join(root, "Pulumi.yaml"), "utf8") };
     return new EngineProject({
       files,
-      links: ["node_modules", "package.json", "start.js", ".tools"],
+      links: ["node_modules", "package.json", "start.js", ".tools", ...links],
     });
   }
 
@@ -181,6 +181,12 @@ export class EngineProject {
   public pulumi(args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Finished> {
     const env = { ...this.#env, ...variables };
     return finished("pulumi", ["--non-interactive", ...args], { cwd: this.#programDirectory, env });
+  }
+
+  /** Runs shell lines in the program's directory, up to the first failure. */
+  public shell(script: string, variables: NodeJS.ProcessEnv = {}): Promise<Finished> {
+    const env = { ...this.#env, ...variables };
+    return finished("bash", ["-ec", script], { cwd: this.#programDirectory, env });
   }
 
   /** Runs `hybrid` in the program's directory. */

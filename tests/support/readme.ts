@@ -4,6 +4,10 @@ import { root } from "../../config/root";
 
 export const readme = readFileSync(path.join(root, "README.md"), "utf8");
 
-/** The content of the README's first code block in a language. */
-export const readmeBlock = (language: string): string =>
-  readme.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
+/** The content of the README's first code block in a language that contains a text. */
+export const readmeBlock = (language: string, text = ""): string =>
+  readme
+    .split(`\`\`\`${language}\n`)
+    .slice(1)
+    .map((rest) => rest.split("```")[0] ?? "")
+    .find((block) => block.includes(text)) ?? "";
