@@ -74,3 +74,13 @@ it.each(["getting-started.md", "everyday.md"])(
     expect([...problems, ...warnings]).toEqual([]);
   },
 );
+
+it("the proxy for a device of the LAN in docs/network.md passes the checks on one VM", () => {
+  const edits = { ...sectionsOf("getting-started.md"), apps: sectionsOf("network.md")["apps"] };
+  const { problems, warnings } = validate(
+    { ...new StackDocument("one-vm").sections, ...edits },
+    features,
+  );
+  expect(edits.apps).toMatchObject([{ name: "nas" }]);
+  expect([...problems, ...warnings]).toEqual([]);
+});
