@@ -55,3 +55,10 @@ export const localPath = {
     },
   ],
 } as const satisfies InstalledChart;
+
+/** A second release, for the volumes of applications on existing machines. */
+export const machineVolumes = {
+  ...localPath,
+  release: "machine-volumes",
+  workloads: [{ ...localPath.workloads[0], name: "machine-volumes" }],
+} as const satisfies InstalledChart;

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { locationOf } from "../config/nodeLabels";
 import type { MtuChain } from "../config/planning/mtuChain";
+import { isOwnMachine } from "../config/planning/topology";
 import type { NodeSettings, Role, Settings } from "../config/schema";
 import { generatorContract } from "../config/planning/talosLibrary";
 import type { HeldVersions } from "../config/upgradeRun";
@@ -136,6 +137,14 @@ export function clusterMembers(
       ...order,
       hooks: hooksOf(node),
     };
+    if (isOwnMachine(node)) {
+      const machineDependsOn = [...(order.machineDependsOn ?? []), images.installer(node)];
+      return new TalosNode(
+        node.name,
+        { ...common, machineDependsOn, site: node.site, node },
+        child,
+      );
+    }
     if (node.site === "home") {
       const machine = { clusterName: cluster.name, home: sites.home, imageId: images.home(node) };
       return new TalosNode(node.name, { ...common, site: node.site, node, machine }, child);

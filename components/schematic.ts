@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { stringify } from "yaml";
 import type { HomeNodeSettings, NodeSettings, Settings } from "../config/schema";
+import { guestAgent } from "../config/talosExtensions";
 
 /** The Image Factory's description of a Talos image with system extensions. */
 export interface Schematic {
@@ -11,7 +12,7 @@ export interface Schematic {
 }
 
 /** Platform of a Talos image, which sets the source of the machine's metadata. */
-export type Platform = "hcloud" | "nocloud";
+export type Platform = "hcloud" | "nocloud" | "metal";
 
 type DriverBranch = NonNullable<HomeNodeSettings["gpu"]>["driverBranch"];
 
@@ -41,6 +42,10 @@ export const gvisorExtension = "siderolabs/gvisor";
 /** The system extensions of a node, or of all VPS. */
 export function extensionsOf(settings: Settings, node: NodeSettings | "vps"): readonly string[] {
   if (node === "vps" || node.site === "vps") return settings.sites.vps.extensions;
+  if (node.machine !== undefined) {
+    const ofSite = settings.sites.home.extensions.filter((name) => name !== guestAgent);
+    return [...ofSite, ...node.machine.extensions];
+  }
   const gpu = node.gpu === undefined ? [] : nvidiaExtensions(node.gpu.driverBranch);
   return [...settings.sites.home.extensions, ...gpu];
 }
@@ -53,6 +58,7 @@ export function nodeSchematic(settings: Settings, node: NodeSettings | "vps"): S
 /** Key of a node's image; nodes with the same key boot the same image. */
 export function imageKind(node: NodeSettings): string {
   if (node.site === "vps") return "vps";
+  if (node.machine !== undefined) return `machine-${node.name}`;
   return node.gpu === undefined ? "home" : `gpu-${node.gpu.driverBranch}`;
 }
 
@@ -64,9 +70,13 @@ export function installerImage(platform: Platform, schematicId: string, version:
   return `${factoryHost}/${platform}-installer/${schematicId}:${version}`;
 }
 
-const diskFormats: Readonly<Record<Platform, string>> = { hcloud: "raw.xz", nocloud: "qcow2" };
+const diskFormats: Readonly<Record<Platform, string>> = {
+  hcloud: "raw.xz",
+  nocloud: "qcow2",
+  metal: "iso",
+};
 
-/** URL of a platform's disk image. */
+/** URL of a platform's disk image, or of the ISO for `metal`. */
 export function diskImageUrl(platform: Platform, schematicId: string, version: string): string {
   return `https://${factoryHost}/image/${schematicId}/${version}/${platform}-amd64.${diskFormats[platform]}`;
 }

@@ -1,10 +1,12 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
+import { isOwnMachine, type MachineNode } from "../config/planning/topology";
 import type { HomeNodeSettings, NodeSettings, Role, Site, VpsNodeSettings } from "../config/schema";
 import { closedApiHook, foreignMachineHook, rejectedRebootHook } from "./configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
+import { ownMachine, ownMachineHooks } from "./machines/own/ownMachine";
 import { type ProxmoxMachineArgs, proxmoxMachine } from "./machines/proxmoxMachine";
 import { keepFixedSettings } from "./talos/fixedConfiguration";
 import { endpointDocument } from "./talos/cluster";
@@ -51,6 +53,12 @@ interface HomeNodeArgs extends CommonNodeArgs {
   readonly machine: ProxmoxMachineArgs;
 }
 
+interface OwnMachineArgs extends CommonNodeArgs {
+  readonly node: MachineNode;
+  readonly site: "home";
+  readonly machine?: undefined;
+}
+
 export type TalosNodeArgs = VpsNodeArgs | HomeNodeArgs;
 
 const applyTimeouts = { create: "10m", update: "10m" };
@@ -63,10 +71,11 @@ const mayReboot = (node: NodeSettings): boolean =>
   node.site === "vps" || node.gpu === undefined || node.gpu.allowReboot;
 
 function createMachine(
-  args: TalosNodeArgs,
+  args: TalosNodeArgs | OwnMachineArgs,
   parent: pulumi.Resource,
   opts: MachineOptions,
 ): Machine {
+  if (args.machine === undefined) return ownMachine(args.node, parent, opts);
   switch (args.site) {
     case "vps":
       return hetznerMachine(args.node, args.machine, parent, opts);
@@ -85,7 +94,11 @@ export class TalosNode extends pulumi.ComponentResource {
   /** The applied machine configuration. */
   public readonly configuration: talos.machine.ConfigurationApply;
 
-  public constructor(name: string, args: TalosNodeArgs, opts?: pulumi.ComponentResourceOptions) {
+  public constructor(
+    name: string,
+    args: TalosNodeArgs | OwnMachineArgs,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
     const { node, clientConfiguration, machineConfiguration, documents, addressDocument } = args;
     const { machineDependsOn = [], machineAfter = [] } = args;
     const { configurationDependsOn = [], configureAfter = [] } = args;
@@ -96,6 +109,8 @@ export class TalosNode extends pulumi.ComponentResource {
       dependsOn: [...machineDependsOn, ...machineAfter],
       ...(args.hooks && { hooks: args.hooks.machine }),
     });
+    const own = isOwnMachine(node) ? ownMachineHooks(name, node, clientConfiguration) : undefined;
+    const gate = args.hooks?.configuration;
     this.configuration = new talos.machine.ConfigurationApply(
       name,
       {
@@ -121,14 +136,19 @@ export class TalosNode extends pulumi.ComponentResource {
         replaceWith: [machine.resource],
         replacementTrigger: machine.identity,
         hooks: {
-          ...args.hooks?.configuration,
+          ...gate,
+          ...(own && {
+            beforeCreate: [own.before, ...(gate?.beforeCreate ?? [])],
+            afterCreate: [own.after, ...(gate?.afterCreate ?? [])],
+          }),
           // Before the gate waits for the control planes.
           beforeUpdate: [
             keepFixedSettings(name, node.name, args.isUpgrade),
-            ...(args.hooks?.configuration.beforeUpdate ?? []),
+            ...(own ? [own.before] : []),
+            ...(gate?.beforeUpdate ?? []),
           ],
           onError: [
-            ...(args.hooks?.configuration.onError ?? []),
+            ...(gate?.onError ?? []),
             foreignMachineHook(name, machine.address),
             closedApiHook(name, machine.address),
             ...(mayReboot(node) ? [] : [rejectedRebootHook(name, machine.address)]),

@@ -53,6 +53,10 @@ const otherHost = {
     when: "a VM that HA does not manage",
   },
 };
+const otherHardware = refused(
+  "Talos selects the link and partitions the disks only once",
+  `${replaceNode} (docs/machines.md#other-hardware)`,
+);
 const otherLocation = refused("a server and its address cannot move", otherNode);
 const otherPrimaryIp = refused(
   "the server would be powered off, and etcd and the other nodes know its old address",
@@ -258,6 +262,21 @@ const rules = {
     "the VM would be deleted, and its Kubernetes node keeps the old id",
     otherNode,
   ),
+  "nodes[].machine": refused(
+    "volumes cannot move between Proxmox and the disk of a machine",
+    "add another node, or move the cluster (docs/machines.md#move-from-proxmox)",
+  ),
+  "nodes[].machine.mac": otherHardware,
+  "nodes[].machine.disk.wwid": otherHardware,
+  "nodes[].machine.disk.serial": otherHardware,
+  "nodes[].machine.disk.sizeGiB": otherHardware,
+  "nodes[].machine.disk.erase": inPlace,
+  "nodes[].machine.dataDisk.wwid": otherHardware,
+  "nodes[].machine.dataDisk.serial": otherHardware,
+  "nodes[].machine.dataDisk.sizeGiB": inPlace,
+  "nodes[].machine.dataDisk.erase": inPlace,
+  "nodes[].machine.volumesGiB": otherHardware,
+  "nodes[].machine.extensions": upgrade,
   "nodes[].cores": atVmStart,
   "nodes[].memoryMiB": atVmStart,
   "nodes[].systemDiskGiB": refused("a VM keeps its system disk", replaceNode),

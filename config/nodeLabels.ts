@@ -1,4 +1,4 @@
-import { hostOf } from "./planning/topology";
+import { hostOf, isVm, vendorOf } from "./planning/topology";
 import type { NodeSettings, Settings, VpsNodeSettings } from "./schema";
 import { siteLabelKey } from "./siteLabel";
 
@@ -10,6 +10,9 @@ const nvidiaDeviceLabelKey = "feature.node.kubernetes.io/pci-10de.present";
 
 /** Region label of home nodes. Proxmox CSI uses it to find the Proxmox cluster. */
 export const homeRegion = "home";
+
+export const instanceTypeKey = "node.kubernetes.io/instance-type";
+export const instanceTypes = { hetzner: "vps", proxmox: "proxmox-vm", nobody: "machine" } as const;
 
 export function hasGpu(node: NodeSettings): boolean {
   return node.site === "home" && node.gpu !== undefined;
@@ -23,14 +26,14 @@ export const locationOf = (node: VpsNodeSettings, sites: Settings["sites"]): str
 export const hasOtherLocations = ({ nodes, sites }: Pick<Settings, "nodes" | "sites">): boolean =>
   nodes.some((node) => node.site === "vps" && locationOf(node, sites) !== sites.vps.location);
 
-/** Region and zone in the format of the CSI drivers. Proxmox CSI expects the Proxmox node as the zone. */
+/** Region and zone in the format of the CSI drivers. Proxmox CSI expects the Proxmox node as the zone. An existing machine is its own. */
 export function topology(
   node: NodeSettings,
   sites: Settings["sites"],
 ): { readonly region: string; readonly zone: string } {
   return node.site === "vps"
     ? { region: locationOf(node, sites), zone: locationOf(node, sites) }
-    : { region: homeRegion, zone: hostOf(node, sites) };
+    : { region: homeRegion, zone: isVm(node) ? hostOf(node, sites) : node.name };
 }
 
 /** Kubernetes labels of a node. */
@@ -40,7 +43,7 @@ export function nodeLabels(node: NodeSettings, sites: Settings["sites"]): Record
     [siteLabelKey]: node.site,
     "topology.kubernetes.io/region": region,
     "topology.kubernetes.io/zone": zone,
-    "node.kubernetes.io/instance-type": node.site === "vps" ? "vps" : "proxmox-vm",
+    [instanceTypeKey]: instanceTypes[vendorOf(node)],
     // The Hetzner CSI driver sets the same label. Without it, early claims would have to wait.
     ...(node.site === "vps" && { "instance.hetzner.cloud/provided-by": "cloud" }),
     ...(hasGpu(node) && { [gpuLabelKey]: "true", [nvidiaDeviceLabelKey]: "true" }),

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { day, dnsLabel, ipv4, proxmoxNode } from "./formats";
+import { machineSchema } from "./machineSchema";
 import { serverTypes } from "./serverTypes";
 import { spelt, texts } from "./spellings";
 
@@ -104,6 +105,8 @@ const gpu = z.strictObject({
     ),
 });
 
+const vmId = z.int().min(100).max(999_999_999);
+
 const homeNode = z.strictObject({
   ...commonSettings,
   site: z.literal("home"),
@@ -113,10 +116,18 @@ const homeNode = z.strictObject({
     .describe(
       "Proxmox node on which the VM is created. Also its topology zone. Default: `sites.home.proxmox.node`.",
     ),
-  vmId: z.int().min(100).max(999_999_999).describe("Id of the VM in Proxmox."),
-  cores: z.int().min(2).max(512).describe("Virtual CPUs."),
-  memoryMiB: z.int().min(2_048).max(4_194_304).describe("Memory, fully reserved."),
-  systemDiskGiB: z.int().min(20).max(65_536).default(64).describe("System disk."),
+  // The type has the key in every home node, because the code of owners reads it. Ask `isVm` first.
+  vmId: vmId
+    .optional()
+    .describe("Id of the VM in Proxmox. Required without `machine`.") as unknown as typeof vmId,
+  machine: machineSchema
+    .optional()
+    .describe(
+      "An existing x86-64 machine in place of a VM. `hybrid node add` writes it (docs/machines.md).",
+    ),
+  cores: z.int().min(2).max(512).describe("Virtual CPUs of a VM, or the threads of a machine."),
+  memoryMiB: z.int().min(2_048).max(4_194_304).describe("Memory. That of a VM is fully reserved."),
+  systemDiskGiB: z.int().min(20).max(65_536).default(64).describe("System disk of a VM."),
   gpu: gpu
     .optional()
     .describe("PCI GPU of this VM. The node runs only workloads that request the GPU."),

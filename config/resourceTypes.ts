@@ -25,7 +25,22 @@ export const resourceType = {
   homeFile: "proxmoxve:index/fileLegacy:FileLegacy",
   homeImage: "proxmoxve:download/file:File",
   homeVm: "proxmoxve:index/vmLegacy:VmLegacy",
+  /** Stands for an existing machine, but only as the child of a node. */
+  ownMachine: "random:index/randomId:RandomId",
   haResource: "proxmoxve:index/haresource:Haresource",
   haRule: "proxmoxve:index/harule:Harule",
   homeContainer: "proxmoxve:index/containerLegacy:ContainerLegacy",
 } as const;
+
+/** Whether a resource stands for the existing machine of a node. */
+export const isOwnMachineUrn = (urn: string): boolean =>
+  urn.includes(`${resourceType.talosNode}$${resourceType.ownMachine}::`);
+
+/** Whether a resource is a server, a VM, or the existing machine of a node. */
+export const isMachineResource = ({
+  type,
+  urn,
+}: {
+  readonly type: string;
+  readonly urn: string;
+}): boolean => type === resourceType.server || type === resourceType.homeVm || isOwnMachineUrn(urn);

@@ -222,6 +222,45 @@ const vpsSite = z.strictObject({
     .describe("Talos system extensions of the VPS image."),
 });
 
+const proxmox = z.strictObject({
+  endpoint: httpsUrl.describe("URL of the Proxmox API, such as `https://10.2.0.2:8006/`."),
+  node: proxmoxNode.describe(
+    "Name of the Proxmox node that runs each VM without a `host`. Also the topology zone of these VMs.",
+  ),
+  ha: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Whether Proxmox HA restarts the VMs of a failed host on another one. It needs shared datastores. VMs with a GPU stay on their host.",
+    ),
+  insecure: z
+    .boolean()
+    .default(false)
+    .describe("Accept a self-signed certificate, which Proxmox VE has by default."),
+  bridge: z
+    .string()
+    .regex(/^[A-Za-z][A-Za-z0-9_.-]{0,14}$/, "an interface name such as 'vmbr0'")
+    .default("vmbr0")
+    .describe("Network bridge of the VMs."),
+  vlanId: z
+    .int()
+    .min(1)
+    .max(4_094)
+    .optional()
+    .describe("VLAN of the VMs on that bridge. Default: untagged."),
+  imageDatastore: datastore
+    .default("local")
+    .describe("Datastore for the Talos image. It must allow the content type `import`."),
+  diskDatastore: datastore.default("local-zfs").describe("Datastore for the disks of the VMs."),
+  volumeDatastore: datastore
+    .default("local-zfs")
+    .describe("Datastore of the StorageClass `proxmox`."),
+  moreVolumeDatastores: z
+    .record(dnsLabel, datastore)
+    .default({})
+    .describe("Datastores of more StorageClasses: `fast: nvme` creates the class `proxmox-fast`."),
+});
+
 const homeSite = z.strictObject({
   lanCidr: ipv4Cidr.describe("The home network. Every home node has its address in it."),
   clientCidrs: z
@@ -240,53 +279,17 @@ const homeSite = z.strictObject({
     .int()
     .default(1_500)
     .describe("MTU of the home uplink: 1500, or 1492 with PPPoE."),
-  proxmox: z
-    .strictObject({
-      endpoint: httpsUrl.describe("URL of the Proxmox API, such as `https://10.2.0.2:8006/`."),
-      node: proxmoxNode.describe(
-        "Name of the Proxmox node that runs each VM without a `host`. Also the topology zone of these VMs.",
-      ),
-      ha: z
-        .boolean()
-        .default(false)
-        .describe(
-          "Whether Proxmox HA restarts the VMs of a failed host on another one. It needs shared datastores. VMs with a GPU stay on their host.",
-        ),
-      insecure: z
-        .boolean()
-        .default(false)
-        .describe("Accept a self-signed certificate, which Proxmox VE has by default."),
-      bridge: z
-        .string()
-        .regex(/^[A-Za-z][A-Za-z0-9_.-]{0,14}$/, "an interface name such as 'vmbr0'")
-        .default("vmbr0")
-        .describe("Network bridge of the VMs."),
-      vlanId: z
-        .int()
-        .min(1)
-        .max(4_094)
-        .optional()
-        .describe("VLAN of the VMs on that bridge. Default: untagged."),
-      imageDatastore: datastore
-        .default("local")
-        .describe("Datastore for the Talos image. It must allow the content type `import`."),
-      diskDatastore: datastore.default("local-zfs").describe("Datastore for the disks of the VMs."),
-      volumeDatastore: datastore
-        .default("local-zfs")
-        .describe("Datastore of the StorageClass `proxmox`."),
-      moreVolumeDatastores: z
-        .record(dnsLabel, datastore)
-        .default({})
-        .describe(
-          "Datastores of more StorageClasses: `fast: nvme` creates the class `proxmox-fast`.",
-        ),
-    })
-    .describe("The Proxmox API, hosts and datastores."),
+  // The type has the key in every stack: see `absentKeys.ts`.
+  proxmox: proxmox
+    .optional()
+    .describe(
+      "The Proxmox API, hosts and datastores. Required with a VM.",
+    ) as unknown as typeof proxmox,
   extensions: z
     .array(extension)
     .default(["siderolabs/qemu-guest-agent"])
     .describe(
-      "Talos system extensions of the home image. The image of a GPU node also has the driver.",
+      "Talos system extensions of the home nodes. A GPU node also has the driver, and a node with `machine` has no QEMU agent.",
     ),
 });
 

@@ -1,5 +1,5 @@
 import { type Fix, secretFix } from "./fix";
-import { topologyOf, type TopologySettings } from "./planning/topology";
+import { hasAccountAt, topologyOf, type TopologySettings } from "./planning/topology";
 import type { Settings, Site } from "./schema";
 import { smtpPasswordKey } from "./smtp";
 import { isRecord } from "./values";
@@ -17,7 +17,7 @@ export interface SecretSpec {
   readonly dummy?: string;
   /** The path of the setting whose value `true` needs it. People write the secret itself there. */
   readonly switchedOnBy?: string;
-  /** It is needed only with a node at this site. */
+  /** It is needed only with a server or VM at this site. */
   readonly site?: Site;
 }
 
@@ -43,7 +43,7 @@ const everyStack = [
   {
     key: "proxmoxApiToken",
     site: "home",
-    description: "With a home node. Proxmox API token: `user@realm!token=uuid`.",
+    description: "With a VM. Proxmox API token: `user@realm!token=uuid`.",
     dummy: "dummy@pve!offline=00000000-0000-0000-0000-000000000000",
   },
   {
@@ -238,7 +238,7 @@ export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpe
   const { backup, vault } = requiredSecrets(settings);
   const { sites } = topologyOf({ nodes: settings.nodes });
   const isNeeded = ({ site }: SecretSpec): boolean =>
-    site === undefined || sites.length === 0 || sites.includes(site);
+    site === undefined || sites.length === 0 || hasAccountAt(settings, site);
   return [
     ...everyStack.filter(isNeeded),
     ...(backup ? forBackups : []),

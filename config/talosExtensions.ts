@@ -110,3 +110,6 @@ export const configuredServices: ReadonlyMap<string, string> = new Map([
   ].map((name) => [`siderolabs/${name}`, name] as const),
   ["siderolabs/multipath-tools", "multipathd"],
 ]);
+
+/** Its service waits for a device of QEMU, so a machine without that would never end its boot. */
+export const guestAgent = "siderolabs/qemu-guest-agent";

@@ -9,6 +9,7 @@ import { checks as allChecks } from "./checks";
 import { modelProviderProblems } from "./checks/inference";
 import type { Check, PartialSettings } from "./checks/check";
 import { featureHelmValues } from "./checks/helmValues";
+import { vendorKeys } from "./checks/machines";
 import { withMarkedValues } from "./checks/markedValues";
 import { unknownServerTypes } from "./checks/serverLocations";
 import { unreadMetrics } from "./checks/unreadKeys";
@@ -63,7 +64,9 @@ function evaluate(
   const input = withFeatureKeys(written, features);
   const { core: schema } = stackSchemaOf(features);
   const ofCore = coreSections(input);
-  const parsed = schema.safeParse(cleanForm(schema, ofCore)).data;
+  const ofVendors = vendorKeys(input);
+  const parsed =
+    ofVendors.length > 0 ? undefined : schema.safeParse(cleanForm(schema, ofCore)).data;
   const enabled = enabledFeatures(input, features);
   // Extensions and plans may rely on what the checks guarantee.
   const failures: unknown[] = [];
@@ -92,7 +95,12 @@ function evaluate(
   const core = parsed && resolved(withBackupSettings(withShapeDefaults(parsed, ofCore)));
   const parts = core ?? withValidApps(validParts(schema, ofCore), features);
   const ofTypes = unknownServerTypes(parts, input);
-  const ofSchema = schemaProblems(withRequestedSections(input, features), features);
+  const ofSchema = [
+    ...schemaProblems(withRequestedSections(input, features), features).filter(
+      ({ path }) => !ofVendors.some((one) => one.path === path),
+    ),
+    ...ofVendors,
+  ];
   const missing = missingNeeds(enabled, features);
   const checked = enabled.map((one) => ({ ...one, problems: ownProblems(one, parts, enabled) }));
   const problemsOf = (settings: PartialSettings): readonly Problem[] => [

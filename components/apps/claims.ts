@@ -2,12 +2,16 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { backupMark } from "../../config/backups/claims";
 import type { App } from "../../config/planning/apps";
+import { machineStorageClass } from "../../config/planning/volumeClasses";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { proxmoxStorageClass } from "../platform/proxmoxCsiValues";
 import { volumeName } from "./names";
 
 /** On a claim whose class follows from `datastores`, and not from a transformation. */
 export const datastoreAnnotation = "hybrid.cluster/datastore";
+
+/** The existing machine that has the volume of a claim. */
+export const machineAnnotation = "hybrid.cluster/machine";
 
 /** The name in `moreVolumeDatastores` of a class; undefined for any other class. */
 export const datastoreOf = (storageClass: string): string | undefined =>
@@ -28,7 +32,10 @@ export const volumeClaims = (
 ): readonly pulumi.Resource[] =>
   Object.entries(app.volumes).map(([path, sizeGiB]) => {
     const datastore = app.datastores?.[path];
-    const atHome = [proxmoxStorageClass, datastore ?? []].flat().join("-");
+    const { volumesOn } = app;
+    const atHome = volumesOn
+      ? machineStorageClass
+      : [proxmoxStorageClass, datastore ?? []].flat().join("-");
     return new k8s.core.v1.PersistentVolumeClaim(
       `${name}-${volumeName(path)}`,
       {
@@ -39,6 +46,7 @@ export const volumeClaims = (
             // The first pod binds it.
             "pulumi.com/skipAwait": "true",
             ...(datastore !== undefined && { [datastoreAnnotation]: datastore }),
+            ...(volumesOn !== undefined && { [machineAnnotation]: volumesOn }),
             ...(isMarked && { [backupMark]: "application" }),
           },
         },

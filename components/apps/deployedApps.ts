@@ -7,7 +7,7 @@ import { deployedResources } from "../../config/stackState";
 import { toStrings } from "../../config/values";
 import { homeAccessLabel } from "../home/names";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
-import { datastoreAnnotation, datastoreOf } from "./claims";
+import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
 
@@ -70,8 +70,10 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
         return [];
       const datastore = datastoreOf(storageClass);
       const isChosen = textAt(object, "metadata", "annotations", datastoreAnnotation) !== "";
+      const machine = textAt(object, "metadata", "annotations", machineAnnotation);
       return [
         {
+          ...(machine !== "" && { machine }),
           ...(datastore !== undefined && { datastore: { name: datastore, isChosen } }),
           name: textAt(object, "metadata", "name"),
           sizeGiB: claimedGib(textAt(object, "spec", "resources", "requests", "storage")) ?? 0,

@@ -37,7 +37,7 @@ const longestChangeSeconds = 30 * 60;
 const configurationType = "talos:machine/configurationApply:ConfigurationApply";
 
 /** The value of an output. An output whose resource has failed never resolves, so there is a timeout. */
-async function valueOf<T>(output: pulumi.Output<T>, timeoutSeconds: number): Promise<T> {
+export async function valueOf<T>(output: pulumi.Output<T>, timeoutSeconds: number): Promise<T> {
   const timer = new AbortController();
   const value = new Promise<T>((resolve) => {
     output.apply(resolve);

@@ -1,5 +1,7 @@
 import { parse } from "protobufjs";
-import { type Json, textAt } from "../../config/json";
+import { parse as parseYaml } from "yaml";
+import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
+import { messageOf } from "../../config/messageOf";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { callTalos } from "./talosApi";
 
@@ -9,13 +11,61 @@ const schema = parse(
   message FilesRequest { string root = 1; }
   message ResourcesRequest { string namespace = 1; string type = 2; }
   message Spec { string yaml = 2; }
-  message Resource { Spec spec = 2; }
+  message Metadata { string id = 3; }
+  message Resource { Metadata metadata = 1; Spec spec = 2; }
+  message File { string relative_name = 9; }
   message ResourcesResponse { Resource resource = 1; }
   `,
 ).root;
 
 const encode = (type: string, message: object): Uint8Array =>
   schema.lookupType(type).encode(message).finish();
+
+/**
+ * The spec of each resource of a type, with its `id`.
+ *
+ * @param type such as `Disks.block`
+ * @throws Error with the cause alone
+ */
+export async function listResources(
+  address: string,
+  credentials: ClientCredentials | undefined,
+  namespace: string,
+  type: string,
+  timeoutSeconds?: number,
+): Promise<readonly JsonObject[]> {
+  const request = encode("ResourcesRequest", { namespace, type: `${type}.talos.dev` });
+  const response = await callTalos(
+    address,
+    credentials,
+    "/cosi.resource.State/List",
+    request,
+    timeoutSeconds,
+  );
+  if ("detail" in response) throw new Error(response.detail);
+  return response.messages.map((message) => {
+    const resource = objectAt(
+      schema.lookupType("ResourcesResponse").decode(message).toJSON() as Json,
+      "resource",
+    );
+    const spec = parseYaml(textAt(resource, "spec", "yaml")) as Json;
+    return { ...objectAt(spec), id: textAt(resource, "metadata", "id") };
+  });
+}
+
+/** The names in a directory of a node. @throws Error with the cause alone */
+export async function listDirectory(
+  address: string,
+  credentials: ClientCredentials,
+  root: string,
+): Promise<readonly string[]> {
+  const request = encode("FilesRequest", { root });
+  const response = await callTalos(address, credentials, "/machine.MachineService/List", request);
+  if ("detail" in response) throw new Error(response.detail);
+  return response.messages.map((message) =>
+    textAt(schema.lookupType("File").decode(message).toJSON() as Json, "relativeName"),
+  );
+}
 
 /** Whether a control plane has the data of an etcd member, running or not; undefined if it does not tell. */
 export async function hasEtcdData(
@@ -38,11 +88,13 @@ export async function machineStage(
   address: string,
   credentials: ClientCredentials,
 ): Promise<string> {
-  const type = "MachineStatuses.runtime.talos.dev";
-  const request = encode("ResourcesRequest", { namespace: "runtime", type });
-  const response = await callTalos(address, credentials, "/cosi.resource.State/List", request);
-  if ("detail" in response) throw new Error(`Talos reports no stage (${response.detail})`);
-  const [message = Buffer.alloc(0)] = response.messages;
-  const status = schema.lookupType("ResourcesResponse").decode(message).toJSON() as Json;
-  return /^stage: (.+)$/m.exec(textAt(status, "resource", "spec", "yaml"))?.[1] ?? "unknown";
+  const [status] = await listResources(
+    address,
+    credentials,
+    "runtime",
+    "MachineStatuses.runtime",
+  ).catch((error: unknown) => {
+    throw new Error(`Talos reports no stage (${messageOf(error)})`, { cause: error });
+  });
+  return textAt(status, "stage") || "unknown";
 }

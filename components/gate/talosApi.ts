@@ -3,7 +3,6 @@ import type { ClientCredentials } from "../certificates/clientCertificate";
 import { noteFailedConnection } from "./failedConnections";
 
 const apiPort = 50_000;
-const timeoutSeconds = 5;
 
 type Response =
   | { readonly messages: readonly Buffer[] }
@@ -21,15 +20,21 @@ const causeOf = (details: string): string =>
     "",
   );
 
-/** Calls a method of one node's Talos API that returns one message or a stream. */
+/**
+ * Calls a method of one node's Talos API that returns one message or a stream.
+ *
+ * @param credentials undefined for maintenance mode, in which Talos has a self-signed certificate and asks for none
+ */
 export function callTalos(
   address: string,
-  { authorityPem, certificatePem, privateKeyPem }: ClientCredentials,
+  credentials: ClientCredentials | undefined,
   method: string,
   request: Uint8Array,
+  timeoutSeconds = 5,
 ): Promise<Response> {
+  const { authorityPem, privateKeyPem, certificatePem } = credentials ?? {};
   const [ca, key, certificate] = [authorityPem, privateKeyPem, certificatePem].map((pem) =>
-    Buffer.from(pem),
+    pem === undefined ? null : Buffer.from(pem),
   );
   let isClusterNode = false;
   // Called after the certificate was verified against the cluster's authority, which signs node
@@ -39,7 +44,12 @@ export function callTalos(
   };
   const client = new grpc.Client(
     `${address}:${apiPort}`,
-    grpc.credentials.createSsl(ca, key, certificate, { checkServerIdentity }),
+    grpc.credentials.createSsl(
+      ca,
+      key,
+      certificate,
+      credentials ? { checkServerIdentity } : { rejectUnauthorized: false },
+    ),
     // TLS server names cannot be IP addresses.
     { "grpc.enable_http_proxy": 0, "grpc.ssl_target_name_override": "localhost" },
   );
@@ -53,7 +63,7 @@ export function callTalos(
       .on("error", ({ code, details }: grpc.ServiceError) => {
         const isTimeout = code === grpc.status.DEADLINE_EXCEEDED;
         const detail = isTimeout ? `no response within ${timeoutSeconds} s` : causeOf(details);
-        if (!isClusterNode) noteFailedConnection(address, apiPort);
+        if (credentials && !isClusterNode) noteFailedConnection(address, apiPort);
         resolve({ detail, isClusterNode, isTimeout });
       })
       .on("end", () => {

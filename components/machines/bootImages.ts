@@ -22,6 +22,8 @@ export interface BootImages {
   readonly hetzner: Pick<HetznerMachineArgs, "image" | "iso" | "creationError">;
   /** Returns the Proxmox volume id of a node's disk image. */
   readonly home: (node: HomeNodeSettings) => pulumi.Input<string>;
+  /** Registers the schematic of an existing machine. Its installer exists only afterwards. */
+  readonly installer: (node: HomeNodeSettings) => pulumi.Resource;
 }
 
 /** Image of a server that boots the Talos ISO. The installation overwrites it. */
@@ -115,5 +117,6 @@ export function bootImages(
   return {
     hetzner: hasVps ? hetznerImage(settings, opts) : { image: placeholderImage },
     home: (node) => download(node).id,
+    installer: (node) => register(imageKind(node), nodeSchematic(settings, node)),
   };
 }

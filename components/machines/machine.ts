@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 export type MachineOptions = Pick<pulumi.CustomResourceOptions, "dependsOn" | "hooks">;
 
 export interface Machine {
-  /** The Hetzner server or Proxmox VM. */
+  /** The Hetzner server, the Proxmox VM, or what stands for an existing machine. */
   readonly resource: pulumi.CustomResource;
   /** IPv4 address of the node: public on a VPS, in the LAN at home. */
   readonly address: pulumi.Output<string>;

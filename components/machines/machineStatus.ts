@@ -7,7 +7,7 @@ import type { DeployedNode, DeployedVm } from "../../config/planning/deployedNod
 import { reportFact } from "../../config/pulumi/runFacts";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
-import { hasSite } from "../../config/planning/topology";
+import { hasVendor, vendorOf } from "../../config/planning/topology";
 import { type ListedVm, listVms, refreshCommand } from "./movedVms";
 
 export { checkConnection } from "./movedVms";
@@ -77,9 +77,12 @@ export async function reportMachineStatus(
   parent: pulumi.Resource,
 ): Promise<void> {
   const { cluster, sites, nodes: entries } = settings;
-  // A site that has lost its last node has no provider.
+  // A vendor that has lost its last node has no provider.
   const nodes = (await deployedStack()).nodes.filter(
-    ({ name, site }) => name !== replacedNode() && hasSite(settings, site),
+    (node) =>
+      node.name !== replacedNode() &&
+      vendorOf(node) !== "nobody" &&
+      hasVendor(settings, vendorOf(node)),
   );
   const ask = {
     vps: async () => {

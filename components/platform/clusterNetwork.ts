@@ -4,6 +4,7 @@ import { gatewayApi } from "../../catalog/gatewayApi";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterwidePolicy } from "../../config/kubernetes/ciliumPolicy";
+import { hasVendor } from "../../config/planning/topology";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import type { ClusterPlacement } from "../../config/planning/placement";
@@ -83,7 +84,9 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     this.podNetwork = [cilium, metadataPolicy];
     const address = args.gateway?.address;
     const addressObjects =
-      address === undefined ? [] : Object.entries(gatewayAddressObjects(address));
+      address === undefined
+        ? []
+        : Object.entries(gatewayAddressObjects(address, hasVendor(settings, "nobody")));
     for (const [noun, object] of addressObjects) {
       new k8s.apiextensions.CustomResource(`${name}-${noun}`, object, {
         parent: this,

@@ -2,21 +2,21 @@
 import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { machineVolumes } from "../../catalog/localPath";
+import { machineStorageClass, machinesWithVolumes } from "../../config/planning/volumeClasses";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { hasOtherLocations } from "../../config/nodeLabels";
-import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
 import type { Settings } from "../../config/schema";
 import { placementOf } from "../../config/planning/placement";
-import { hasSite } from "../../config/planning/topology";
-import { controllerTolerations } from "./placement";
+import { hasVendor } from "../../config/planning/topology";
 import { awaitRollout } from "./chartRollout";
 import { installChart } from "./charts";
 import { defaultStorageClass } from "./defaultStorageClass";
 import { rejectDatastoreChange } from "./fixedDatastores";
 import { hcloudCsiValues, hcloudSecret, hcloudStorageClass } from "./hcloudCsiValues";
-import { localPathNodes, localPathValues } from "./localPathValues";
+import { localPathNodes, localPathValues, machineVolumesValues } from "./localPathValues";
 import { proxmoxCsiAccount } from "./proxmoxCsiAccount";
-import { proxmoxCsiSecret, proxmoxCsiValues } from "./proxmoxCsiValues";
+import { proxmoxCsiSecret, proxmoxCsiValuesOf, proxmoxStorageClass } from "./proxmoxCsiValues";
 import { openDigest } from "./storageSecrets";
 
 export interface ClusterStorageArgs extends Dependencies {
@@ -39,14 +39,14 @@ export class ClusterStorage extends pulumi.ComponentResource {
     const { settings, hcloudToken } = args;
     const dependsOn = dependenciesOf(args);
     const { location } = settings.sites.vps;
-    const [hasVps, hasHome] = [hasSite(settings, "vps"), hasSite(settings, "home")];
+    const [hasVps, hasVms] = [hasVendor(settings, "hetzner"), hasVendor(settings, "proxmox")];
     const nodeNames = localPathNodes(settings.nodes);
     super(
       "hybrid:cluster:ClusterStorage",
       name,
       {
         ...(hasVps && { location }),
-        ...(hasHome && { volumeDatastore: settings.sites.home.proxmox.volumeDatastore }),
+        ...(hasVms && { volumeDatastore: settings.sites.home.proxmox.volumeDatastore }),
         localPathNodes: nodeNames,
       },
       opts,
@@ -118,15 +118,7 @@ export class ClusterStorage extends pulumi.ComponentResource {
       const release = install(
         "proxmox",
         chart,
-        {
-          ...proxmoxCsiValues(
-            proxmox,
-            openDigest(account.config),
-            defaultClass,
-            proxmoxHosts(settings),
-          ),
-          ...controllerTolerations(settings.nodes, "home"),
-        },
+        proxmoxCsiValuesOf(settings, openDigest(account.config), defaultClass),
         [proxmoxConfig, ...account.grants, ...needs],
         rejectDatastoreChange(name),
       );
@@ -139,14 +131,28 @@ export class ClusterStorage extends pulumi.ComponentResource {
 
     // The driver with the default class is updated first: during a change of the default, there may be
     // two default classes, but never none.
-    const isHcloud = defaultClass === hcloudStorageClass;
-    const first = isHcloud ? installHcloud() : installProxmox();
-    if (isHcloud && hasHome) installProxmox(first);
-    if (!isHcloud && hasVps) installHcloud(first);
     const localPathNamespace = privilegedNamespace("local-path", charts.localPath.namespace);
+    const installOnMachines = (...needs: pulumi.Resource[]) =>
+      install(
+        machineStorageClass,
+        machineVolumes,
+        machineVolumesValues(settings.nodes, placementOf(settings)),
+        [localPathNamespace, ...needs],
+      );
+    const drivers = [
+      { isNeeded: hasVps, own: hcloudStorageClass, add: installHcloud },
+      { isNeeded: hasVms, own: proxmoxStorageClass, add: installProxmox },
+      {
+        isNeeded: machinesWithVolumes(settings).length > 0,
+        own: machineStorageClass,
+        add: installOnMachines,
+      },
+    ].filter(({ isNeeded }) => isNeeded);
+    const first = drivers.filter(({ own }) => own === defaultClass).map(({ add }) => add());
+    for (const { own, add } of drivers) if (own !== defaultClass) add(...first);
     install("local-path", charts.localPath, localPathValues(nodeNames, placementOf(settings)), [
       localPathNamespace,
-      first,
+      ...first,
     ]);
 
     this.registerOutputs({});

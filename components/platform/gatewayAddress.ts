@@ -8,7 +8,7 @@ const metadata = { name: "gateway" } as const;
 const serviceSelector = { matchLabels: { "io.kubernetes.service.namespace": gatewayNamespace } };
 
 /** The objects that assign an address of the LAN to the Gateway, and announce it by ARP from one node. */
-export const gatewayAddressObjects = (address: string) =>
+export const gatewayAddressObjects = (address: string, hasOwnMachines = false) =>
   ({
     "gateway-address-pool": {
       apiVersion: "cilium.io/v2",
@@ -23,7 +23,8 @@ export const gatewayAddressObjects = (address: string) =>
       spec: {
         serviceSelector,
         nodeSelector: { matchLabels: onSite("home") },
-        interfaces: [`^${homeInterface}$`],
+        // The kernel names the links of an existing machine after their bus.
+        interfaces: [`^${homeInterface}$`, ...(hasOwnMachines ? ["^e(n|th)"] : [])],
         // The announcing node also forwards the published ports, which have this address as external IP. With
         // `externalIPs`, each of their Services would elect a node, and several nodes would answer for the address.
         loadBalancerIPs: true,

@@ -1,9 +1,16 @@
 import { tags } from "../../catalog/images";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import {
+  machineProvisioner,
+  machineStorageClass,
+  machinesWithVolumes,
+  machineVolumesDirectory,
+} from "../../config/planning/volumeClasses";
 import type { NodeSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { localPathDirectory } from "../talos/volumes";
+import { defaultStorageClass } from "./defaultStorageClass";
 
 const nobody = 65_534;
 
@@ -52,5 +59,26 @@ export function localPathValues(
       runAsGroup: nobody,
       ...containerSecurity(),
     },
+  };
+}
+
+/** Values of the second release. It has its own provisioner, so that neither class gets the directory of the other. */
+export function machineVolumesValues(nodes: readonly NodeSettings[], placement: ClusterPlacement) {
+  const names = machinesWithVolumes({ nodes }).map(({ name }) => name);
+  const values = localPathValues(names, placement);
+  return {
+    ...values,
+    fullnameOverride: machineStorageClass,
+    configmap: { name: machineStorageClass },
+    storageClass: {
+      ...values.storageClass,
+      name: machineStorageClass,
+      provisionerName: machineProvisioner,
+      defaultClass: defaultStorageClass(nodes) === machineStorageClass,
+    },
+    nodePathMap: values.nodePathMap.map(({ node, paths }) => ({
+      node,
+      paths: paths.map(() => machineVolumesDirectory),
+    })),
   };
 }

@@ -1,7 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
+import { hasVendor } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
-import { homeRegion } from "../../config/nodeLabels";
+import { homeRegion, instanceTypeKey, instanceTypes } from "../../config/nodeLabels";
+import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
 
 /** StorageClass of the volumes in `volumeDatastore`. */
@@ -66,5 +69,25 @@ export function proxmoxCsiValues(
         },
       ],
     })),
+  };
+}
+
+/** The values for the nodes of a stack. The node plugin fails on an existing machine, which is no VM. */
+export function proxmoxCsiValuesOf(
+  settings: Pick<Settings, "nodes" | "sites">,
+  configHash: pulumi.Input<string>,
+  defaultClass: string,
+) {
+  const values = proxmoxCsiValues(
+    settings.sites.home.proxmox,
+    configHash,
+    defaultClass,
+    proxmoxHosts(settings),
+  );
+  const onVms = hasVendor(settings, "nobody") && { [instanceTypeKey]: instanceTypes.proxmox };
+  return {
+    ...values,
+    node: { ...values.node, nodeSelector: { ...values.node.nodeSelector, ...onVms } },
+    ...controllerTolerations(settings.nodes, "home"),
   };
 }

@@ -1,4 +1,5 @@
 import { prefixLengthOf } from "../../config/cidr";
+import { isOwnMachine } from "../../config/planning/topology";
 import type { NodeSettings, Settings } from "../../config/schema";
 import type { TypedDocument } from "./document";
 
@@ -11,6 +12,12 @@ export interface LinkConfig extends TypedDocument {
   readonly routes: readonly [{ readonly gateway: string }];
 }
 
+export interface LinkAliasConfig extends TypedDocument {
+  readonly kind: "LinkAliasConfig";
+  readonly name: string;
+  readonly selector: { readonly match: string };
+}
+
 export interface ResolverConfig extends TypedDocument {
   readonly kind: "ResolverConfig";
   readonly nameservers: readonly { readonly address: string }[];
@@ -19,8 +26,23 @@ export interface ResolverConfig extends TypedDocument {
 /** Name of a VM's only interface. Talos' `nocloud` image disables predictable interface names. */
 export const homeInterface = "eth0";
 
+/** The names of an existing machine's links depend on its hardware, so its link gets this alias. */
+const machineLink = "lan0";
+
+export const linkAliases = (node: NodeSettings): readonly LinkAliasConfig[] =>
+  isOwnMachine(node)
+    ? [
+        {
+          apiVersion: "v1alpha1",
+          kind: "LinkAliasConfig",
+          name: machineLink,
+          selector: { match: `mac(link.permanent_addr) == "${node.machine.mac}"` },
+        },
+      ]
+    : [];
+
 /**
- * The network configuration of a home VM. It repeats the data of the cloud-init drive, because a
+ * The network configuration of a home node. It repeats the data of the cloud-init drive or of DHCP, because a
  * `LinkConfig` disables DHCP, which would add a second address. The MTU must be set: the default is
  * 1500.
  *
@@ -37,7 +59,7 @@ export function interfaceDocuments(
     {
       apiVersion: "v1alpha1",
       kind: "LinkConfig",
-      name: homeInterface,
+      name: node.machine === undefined ? homeInterface : machineLink,
       up: true,
       mtu: home.underlayMtuBytes,
       addresses: [{ address: `${node.address}/${prefixLengthOf(home.lanCidr)}` }],

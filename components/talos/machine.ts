@@ -1,3 +1,5 @@
+import { diskSelector } from "../../config/machineSchema";
+import { isOwnMachine, isVm, type Vendor, vendorOf } from "../../config/planning/topology";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";
 import {
@@ -20,6 +22,7 @@ export interface MachinePatch {
   readonly machine: {
     readonly install: {
       readonly disk: string;
+      readonly diskSelector?: Readonly<Partial<Record<"wwid" | "serial", string>>>;
       readonly image: string;
       readonly grubUseUKICmdline: true;
     };
@@ -43,16 +46,17 @@ export interface MachinePatch {
 
 export const kubePrismPort = 7445;
 
-const platforms: Readonly<Record<NodeSettings["site"], Platform>> = {
-  vps: "hcloud",
-  home: "nocloud",
+const platforms: Readonly<Record<Vendor, Platform>> = {
+  hetzner: "hcloud",
+  proxmox: "nocloud",
+  nobody: "metal",
 };
 const gpuModules = ["nvidia", "nvidia_uvm", "nvidia_drm", "nvidia_modeset"];
 /** gVisor needs user namespaces, of which Talos allows none. The limit is that of the extension's documentation. */
 const gvisorSysctls = { "user.max_user_namespaces": "11255" };
 
 function kubelet(node: NodeSettings, sites: Settings["sites"]): MachinePatch["machine"]["kubelet"] {
-  if (node.site === "vps") return undefined;
+  if (!isVm(node)) return undefined;
   const providerId = `proxmox://${topology(node, sites).region}/${node.vmId}`;
   return {
     // The Proxmox CSI driver identifies the VM by it.
@@ -66,11 +70,20 @@ function kubelet(node: NodeSettings, sites: Settings["sites"]): MachinePatch["ma
   };
 }
 
+/** The selector wins over `disk`. That replaces `/dev/sda` of the generated config, which a lost selector would erase. */
+function installDisk(
+  node: NodeSettings,
+): Pick<MachinePatch["machine"]["install"], "disk" | "diskSelector"> {
+  if (!isOwnMachine(node)) return { disk: "/dev/sda" };
+  const [key, value] = diskSelector(node.machine.disk);
+  return { disk: "/dev/disk/by-id/none", diskSelector: { [key]: value } };
+}
+
 /** Installation, labels and features of a node. */
 export function machinePatch(settings: Settings, node: NodeSettings): MachinePatch {
   const { cluster, sites } = settings;
   const image = installerImage(
-    platforms[node.site],
+    platforms[vendorOf(node)],
     nodeSchematic(settings, node).id,
     cluster.talosVersion,
   );
@@ -83,9 +96,9 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
   ];
   return {
     machine: {
-      // Nodes boot a disk image, so this image is used for upgrades only. `grubUseUKICmdline` takes the
+      // Servers and VMs boot a disk image, and use this image for upgrades only. `grubUseUKICmdline` takes the
       // kernel command line from the image; without it, BIOS machines keep the old platform.
-      install: { disk: "/dev/sda", image, grubUseUKICmdline: true },
+      install: { ...installDisk(node), image, grubUseUKICmdline: true },
       nodeLabels: nodeLabels(node, sites),
       ...(kubeletPatch && { kubelet: kubeletPatch }),
       ...(modules.length > 0 && { kernel: { modules: modules.map((name) => ({ name })) } }),

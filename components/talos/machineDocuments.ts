@@ -2,7 +2,13 @@ import type { NodeSettings, Settings } from "../../config/schema";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import { nodeMirrors } from "../../config/planning/readyMade";
 import { type ClusterPatch, clusterPatch } from "./cluster";
-import { interfaceDocuments, type LinkConfig, type ResolverConfig } from "./interfaces";
+import {
+  interfaceDocuments,
+  type LinkAliasConfig,
+  linkAliases,
+  type LinkConfig,
+  type ResolverConfig,
+} from "./interfaces";
 import { type MachinePatch, machinePatch } from "./machine";
 import {
   type HostnameConfig,
@@ -17,6 +23,7 @@ import { type TimeSyncConfig, timeDocuments } from "./time";
 import { trustedRoots, type TrustedRootsConfig } from "./trustedRoots";
 import {
   type EncryptedVolume,
+  type MachineVolumeConfig,
   type UserVolumeConfig,
   type VolumeConfig,
   volumeDocuments,
@@ -27,11 +34,13 @@ export type TalosDocument =
   | ClusterPatch
   | HostnameConfig
   | KubeSpanConfig
+  | LinkAliasConfig
   | LinkConfig
   | ResolverConfig
   | TimeSyncConfig
   | VolumeConfig
   | UserVolumeConfig
+  | MachineVolumeConfig
   | EncryptedVolume
   | OomConfig
   | RegistryMirrorConfig
@@ -48,6 +57,7 @@ export function machineDocuments(
     clusterPatch(settings, node),
     hostnameConfig(node.name),
     kubeSpanConfig(settings, mtu),
+    ...linkAliases(node),
     ...interfaceDocuments(node, settings.sites),
     ...timeDocuments(settings, node),
     ...volumeDocuments(node),

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
+import { isOwnMachine } from "../../config/planning/topology";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { schematicAnnotation, schematicIdOf, shortSchematic } from "../../config/schematicId";
@@ -67,14 +68,18 @@ export async function pendingSchematics(
   const configured = configuredSchematics(resources);
   if (configured.size === 0) return [];
   const running = (await runningSchematics(kubeconfig)) ?? configured;
-  const pending = settings.nodes.flatMap((node) => {
+  const pending = settings.nodes.flatMap((node, index) => {
     const [old, wanted] = [running.get(node.name), schematicIdOf(nodeInstaller(settings, node))];
     if (!configured.has(node.name) || old === undefined || wanted === "" || old === wanted)
       return [];
     const isPatched =
       nodeInstaller({ ...settings, talosPatches: {} }, node) !== nodeInstaller(settings, node);
     return {
-      path: isPatched ? "talosPatches" : `sites.${node.site}.extensions`,
+      path: isPatched
+        ? "talosPatches"
+        : isOwnMachine(node)
+          ? `nodes[${index}].machine.extensions`
+          : `sites.${node.site}.extensions`,
       change: `${node.name} (${shortSchematic(old)} to ${shortSchematic(wanted)})`,
     };
   });

@@ -1,5 +1,8 @@
+import { diskSelector } from "../../config/machineSchema";
 import { nodeEncryption } from "../../config/planning/diskEncryption";
 import { ephemeralMiB, systemDiskGiB } from "../../config/planning/systemDisk";
+import { isOwnMachine } from "../../config/planning/topology";
+import { machineVolume, volumesGiBOf } from "../../config/planning/volumeClasses";
 import type { NodeSettings } from "../../config/schema";
 import type { TypedDocument } from "./document";
 
@@ -24,6 +27,16 @@ export interface UserVolumeConfig extends TypedDocument {
 const localPathVolume = "local-path";
 export const localPathDirectory = `/var/mnt/${localPathVolume}`;
 
+const limitedEphemeral = (diskGiB: number | undefined, localPathGiB: number): VolumeConfig => ({
+  apiVersion: "v1alpha1",
+  kind: "VolumeConfig",
+  name: "EPHEMERAL",
+  provisioning:
+    diskGiB === undefined
+      ? { grow: false, maxSize: `-${localPathGiB}GiB` }
+      : { grow: true, maxSize: `${ephemeralMiB(diskGiB, localPathGiB)}MiB` },
+});
+
 /**
  * Creates the `local-path` volume on the system disk, of which EPHEMERAL would use all. Talos never
  * shrinks or moves a partition. `grow` extends EPHEMERAL at a boot if there is a gap behind it.
@@ -37,15 +50,7 @@ export function localPathVolumes(
 ): readonly [VolumeConfig, UserVolumeConfig] | readonly [] {
   if (localPathGiB === 0) return [];
   return [
-    {
-      apiVersion: "v1alpha1",
-      kind: "VolumeConfig",
-      name: "EPHEMERAL",
-      provisioning:
-        diskGiB === undefined
-          ? { grow: false, maxSize: `-${localPathGiB}GiB` }
-          : { grow: true, maxSize: `${ephemeralMiB(diskGiB, localPathGiB)}MiB` },
-    },
+    limitedEphemeral(diskGiB, localPathGiB),
     {
       apiVersion: "v1alpha1",
       kind: "UserVolumeConfig",
@@ -67,14 +72,47 @@ export interface EncryptedVolume extends TypedDocument {
   readonly encryption: typeof nodeEncryption;
 }
 
+export interface MachineVolumeConfig extends Omit<UserVolumeConfig, "provisioning"> {
+  readonly provisioning: Omit<UserVolumeConfig["provisioning"], "diskSelector"> & {
+    readonly diskSelector: { readonly match: string };
+  };
+}
+
+/** The partition for the volumes of applications. Talos finds it again by its label, and erases nothing for it. */
+function machineVolumes(node: NodeSettings): readonly (VolumeConfig | MachineVolumeConfig)[] {
+  const sizeGiB = volumesGiBOf(node);
+  if (!isOwnMachine(node) || sizeGiB === 0) return [];
+  const { dataDisk } = node.machine;
+  const [key, value] = diskSelector(dataDisk ?? {});
+  const match = dataDisk
+    ? `!system_disk && disk.${key} == ${JSON.stringify(value)}`
+    : "system_disk";
+  const volume = {
+    apiVersion: "v1alpha1",
+    kind: "UserVolumeConfig",
+    name: machineVolume,
+    volumeType: "partition",
+    provisioning: {
+      diskSelector: { match },
+      minSize: `${sizeGiB - 1}GiB`,
+      maxSize: `${sizeGiB}GiB`,
+    },
+  } as const;
+  const isLimited = node.localPathGiB > 0 || dataDisk !== undefined;
+  return isLimited ? [volume] : [limitedEphemeral(systemDiskGiB(node), 0), volume];
+}
+
 /** One document for each volume: a second one would erase the disk selector when Talos merges them. */
 export function volumeDocuments(
   node: NodeSettings,
-): readonly (VolumeConfig | UserVolumeConfig | EncryptedVolume)[] {
-  const sized = localPathVolumes(node.localPathGiB, systemDiskGiB(node));
+): readonly (VolumeConfig | UserVolumeConfig | MachineVolumeConfig | EncryptedVolume)[] {
+  const sized = [
+    ...localPathVolumes(node.localPathGiB, systemDiskGiB(node)),
+    ...machineVolumes(node),
+  ];
   if (node.diskEncryption !== true) return sized;
-  const others = (sized.length === 0 ? ["STATE", "EPHEMERAL"] : ["STATE"]).map(
-    (name) => ({ apiVersion: "v1alpha1", kind: "VolumeConfig", name }) as const,
-  );
+  const others = ["STATE", "EPHEMERAL"]
+    .filter((name) => !sized.some((volume) => volume.name === name))
+    .map((name) => ({ apiVersion: "v1alpha1", kind: "VolumeConfig", name }) as const);
   return [...others, ...sized].map((volume) => ({ ...volume, encryption: nodeEncryption }));
 }

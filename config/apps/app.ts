@@ -42,6 +42,8 @@ export type App = Omit<
     readonly hostnames: readonly string[];
     readonly memoryLimitMiB: number;
     readonly clusterNetworks: typeof defaultClusterNetworks;
+    /** The existing machine whose disk has its volumes. */
+    readonly volumesOn?: string;
     /** Shell script of a ready-made application that runs before each start. */
     readonly setupScript?: string;
     /** A ready-made application that starts as root, and sets the owners in its volumes. */

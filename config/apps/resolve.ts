@@ -6,6 +6,7 @@ import { extensionsOf, mergedExtension } from "../planning/appExtensions";
 import { withClusterServices } from "../planning/readyMade";
 import { withReadyMade } from "../planning/readyMadeSettings";
 import { isUntainted, type TopologySettings } from "../planning/topology";
+import { machineOfApp } from "../planning/volumeClasses";
 import type { CoreSettings, Settings } from "../schema";
 import { smtpExtension, smtpOf } from "../smtp";
 import { defaultClusterNetworks } from "../specialNetworks";
@@ -121,6 +122,9 @@ export function resolveApp(
     memoryLimitMiB: keys.memoryLimitMiB ?? 2 * complete.memoryMiB,
     clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
   };
+  const volumesOn =
+    Object.keys(app.volumes).length > 0 && app.gpu !== true && machineOfApp(cluster, app);
+  if (volumesOn) Object.assign(app, { volumesOn });
   const extensions = extend(app);
   const roots = rootsOf(own, cluster.certificates?.acme?.ca, extensions);
   return {

@@ -1,7 +1,7 @@
 import { isStopped } from "../apps/stopped";
 import { editFix } from "../fix";
 import { sum } from "../planning/sum";
-import { isUntainted } from "../planning/topology";
+import { isUntainted, vendorOf } from "../planning/topology";
 import { attachmentLimit, attachmentsLabel } from "../planning/volumeAttachments";
 import type { Problem } from "../problem";
 import { valueAt } from "../values";
@@ -15,10 +15,10 @@ const places = {
 
 type Site = keyof typeof places;
 
-/** The limit of each node that runs applications of a site. */
+/** The limit of each node that runs applications of a site. An existing machine attaches nothing. */
 function limitsOf(settings: PartialSettings, site: Site): readonly number[] {
   return nodesOf(settings)
-    .filter(({ node }) => node.site === site && isUntainted(node))
+    .filter(({ node }) => node.site === site && isUntainted(node) && vendorOf(node) !== "nobody")
     .map(({ node: { role = "", name = "" } }) => {
       const labels = ["all", role, name]
         .flatMap((target) => settings.talosPatches?.[target] ?? [])
@@ -35,7 +35,7 @@ function problemsOn(settings: PartialSettings, site: Site): readonly Problem[] {
   if (limits.length === 0) return [];
   const { where, node } = places[site];
   const pods = completeAppsOf(settings)
-    .filter(({ app }) => app.site === site)
+    .filter(({ app }) => app.site === site && app.volumesOn === undefined)
     .map(({ path, app }) => ({
       path,
       count: Object.keys(app.volumes).length,

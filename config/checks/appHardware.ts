@@ -1,4 +1,4 @@
-import { homeSiteOf } from "../absentKeys";
+import { proxmoxOf } from "../absentKeys";
 import { publishedPortsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { isHomeOnly } from "../planning/homeAccess";
@@ -70,7 +70,7 @@ function datastoreProblems(
   { path, app }: AppEntry<App>,
   settings: PartialSettings,
 ): readonly Problem[] {
-  const known = Object.keys(homeSiteOf(settings)?.proxmox?.moreVolumeDatastores ?? {});
+  const known = Object.keys(proxmoxOf(settings)?.moreVolumeDatastores ?? {});
   return Object.entries(app.datastores ?? {}).flatMap(([volume, name]) => {
     const refuse = (message: string, edit: string) => appProblem(path, "datastores", message, edit);
     if (!Object.hasOwn(app.volumes, volume)) {

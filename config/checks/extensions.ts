@@ -1,10 +1,14 @@
 import { removalFix, settingFix } from "../fix";
 import { nearest } from "../nearest";
+import type { TopologyNode } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
-import { configuredServices, extensionAliases, officialExtensions } from "../talosExtensions";
-import { type Check, nodeNames, nodesOf, type PartialSettings } from "./check";
-
-const guestAgent = "siderolabs/qemu-guest-agent";
+import {
+  configuredServices,
+  extensionAliases,
+  guestAgent,
+  officialExtensions,
+} from "../talosExtensions";
+import { type Check, homeNodesOf, nodeNames, nodesOf, type PartialSettings } from "./check";
 
 function nameProblem(name: string, path: string): Problem | undefined {
   if (name.includes("nvidia")) {
@@ -24,7 +28,7 @@ function nameProblem(name: string, path: string): Problem | undefined {
 /** Talos ends a boot only when all services run, and reboots after 70 minutes otherwise. */
 function serviceProblem(
   settings: PartialSettings,
-  site: string,
+  hasIt: (node: TopologyNode) => boolean,
   name: string,
   path: string,
 ): Problem | undefined {
@@ -35,7 +39,7 @@ function serviceProblem(
     const last = ["all", node.role, node.name]
       .flatMap((target = "") => settings.talosPatches?.[target] ?? [])
       .findLast((patch) => patch?.["kind"] === kind && patch["name"] === service);
-    return node.site === site && (last === undefined || last["$patch"] === "delete");
+    return hasIt(node) && (last === undefined || last["$patch"] === "delete");
   });
   if (waiting.length === 0) return undefined;
   const message = `expected an ${kind} named ${service} in hybrid:talosPatches for ${nodeNames(waiting)}, got ${formatValue(name)} without one; a node would reboot every 70 minutes. Add the document (docs/talos.md#extensions-with-a-service), or remove the extension`;
@@ -45,15 +49,26 @@ function serviceProblem(
 /** Rejects misspelt and unconfigured Talos extensions, GPU drivers, and a home image without the QEMU guest agent. */
 export const extensions: Check = (settings) => {
   const { vps, home } = settings.sites ?? {};
-  const problems = Object.entries({ vps: vps?.extensions, home: home?.extensions }).flatMap(
-    ([site, names = []]) =>
-      names.flatMap((name, index) => {
-        if (name === undefined) return [];
-        const path = `sites.${site}.extensions[${index}]`;
-        return nameProblem(name, path) ?? serviceProblem(settings, site, name, path) ?? [];
-      }),
+  const lists = [
+    ...Object.entries({ vps, home }).map(([site, own]) => ({
+      list: `sites.${site}.extensions`,
+      names: own?.extensions,
+      hasIt: (node: TopologyNode) => node.site === site,
+    })),
+    ...homeNodesOf(settings).map(({ path, node: own }) => ({
+      list: `${path}.machine.extensions`,
+      names: own.machine?.extensions,
+      hasIt: (node: TopologyNode) => node === own,
+    })),
+  ];
+  const problems = lists.flatMap(({ list, names = [], hasIt }) =>
+    names.flatMap((name, index) => {
+      if (name === undefined) return [];
+      const path = `${list}[${index}]`;
+      return nameProblem(name, path) ?? serviceProblem(settings, hasIt, name, path) ?? [];
+    }),
   );
-  const names = home?.extensions;
+  const names = home?.proxmox === undefined ? undefined : home.extensions;
   const isMissing = names?.every((name) => name !== undefined && name !== guestAgent) === true;
   if (names === undefined || !isMissing) return problems;
   const path = "sites.home.extensions";

@@ -42,6 +42,8 @@ import { homeAccess } from "./homeAccess";
 import { homeLan } from "./homeLan";
 import { inference } from "./inference";
 import { localPathSize } from "./localPathSize";
+import { machineVolumes } from "./machineVolumes";
+import { machines } from "./machines";
 import { mailFromVps } from "./mailFromVps";
 import { mtu } from "./mtu";
 import { hostBits, overlappingNetworks } from "./networks";
@@ -93,6 +95,7 @@ const inOrder: readonly Check[] = [
   addresses,
   publicAddresses,
   serverLocations,
+  machines,
   gpu,
   localPathSize,
   quorumMembers,
@@ -126,6 +129,7 @@ const inOrder: readonly Check[] = [
   appMounts,
   appLimits,
   appAttachments,
+  machineVolumes,
   appExtensions,
   externalApps,
   stoppedApps,
@@ -143,11 +147,14 @@ const inOrder: readonly Check[] = [
   entryReachability,
 ];
 
-/** In the copy, an absent `sites.home` is undefined: see `absentKeys.ts`. */
+/** In the copy, an absent `sites.home` or `proxmox` is undefined: see `absentKeys.ts`. */
 const onCopy =
   (check: Check): Check =>
-  (settings) =>
-    check({ ...settings, sites: settings.sites && { ...settings.sites } });
+  (settings) => {
+    const sites = settings.sites && { ...settings.sites };
+    const home = sites?.home && { home: { ...sites.home } };
+    return check({ ...settings, sites: sites && { ...sites, ...home } });
+  };
 
 /** All checks of the stack file, in the order of their problems in the error message. */
 export const checks: readonly Check[] = inOrder.map(onCopy);

@@ -1,13 +1,10 @@
 import { editFix, settingFix } from "../fix";
-import { ephemeralMiB, hetznerDiskGiB } from "../planning/systemDisk";
+import { ephemeralMiB, hetznerDiskGiB, systemGiB } from "../planning/systemDisk";
 import type { Problem } from "../problem";
 import type { NodeSettings } from "../schema";
 import { serverTypes } from "../serverTypes";
 import type { ValidParts } from "../validParts";
 import { type Check, nodesOf } from "./check";
-
-/** Disk space for Talos, images, logs and ephemeral storage. */
-const systemGiB = 20;
 
 /** Talos creates no smaller EPHEMERAL. */
 const smallestEphemeralMiB = 2_048;
@@ -16,7 +13,8 @@ const smallestEphemeralMiB = 2_048;
 const usableEphemeralMiB = 10 * 1_024;
 
 function nominalSize(node: ValidParts<NodeSettings>): number | undefined {
-  if (node.site === "home") return node.systemDiskGiB;
+  // `machines` checks the disk of an existing machine.
+  if (node.site === "home") return node.machine === undefined ? node.systemDiskGiB : undefined;
   if (node.site === "vps" && node.serverType) return serverTypes[node.serverType].diskGiB;
   return undefined;
 }

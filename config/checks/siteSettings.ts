@@ -1,5 +1,5 @@
 import { editFix, settingFix } from "../fix";
-import { hasSite } from "../planning/topology";
+import { hasSite, hasVendor } from "../planning/topology";
 import type { Problem } from "../problem";
 import type { Check } from "./check";
 
@@ -12,7 +12,9 @@ export const siteSettings: Check = (settings) => {
       path: "sites.home",
       message: "is missing, expected a map, because a node is at home",
       cause: "missing",
-      ...editFix("make hybrid:sites.home a map of lanCidr, gateway, nameservers, proxmox"),
+      ...editFix(
+        `make hybrid:sites.home a map of lanCidr, gateway, nameservers${hasVendor(settings, "proxmox") ? ", proxmox" : ""}`,
+      ),
     });
   }
   if (hasSite(settings, "vps") && network?.adminCidrs?.length === 0) {

@@ -29,6 +29,14 @@ const uniqueKinds: readonly UniqueValue[] = [
       homeNodesOf(settings).map(({ path, node }) => ({ path: `${path}.vmId`, value: node.vmId })),
   },
   {
+    name: "MAC address",
+    valuesIn: (settings) =>
+      homeNodesOf(settings).map(({ path, node }) => ({
+        path: `${path}.machine.mac`,
+        value: node.machine?.mac,
+      })),
+  },
+  {
     name: "primary IP",
     valuesIn: (settings) =>
       vpsNodesOf(settings).map(({ path, node }) => ({

@@ -29,6 +29,8 @@ export interface DeployedVolume {
   readonly name: string;
   readonly sizeGiB: number;
   readonly site: App["site"];
+  /** The existing machine whose disk has it. */
+  readonly machine?: string;
   /** Undefined for the default one. `isChosen`: by `datastores`, and not by a transformation. */
   readonly datastore?: { readonly name: string; readonly isChosen: boolean };
 }
@@ -44,7 +46,7 @@ const uncopiedOf = (existing: readonly DeployedVolume[], app: App): readonly str
       !app.copiedToShare?.includes(mount),
   );
 
-/** Changes that an existing volume cannot take: another site or datastore, or a smaller size. */
+/** Changes that an existing volume cannot take: another site, machine or datastore, or a smaller size. */
 export const volumeProblems = (
   deployed: readonly DeployedApp[],
   entries: readonly AppEntry<App>[],
@@ -75,6 +77,17 @@ export const volumeProblems = (
           path: `${path}.site`,
           message: `expected "${site}", got "${app.site}"; the data of '${app.name}' cannot follow, because volumes stay at their site: ${listed(kept)}`,
           ...editFix(`set 'site: ${site}', or follow docs/apps.md#move-or-shrink-volumes`),
+        },
+      ];
+    }
+    const bound = kept.find(({ machine }) => machine !== app.volumesOn);
+    if (bound !== undefined) {
+      const edit = bound.machine ? `set 'node: ${bound.machine}'` : "set 'node' to a VM";
+      return [
+        {
+          path: `${path}.node`,
+          message: `expected ${bound.machine ?? "a VM"}, got ${app.volumesOn ?? "a VM"}; the volumes of '${app.name}' exist and stay on their disk: ${listed(kept)}`,
+          ...editFix(`${edit}, or follow docs/apps.md#move-or-shrink-volumes`),
         },
       ];
     }

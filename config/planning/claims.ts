@@ -1,6 +1,7 @@
 import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../schema";
+import { machineStorageClass } from "./volumeClasses";
 
 export interface PlannedClaim {
   /** The application or the section. */
@@ -19,18 +20,26 @@ const unknowns = {
 
 /** The claims that the stack file states at home. Those of tenants, Git and `custom/` are known only in the cluster. */
 export function homeClaimsOf(settings: Settings): readonly PlannedClaim[] {
-  const { inference, features = [] } = settings;
+  const { inference, features } = settings;
   const claims: PlannedClaim[] = appsIn(settings)
     .filter(({ site }) => site === "home")
-    .flatMap(({ name, volumes, datastores }) =>
+    .flatMap(({ name, volumesOn, volumes, datastores }) =>
       Object.entries(volumes).map(([path, sizeGiB]) => ({
         owner: name,
-        storageClass: ["proxmox", datastores?.[path] ?? []].flat().join("-"),
+        storageClass: [volumesOn ? machineStorageClass : "proxmox", datastores?.[path] ?? []]
+          .flat()
+          .join("-"),
         sizeGiB,
       })),
     );
   if (inference.hostname !== undefined)
     claims.push({ owner: "inference", storageClass: "proxmox", sizeGiB: inference.volumeGiB });
+  return [...claims, ...featureClaimsOf(features)];
+}
+
+/** The claims in the plans of features, at both sites. */
+export function featureClaimsOf(features: Settings["features"] = []): readonly PlannedClaim[] {
+  const claims: PlannedClaim[] = [];
   for (const { key: owner, plan } of features) {
     const onClaim = (storageClass: string, count: number, size = 0): void =>
       void claims.push({ owner, storageClass, sizeGiB: count * size });

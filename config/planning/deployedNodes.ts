@@ -10,9 +10,11 @@ import {
   textAt,
   valueAt,
 } from "../json";
+import { diskName, type MachineSettings } from "../machineSchema";
 import { gpuLabelKey } from "../nodeLabels";
 import { resourceType } from "../resourceTypes";
 import type { Role } from "../schema";
+import { volumesGiBOf } from "./volumeClasses";
 
 interface Common {
   readonly name: string;
@@ -39,8 +41,10 @@ export interface DeployedServer extends Common {
   readonly ownsPrimaryIp: boolean;
 }
 
+/** On an existing machine, the keys of Proxmox are empty. */
 export interface DeployedVm extends Common {
   readonly site: "home";
+  readonly machine?: MachineKeys;
   readonly vmId: number;
   /** The Proxmox node on which the last update or refresh found the VM. */
   readonly host: string;
@@ -53,7 +57,20 @@ export interface DeployedVm extends Common {
   readonly hasGpu: boolean;
 }
 
-/** A node whose server or VM exists and has a machine config. */
+/** The keys of `machine` that only a new installation can change. */
+export type MachineKeys = Readonly<
+  Record<"mac" | "disk" | "diskGiB" | "dataDisk" | "volumesGiB", string>
+>;
+
+export const machineKeysOf = (machine: MachineSettings): MachineKeys => ({
+  mac: machine.mac,
+  disk: diskName(machine.disk),
+  diskGiB: String(machine.disk.sizeGiB),
+  dataDisk: machine.dataDisk === undefined ? "none" : diskName(machine.dataDisk),
+  volumesGiB: String(volumesGiBOf({ machine })),
+});
+
+/** A node whose machine exists and has a machine config. */
 export type DeployedNode = DeployedServer | DeployedVm;
 
 /** The part of the URN that all resources of the cluster's nodes have. */
@@ -136,6 +153,9 @@ export function deployedNodes(resources: JsonObject): readonly DeployedNode[] {
     const server = ofNodes.get(`${resourceType.server}::${name}`);
     const vm = ofNodes.get(`${resourceType.homeVm}::${name}`);
     if (vm !== undefined) return [vmOf(common, vm)];
+    const machine = ofNodes.get(`${resourceType.ownMachine}::${name}`);
+    if (machine !== undefined)
+      return [{ ...vmOf(common, {}), machine: objectAt(machine, "keepers") as MachineKeys }];
     const ownsPrimaryIp = ofNodes.has(`${resourceType.primaryIp}::${name}-ipv4`);
     return server === undefined ? [] : [serverOf(common, server, ownsPrimaryIp)];
   });

@@ -39,6 +39,14 @@ function ofStorage(find: Find): Readings {
   );
 }
 
+function homeClassOf(find: Find): string | undefined {
+  const own = objectAt(find(fixedResources.machineVolumes), "values", "storageClass");
+  if (own["defaultClass"] === true) return textAt(own, "name");
+  const [proxmox] = objectsAt(find(fixedResources.proxmoxCsi), "values", "storageClass");
+  const isDefault = Object.values(objectAt(proxmox, "annotations")).includes("true");
+  return isDefault ? textAt(proxmox, "name") : undefined;
+}
+
 function ofVault(release: JsonObject, configuration: string, urns: readonly string[]): Readings {
   const backend = /^storage "(\w+)"/m.exec(configuration)?.[1];
   const size = valueAt(release, "values", "server", "dataStorage", "size");
@@ -141,6 +149,7 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
     listedNodes,
     listedRoles,
     addedNodes,
+    homeClass: homeClassOf(find),
     vaultConfiguration,
     usedUnsealKey: usedUnsealKeyOf(find, vaultConfiguration),
   };

@@ -7,6 +7,7 @@ import {
   topologyOf,
   type TopologySettings,
 } from "./topology";
+import { machineOfApp } from "./volumeClasses";
 
 /** Nodes and connections that have failed. */
 export interface Failure {
@@ -40,6 +41,8 @@ export interface FailureImpact {
   readonly homePods: PodState;
   /** Applications of the VPS. */
   readonly vpsPods: PodState;
+  /** Applications that cannot move, because their volumes are on a failed machine. Absent without any. */
+  readonly boundApps?: readonly string[];
 }
 
 type ImpactSettings = Omit<TopologySettings, "nodes"> & {
@@ -88,6 +91,14 @@ function largestGroup(
     .reduce((largest, group) => (group.length > largest.length ? group : largest), []);
 }
 
+/** The applications whose volumes are on the disks of these machines. */
+const appsOnMachines = (settings: ImpactSettings, names: readonly string[]): readonly string[] =>
+  (settings.apps ?? []).flatMap((app) => {
+    const { name = "", site = "home", node, volumes = {} } = app ?? {};
+    const machine = Object.keys(volumes).length > 0 && machineOfApp(settings, { site, node });
+    return machine && names.includes(machine) ? name : [];
+  });
+
 /** Calculates which parts of the cluster still run after a failure. */
 export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
   const settings = settingsOf(stack);
@@ -108,6 +119,7 @@ export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
     return running.length === 0 ? "down" : running.some(isManaged) ? "managed" : "unmanaged";
   };
   const connectedQuorum = largestGroup(quorum, isConnected);
+  const boundApps = appsOnMachines(settings, failure.nodes ?? []);
   return {
     etcdMembers: etcd.length,
     etcdHasQuorum,
@@ -122,6 +134,7 @@ export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
     databaseIsWritable: connectedQuorum.length >= majorityOf(quorum),
     homePods: podsAt("home"),
     vpsPods: podsAt("vps"),
+    ...(boundApps.length > 0 && { boundApps }),
   };
 }
 
@@ -149,6 +162,7 @@ export function describeImpact(stack: Stack, impact: FailureImpact): string {
     ...(homeEntry.length > 0 ? [`LAN ingress ${servedOn(homeIngressOn)}`] : []),
     ...(hasMembers ? [members] : []),
     ...(hasPodsAt("home") ? [`home pods ${impact.homePods}`] : []),
+    ...(impact.boundApps ? [`${impact.boundApps.join(", ")} DOWN with their volumes`] : []),
     // At the core site, they share the state of the cluster.
     ...(core === "home" && hasPodsAt("vps") ? [`VPS pods ${impact.vpsPods}`] : []),
   ].join("; ");
@@ -162,10 +176,11 @@ export interface NamedFailure {
 }
 
 /** A site with one node is that node, and the only Proxmox host is the home site. */
-function domainFailures({ domains, hosts }: Topology<NodeSettings>): readonly NamedFailure[] {
+function domainFailures({ domains }: Topology<NodeSettings>): readonly NamedFailure[] {
+  const atHome = domains.filter(({ kind }) => kind === "host" || kind === "machine");
   return domains.flatMap(({ kind, name, nodes }): NamedFailure[] => {
     const failure = { nodes: namesOf(nodes) };
-    if (kind === "host" && hosts.length > 1) return [{ name: `host ${name}`, kind, failure }];
+    if (kind === "host" && atHome.length > 1) return [{ name: `host ${name}`, kind, failure }];
     if (kind !== "site" || nodes.length === 1) return [];
     return [{ name: name === "vps" ? "every VPS" : name, kind, failure }];
   });

@@ -1,4 +1,4 @@
-import { homeSiteOf } from "../absentKeys";
+import { proxmoxOf } from "../absentKeys";
 import { changeRules, isAppliedByReplacement, type RefusedKey } from "../changeRules";
 import { fixedFeatureProblems, fixedFeatureSettings } from "../features/deployedFeatures";
 import { removalFix, settingFix } from "../fix";
@@ -11,7 +11,7 @@ import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { minorDistance } from "../versions";
 import { type DeployedNode, patchValue } from "./deployedNodes";
-import { homeChanges, nodeChanges } from "./nodeChanges";
+import { homeChanges, homeClassChanges, nodeChanges } from "./nodeChanges";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 import { type TopologyNode, topologyOf } from "./topology";
 import { skippedUnsealKey } from "./unsealKey";
@@ -32,6 +32,8 @@ export interface DeployedStack {
   readonly listedRoles?: readonly TopologyNode[];
   /** The nodes of `hybrid:nodes` that the output lacks: a failed update may not have written it. */
   readonly addedNodes?: readonly string[];
+  /** The default StorageClass, if it is one of the home site. */
+  readonly homeClass?: string | undefined;
   /** The configuration file of the Vault servers. */
   readonly vaultConfiguration?: string;
   /** The number of the static key that encrypts Vault's data; 0 without one. */
@@ -56,6 +58,7 @@ interface FixedSetting {
 export const fixedResources = {
   nodeConfig: /:ConfigurationApply::/,
   proxmoxCsi: /:ClusterStorage\$.*:Release::.*-proxmox$/,
+  machineVolumes: /:ClusterStorage\$.*:Release::.*-machine-volumes$/,
   vaultServers: /:Vault\$.*:Release::.*-members$/,
   unsealKey: /:PersistentAuth\$.*:RandomBytes::.*-unseal-key(-\d+)?$/,
   galera: /:GaleraDns\$.*:MariaDB::/,
@@ -79,11 +82,7 @@ function settingsTable(settings: Settings): readonly FixedSetting[] {
     fixed("cluster.name", cluster.name, nodeConfig),
     fixed("network.podCidr", network.podCidr, nodeConfig),
     fixed("network.serviceCidr", network.serviceCidr, nodeConfig),
-    fixed(
-      "sites.home.proxmox.volumeDatastore",
-      homeSiteOf(settings)?.proxmox.volumeDatastore,
-      proxmoxCsi,
-    ),
+    fixed("sites.home.proxmox.volumeDatastore", proxmoxOf(settings)?.volumeDatastore, proxmoxCsi),
     fixed("vault.flavor", vault.flavor, vaultServers),
     fixed("vault.storage.backend", storage.backend, vaultServers),
     storage.backend === "raft"
@@ -113,12 +112,10 @@ function settingsTable(settings: Settings): readonly FixedSetting[] {
 
 /** The settings that only the resources of a state hold. */
 const settingsOfResources = ({ sites, vault }: Settings): readonly FixedSetting[] => [
-  ...Object.entries(homeSiteOf({ sites })?.proxmox.moreVolumeDatastores ?? {}).map(
-    ([name, datastore]) => ({
-      ...fixed("sites.home.proxmox.moreVolumeDatastores", datastore, proxmoxCsi),
-      key: `sites.home.proxmox.moreVolumeDatastores.${name}`,
-    }),
-  ),
+  ...Object.entries(proxmoxOf({ sites })?.moreVolumeDatastores ?? {}).map(([name, datastore]) => ({
+    ...fixed("sites.home.proxmox.moreVolumeDatastores", datastore, proxmoxCsi),
+    key: `sites.home.proxmox.moreVolumeDatastores.${name}`,
+  })),
   {
     ...fixed("vault.unseal.keyNumber", vault.unseal.keyNumber, unsealKey),
     canFollow: (deployed: Value) => vault.unseal.keyNumber > Number(deployed),
@@ -205,7 +202,8 @@ export function fixedSettingProblems(
       usedUnsealKey,
       Number(fixedSettings["vault.unseal.keyNumber"] ?? 0),
     ),
-    ...(homeSiteOf(settings) ? homeChanges(settings, nodes) : []),
+    ...(proxmoxOf(settings) ? homeChanges(settings, nodes) : []),
+    ...homeClassChanges(settings, deployed.homeClass),
     ...nodeChanges(settings, nodes),
     ...outdatedOrderDates(settings, fixedSettings),
     ...fixedFeatureProblems(settings, deployed),

@@ -1,5 +1,6 @@
 import { charts, type InstalledChart } from "../../catalog";
 import { containers } from "../../catalog/containers";
+import { machineVolumes } from "../../catalog/localPath";
 import { type Exports, exportsOf } from "../apps/shares";
 import { backupNamespace } from "../backups/server";
 import type { PlannedPods, PlannedRelease } from "../features/plan";
@@ -9,7 +10,8 @@ import { sharesNamespace } from "../sharedStorageSchema";
 import type { ValidParts } from "../validParts";
 import { valueAt } from "../values";
 import { homeNamespace, isHomeOnly } from "./homeAccess";
-import { hasSite } from "./topology";
+import { hasAccountAt } from "./topology";
+import { machinesWithVolumes } from "./volumeClasses";
 
 /** The settings that decide what a stack installs. An invalid size counts as 0. */
 export type InstallationSettings = ValidParts<
@@ -69,16 +71,22 @@ const cluster: InstalledPart = {
   pods: [{ name: "CoreDNS", placement: "vps", size: containers.coreDns, replicas: 2 }],
 };
 
-/** The CSI driver of each site with nodes. Without nodes, those of both sites. */
+/** The CSI driver of each site with servers or VMs. Without nodes, those of both sites. */
 const storageParts = (settings: InstallationSettings): readonly InstalledPart[] =>
   (["vps", "home"] as const)
-    .filter((site) => settings.nodes === undefined || hasSite(settings, site))
+    .filter((site) => settings.nodes === undefined || hasAccountAt(settings, site))
     .map((site) => ({
       site,
       namespaces: [],
       releases: releasesOf(site === "vps" ? charts.hcloudCsi : charts.proxmoxCsi),
       pods: [],
     }));
+
+const machineVolumesPart: InstalledPart = {
+  namespaces: [],
+  releases: releasesOf(machineVolumes),
+  pods: [],
+};
 
 const dnsPart = ({ dns }: InstallationSettings): InstalledPart => ({
   section: "dns",
@@ -157,6 +165,7 @@ export function installedParts(settings: InstallationSettings): readonly Install
   return [
     cluster,
     ...storageParts(settings),
+    ...(machinesWithVolumes(settings).length > 0 ? [machineVolumesPart] : []),
     ...(dns?.zones?.length === 0 || dns === undefined
       ? []
       : [dnsPart(settings), nameServerPart(settings)]),

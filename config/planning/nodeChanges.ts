@@ -5,10 +5,18 @@ import { regionOf } from "../prices/regions";
 import { formatValue } from "../problem";
 import type { HomeNodeSettings, NodeSettings, Settings, VpsNodeSettings } from "../schema";
 import { type ServerType, serverTypes } from "../serverTypes";
-import type { DeployedNode, DeployedServer, DeployedVm } from "./deployedNodes";
+import {
+  type DeployedNode,
+  type DeployedServer,
+  type DeployedVm,
+  type MachineKeys,
+  machineKeysOf,
+} from "./deployedNodes";
 import { encryptionChange, ownVolumes } from "./diskEncryption";
 import { isHaManaged } from "./proxmoxHosts";
 import { type RefusedChange, refusedChange } from "./refusedChange";
+import { isVm } from "./topology";
+import { volumeClassOf, volumeNodesAtHome } from "./volumeClasses";
 
 type Value = string | number | undefined;
 
@@ -134,6 +142,37 @@ function otherEncryption(
   ];
 }
 
+const machineRules = {
+  mac: "nodes[].machine.mac",
+  disk: "nodes[].machine.disk.wwid",
+  diskGiB: "nodes[].machine.disk.sizeGiB",
+  dataDisk: "nodes[].machine.dataDisk.wwid",
+  volumesGiB: "nodes[].machine.volumesGiB",
+} as const;
+
+function otherMachine(
+  { name, machine }: HomeNodeSettings,
+  deployed: DeployedVm,
+  entry: string,
+): readonly RefusedChange[] {
+  const finding = { node: name, ...editFix(`restore the entry of ${name}`) };
+  const old = deployed.machine;
+  if (machine === undefined || old === undefined) {
+    const found = old
+      ? `${name} is a machine of your own, got a VM`
+      : `${name} is a VM, got 'machine'`;
+    return [refusedChange("nodes[].machine", { ...finding, path: `${entry}.machine`, found })];
+  }
+  const wanted = machineKeysOf(machine);
+  return (Object.keys(machineRules) as (keyof MachineKeys)[])
+    .filter((key) => old[key] !== wanted[key])
+    .map((key) => {
+      const path = machineRules[key].replace("nodes[]", entry).replace(".wwid", "");
+      const found = `${name} has ${old[key]}, got ${wanted[key]}`;
+      return refusedChange(machineRules[key], { ...finding, path, found });
+    });
+}
+
 function changesOfNode(
   node: NodeSettings,
   deployed: DeployedNode,
@@ -155,6 +194,10 @@ function changesOfNode(
     ];
   }
   if (node.site === "home" && deployed.site === "home") {
+    if (node.machine !== undefined || deployed.machine !== undefined) {
+      const address = changed("nodes[].address", deployed.address, node.address);
+      return [...common, ...address, ...otherMachine(node, deployed, entry)];
+    }
     return [
       ...common,
       ...changed("nodes[].address", deployed.address, node.address),
@@ -176,8 +219,7 @@ function takenOver(
   entry: string,
 ): readonly RefusedChange[] {
   const address = node.site === "home" ? node.address : node.primaryIpv4?.address;
-  const hasId = (old: DeployedNode): boolean =>
-    old.site === "home" && node.site === "home" && old.vmId === node.vmId;
+  const hasId = (old: DeployedNode): boolean => isVm(old) && isVm(node) && old.vmId === node.vmId;
   const old = removed.find((one) => one.address === address || hasId(one));
   if (old === undefined) return [];
   const path = `${entry}.name`;
@@ -207,9 +249,7 @@ export function homeChanges(
   deployed: readonly DeployedNode[],
 ): readonly RefusedChange[] {
   const wanted = sites.home.proxmox;
-  const vms = deployed
-    .filter((node) => node.site === "home")
-    .filter(({ name }) => nodes.some((node) => node.name === name));
+  const vms = deployed.filter(isVm).filter(({ name }) => nodes.some((node) => node.name === name));
   const changed = (
     key: "bridge" | "diskDatastore" | "node" | "vlanId",
     valueOf: (vm: DeployedVm) => Value,
@@ -236,10 +276,7 @@ export function homeChanges(
   const onDefaultHost = vms.filter(({ name }) =>
     nodes.some(
       (node) =>
-        node.name === name &&
-        node.site === "home" &&
-        node.host === undefined &&
-        !isHaManaged(node, wanted),
+        node.name === name && isVm(node) && node.host === undefined && !isHaManaged(node, wanted),
     ),
   );
   return [
@@ -248,4 +285,16 @@ export function homeChanges(
     ...(followsOthers ? [] : changed("vlanId", ({ vlanId }) => vlanId)),
     ...changed("diskDatastore", ({ diskDatastore }) => diskDatastore ?? wanted.diskDatastore),
   ];
+}
+
+/** Claims without a node have the class of the first home node that can have volumes, and a claim keeps its class. */
+export function homeClassChanges(settings: Settings, deployed?: string): readonly RefusedChange[] {
+  const wanted = volumeClassOf(settings, "home");
+  const keeper = volumeNodesAtHome(settings).find(
+    ({ name }) => volumeClassOf(settings, "home", name) === deployed,
+  );
+  if (deployed === wanted || keeper === undefined) return [];
+  const found = `the volumes at home have the StorageClass ${deployed ?? ""}, got ${wanted}, that of the first node at home`;
+  const fix = editFix(`list ${keeper.name ?? ""} before the other home nodes that run workloads`);
+  return [refusedChange("nodes[].machine", { path: "nodes", found, ...fix })];
 }

@@ -1,5 +1,5 @@
 import type { HomeNodeSettings, Settings } from "../schema";
-import { hostOf } from "./topology";
+import { hostOf, isVm } from "./topology";
 
 type Cluster = Pick<Settings, "nodes" | "sites">;
 
@@ -11,9 +11,7 @@ export const isHaManaged = (
 
 /** The hosts on which VMs are created, sorted by name. */
 export const proxmoxHosts = ({ nodes, sites }: Cluster): readonly string[] =>
-  [
-    ...new Set(nodes.flatMap((node) => (node.site === "home" ? hostOf(node, sites) : []))),
-  ].toSorted();
+  [...new Set(nodes.filter(isVm).map((node) => hostOf(node, sites)))].toSorted();
 
 /**
  * Ends the resource name and the file name of a node's boot image. Each host downloads its own, and the files

@@ -6,7 +6,7 @@ import type { Settings } from "../schema";
 import { belowNode } from "./deployedNodes";
 import { type DeployedStack, fixedResources } from "./fixedSettings";
 import { type RefusedChange, refusedChange } from "./refusedChange";
-import { hasSite } from "./topology";
+import { hasSite, hasVendor } from "./topology";
 import { planZones } from "./zones/plan";
 
 /** Resources of the state that the stack file no longer declares. */
@@ -24,7 +24,7 @@ function removedNodes(
   { nodes }: Settings,
   { urns, listedNodes = [], addedNodes = [] }: DeployedStack,
 ): readonly Removal[] {
-  const machines = [resourceType.server, resourceType.homeVm];
+  const machines = [resourceType.server, resourceType.homeVm, resourceType.ownMachine];
   const nodeOf = (urn: string): string | undefined => {
     if (urn.includes(`${belowNode}${resourceType.primaryIp}::`)) {
       return nameOf(urn).replace(/-ipv4$/, "");
@@ -42,10 +42,10 @@ function removedNodes(
     }));
 }
 
-/** The last nodes at home take the CSI driver with them. They are one removal, with one list of steps. */
+/** The last VMs take the CSI driver with them. They are one removal, with one list of steps. */
 function removedNodesAndHome(settings: Settings, deployed: DeployedStack): readonly Removal[] {
   const nodes = removedNodes(settings, deployed);
-  if (hasSite(settings, "home")) return nodes;
+  if (hasVendor(settings, "proxmox")) return nodes;
   const vms = nodes.filter(({ urns }) => urns.some((urn) => urn.includes(resourceType.homeVm)));
   const driver = deployed.urns.filter((urn) => fixedResources.proxmoxCsi.test(urn));
   return [
@@ -53,11 +53,15 @@ function removedNodesAndHome(settings: Settings, deployed: DeployedStack): reado
     {
       key: "nodes[].name",
       path: "nodes",
-      found: "the running cluster has the site home, got no node with 'site: home'",
+      found: hasSite(settings, "home")
+        ? "the running cluster has VMs and their volumes, got no VM"
+        : "the running cluster has the site home, got no node with 'site: home'",
       ...editFix("restore the nodes at home"),
       refusal: {
         reason: "no pod could use the volumes at home again",
-        steps: "follow docs/runbooks/shrink.md#continue-without-home, also if home is unreachable",
+        steps: hasSite(settings, "home")
+          ? "follow docs/machines.md#move-from-proxmox"
+          : "follow docs/runbooks/shrink.md#continue-without-home, also if home is unreachable",
       },
       urns: [...vms.flatMap(({ urns }) => urns), ...driver],
     },

@@ -1,4 +1,5 @@
-import type { Role, Site } from "../schema";
+import type { MachineSettings } from "../machineSchema";
+import type { HomeNodeSettings, NodeSettings, Role, Site } from "../schema";
 
 /*
  * The shape of a cluster, derived from its nodes. Checks, components, features, rules, commands and the lab read it
@@ -15,16 +16,53 @@ export interface TopologyNode {
   readonly quorumMember?: boolean | undefined;
   readonly host?: string | undefined;
   readonly gpu?: unknown;
+  readonly machine?: unknown;
 }
 
+/** Who makes the machine of a node. `nobody`: it exists already. */
+export type Vendor = "hetzner" | "proxmox" | "nobody";
+
+export const vendorOf = ({ site, machine }: TopologyNode): Vendor =>
+  site === "vps" ? "hetzner" : machine === undefined ? "proxmox" : "nobody";
+
+/** A node on an existing machine. */
+export type MachineNode = HomeNodeSettings & { readonly machine: MachineSettings };
+
+export const isVm = <Node extends TopologyNode>(
+  node: Node | undefined,
+): node is Node & { readonly site: "home"; readonly machine?: undefined } =>
+  node?.site === "home" && vendorOf(node) === "proxmox";
+
+export const isOwnMachine = (node: NodeSettings | undefined): node is MachineNode =>
+  node !== undefined && vendorOf(node) === "nobody";
+
+/** Whether a stack has a node of a vendor. */
+export const hasVendor = (
+  { nodes = [] }: Pick<TopologySettings, "nodes">,
+  vendor: Vendor,
+): boolean => nodes.some((node) => node?.site !== undefined && vendorOf(node) === vendor);
+
+/** Whether a stack needs the account of a site: Hetzner's for `vps`, Proxmox's for `home`. */
+export const hasAccountAt = (settings: Pick<TopologySettings, "nodes">, site: Site): boolean =>
+  hasVendor(settings, site === "vps" ? "hetzner" : "proxmox");
+
 type Maybe<Keys> = { readonly [Key in keyof Keys]?: Keys[Key] | undefined };
+
+interface TopologyApp {
+  name: string;
+  access: string;
+  hostname: unknown;
+  site: Site;
+  node: string;
+  volumes: object;
+}
 
 export type TopologySettings<Node extends TopologyNode = TopologyNode> = Maybe<{
   nodes: readonly (Node | undefined)[];
   cluster: Maybe<{ name: string; core: Site }>;
   sites: Maybe<{ home: Maybe<{ proxmox: Maybe<{ node: string; ha: boolean }> }> }>;
   gateway: Maybe<{ hostnames: unknown; address: string }>;
-  apps: readonly (Maybe<{ name: string; access: string; hostname: unknown }> | undefined)[];
+  apps: readonly (Maybe<TopologyApp> | undefined)[];
 }>;
 
 /** Where traffic from clients enters the cluster. */
@@ -38,14 +76,14 @@ export interface Entry<Node> {
 
 /** Nodes that fail together. */
 export interface FailureDomain<Node> {
-  readonly kind: "vps" | "host" | "site";
+  readonly kind: "vps" | "host" | "machine" | "site";
   readonly name: string;
   readonly nodes: readonly Node[];
 }
 
 /** Lists of nodes have the order of the stack file, except `quorum`. */
 export interface Topology<Node> {
-  /** The sites with nodes. Only these need a provider, tokens, an image and a CSI driver. */
+  /** The sites with nodes. */
   readonly sites: readonly Site[];
   /** The site with the majority of etcd. The cluster survives the loss of the other one. */
   readonly core: Site;
@@ -67,7 +105,7 @@ export interface Topology<Node> {
   readonly quorum: readonly Node[];
   /** The Proxmox hosts on which VMs are created. */
   readonly hosts: readonly string[];
-  /** Each VPS, each Proxmox host, and each site. */
+  /** Each VPS, each Proxmox host, each existing machine, and each site. */
   readonly domains: readonly FailureDomain<Node>[];
 }
 
@@ -157,9 +195,10 @@ export function topologyOf<Node extends TopologyNode>(
   const needsHomeEntry = (settings.apps ?? []).some(
     (app) => app?.access === "home" && app.hostname !== undefined,
   );
-  const hosts = [...new Set(at("home").flatMap((node) => hostOf(node, settings.sites) ?? []))];
+  const vms = nodes.filter(isVm);
+  const hosts = [...new Set(vms.flatMap((node) => hostOf(node, settings.sites) ?? []))];
   const onHost = (host: string): Node[] =>
-    at("home").filter((node) => hostOf(node, settings.sites) === host);
+    vms.filter((node) => hostOf(node, settings.sites) === host);
   return {
     sites,
     core,
@@ -175,6 +214,9 @@ export function topologyOf<Node extends TopologyNode>(
     domains: [
       ...at("vps").map((node) => ({ kind: "vps" as const, name: node.name ?? "", nodes: [node] })),
       ...hosts.map((name) => ({ kind: "host" as const, name, nodes: onHost(name) })),
+      ...at("home")
+        .filter((node) => vendorOf(node) === "nobody")
+        .map((node) => ({ kind: "machine" as const, name: node.name ?? "", nodes: [node] })),
       ...sites.map((name) => ({ kind: "site" as const, name, nodes: at(name) })),
     ],
   };

@@ -37,7 +37,7 @@ function networkPolicy(
 
 export function planBuckets(own: Buckets, core: CoreSettings, requests: Received<"buckets">): Plan {
   const { hostname, memoryMiB } = own;
-  const { site, sizeGiB } = volumeOf(own, core);
+  const { site, sizeGiB, storageClass } = volumeOf(own, core);
   const users = usersOf(core, requests);
   const hasBackups = core.backup !== undefined && users.length > 0;
   const buckets = appUsers(core).map((user) => user.buckets);
@@ -50,9 +50,9 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
     prerequisites: [
       networkPolicy(users, own, hasBackups),
-      ...(hasBackups ? stagingObjects({ site, sizeGiB }) : []),
+      ...(hasBackups ? stagingObjects({ site, sizeGiB, storageClass }) : []),
     ],
-    objects: serverObjects({ site, sizeGiB, memoryMiB, buckets, quotas }),
+    objects: serverObjects({ site, sizeGiB, storageClass, memoryMiB, buckets, quotas }),
     routes: hostname
       ? [{ hostname, namespace, service: serverName, port, pods: { labels, port } }]
       : [],

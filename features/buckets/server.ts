@@ -3,10 +3,9 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
-import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
-import { claimOf } from "./volumes";
+import { claimOf, type Volume } from "./volumes";
 
 /** Older versions let a client read the buckets of others. `tools/seaweedfs` has the source for the drill. */
 export const image = "docker.io/chrislusf/seaweedfs:4.53";
@@ -79,9 +78,7 @@ while :; do
   sleep 30 & wait
 done`;
 
-interface Server {
-  readonly site: Site;
-  readonly sizeGiB: number;
+interface Server extends Volume {
   readonly memoryMiB: number;
   /** Those that it creates. */
   readonly buckets: readonly string[];

@@ -1,6 +1,7 @@
 import type { PlannedObject } from "../../config/features/plan";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { placementOf } from "../../config/planning/placement";
+import { volumeClassOf } from "../../config/planning/volumeClasses";
 import type { CoreSettings, Site } from "../../config/schema";
 import { namespace } from "./requests";
 import type { Buckets } from "./schema";
@@ -8,6 +9,7 @@ import type { Buckets } from "./schema";
 export interface Volume {
   readonly site: Site;
   readonly sizeGiB: number;
+  readonly storageClass: string;
 }
 
 /** The volume of SeaweedFS, with its defaults. */
@@ -15,10 +17,10 @@ export function volumeOf(own: Buckets, core: Pick<CoreSettings, "nodes">): Volum
   const { site = placementOf(core).bulkSite } = own;
   // On a VPS, the default storage budget covers no more.
   const { sizeGiB = site === "home" ? 100 : 10 } = own;
-  return { site, sizeGiB };
+  return { site, sizeGiB, storageClass: volumeClassOf(core, site) };
 }
 
-export const claimOf = (name: string, { site, sizeGiB }: Volume): PlannedObject =>
+export const claimOf = (name: string, { storageClass, sizeGiB }: Volume): PlannedObject =>
   kubernetesObject({
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -26,7 +28,7 @@ export const claimOf = (name: string, { site, sizeGiB }: Volume): PlannedObject 
     metadata: { name, namespace, annotations: { "pulumi.com/skipAwait": "true" } },
     spec: {
       accessModes: ["ReadWriteOnce"],
-      storageClassName: site === "home" ? "proxmox" : "hcloud-volumes",
+      storageClassName: storageClass,
       resources: { requests: { storage: `${sizeGiB}Gi` } },
     },
   });

@@ -5,6 +5,7 @@ import type { Plan, PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy, type IngressRule } from "../../config/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../config/networkRules";
 import { placementOf } from "../../config/planning/placement";
+import { volumeClassOf } from "../../config/planning/volumeClasses";
 import type { CoreSettings } from "../../config/schema";
 import { loginOf, type LoginRequest } from "../login/requests";
 import { monitored } from "../monitoring/requests";
@@ -74,7 +75,12 @@ export function planHarbor(
     releases: [
       {
         chart: { ...harborChart, workloads },
-        values: harborValues({ ...own, sizeGiB }, site, login, core.backup !== undefined),
+        values: harborValues(
+          { ...own, sizeGiB, storageClass: volumeClassOf(core, site) },
+          site,
+          login,
+          core.backup !== undefined,
+        ),
       },
     ],
     objects: mirrorObjects(site, Math.floor((sizeGiB * 2 ** 30) / 5)),

@@ -44,13 +44,13 @@ function loginVariables(login: Login): readonly object[] {
 }
 
 export function harborValues(
-  own: Harbor & { readonly sizeGiB: number },
+  own: Harbor & { readonly sizeGiB: number; readonly storageClass: string },
   site: Site,
   login: Login | undefined,
   hasBackups = false,
 ): ChartValues {
   const placed = { nodeSelector: onSite(site) };
-  const storageClass = site === "home" ? "proxmox" : "hcloud-volumes";
+  const { storageClass } = own;
   // Hetzner has no smaller volume.
   const smallest = site === "home" ? "2Gi" : "10Gi";
   const { host, port, username, database } = connectionOf(databaseAt(site));

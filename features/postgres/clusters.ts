@@ -3,6 +3,7 @@ import { receivedBy } from "../../config/features/requests";
 import type { JsonObject } from "../../config/json";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { topologyOf } from "../../config/planning/topology";
+import { volumeClassOf } from "../../config/planning/volumeClasses";
 import type { CoreSettings, Settings } from "../../config/schema";
 import { onSite, siteLabelKey } from "../../config/siteLabel";
 import { archiveAnnotation, archiverOf } from "./backups";
@@ -66,13 +67,13 @@ function shared(
   };
 }
 
-const dedicated = (database: Database): Cluster => ({
+const dedicated = (database: Database, core: CoreSettings): Cluster => ({
   name: database.cluster,
   instances: 1,
   image: database.image ?? images.postgres,
   memoryMiB: database.memoryMiB ?? 512,
   libraries: database.libraries,
-  storage: { storageClass: "proxmox", sizeGiB: database.sizeGiB ?? 10 },
+  storage: { storageClass: volumeClassOf(core, "home"), sizeGiB: database.sizeGiB ?? 10 },
   nodes: { nodeSelector: onSite("home") },
   databases: [database],
 });
@@ -85,7 +86,9 @@ export function clustersOf(
 ): readonly Cluster[] {
   const databases = databasesOf(core, requests);
   const inShared = databases.filter(({ site }) => site === undefined);
-  const others = databases.filter(({ site }) => site !== undefined).map(dedicated);
+  const others = databases
+    .filter(({ site }) => site !== undefined)
+    .map((one) => dedicated(one, core));
   const hasShared = inShared.length > 0 || others.length + requests.length === 0;
   return [...(hasShared ? [shared(own, core, inShared)] : []), ...others];
 }

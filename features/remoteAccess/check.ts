@@ -1,4 +1,4 @@
-import { homeSiteOf } from "../../config/absentKeys";
+import { homeSiteOf, proxmoxOf } from "../../config/absentKeys";
 import { duplicates } from "../../config/checks/appEntries";
 import { hasValidRoles, runsWorkloadsAtHome } from "../../config/checks/check";
 import { isOwnNetwork } from "../../config/checks/entryReachability";
@@ -84,12 +84,12 @@ function siteProblems({ proxmox = [] }: Own, core: Core, written: Written): read
             setTo(placeholder("name or address")),
           ),
         ]),
-    ...(proxmox.length === 0 || runsWorkloadsAtHome(core)
+    ...(proxmox.length === 0 || (runsWorkloadsAtHome(core) && proxmoxOf(core) !== undefined)
       ? []
       : [
           problem(
             "proxmox",
-            "no address, because no node at home runs workloads",
+            `no address, because ${runsWorkloadsAtHome(core) ? "the stack has no Proxmox" : "no node at home runs workloads"}`,
             proxmox,
             removalFix,
           ),

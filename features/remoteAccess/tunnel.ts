@@ -1,4 +1,4 @@
-import { homeSiteOf } from "../../config/absentKeys";
+import { proxmoxOf } from "../../config/absentKeys";
 import type { EnabledSection } from "../../config/features/feature";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { CoreSettings } from "../../config/schema";
@@ -41,9 +41,9 @@ export function proxmoxApi(
   { proxmox }: RemoteAccess,
   core: CoreSettings,
 ): { readonly host: string; readonly port: number } | undefined {
-  const home = homeSiteOf(core);
-  if (home === undefined || proxmox.length === 0) return undefined;
-  const { hostname, port } = new URL(home.proxmox.endpoint);
+  const endpoint = proxmoxOf(core)?.endpoint;
+  if (endpoint === undefined || proxmox.length === 0) return undefined;
+  const { hostname, port } = new URL(endpoint);
   return { host: hostname, port: Number(port || 443) };
 }
 

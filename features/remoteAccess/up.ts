@@ -2,7 +2,7 @@ import os from "node:os";
 import type { Plan, PlannedResource, ResourceState } from "../../cli/deploy/guard/plan";
 import type { UpNotes } from "../../cli/deploy/up/featureNotes";
 import { type Json, textAt } from "../../config/json";
-import { resourceType } from "../../config/resourceTypes";
+import { isMachineResource, resourceType } from "../../config/resourceTypes";
 import { type Admission, admissionKey } from "./tunnel";
 
 type Admitted = Admission["devices"][number];
@@ -24,14 +24,12 @@ function successorOf(
   );
 }
 
-const machines: readonly string[] = [resourceType.server, resourceType.homeVm];
-
 /** @returns what a run does to a tunnel that the server still admits afterwards */
 function disturbance({ resources }: Plan, server: PlannedResource): string | undefined {
   const changed = resources.filter(({ action }) => action !== "same");
-  if (changed.some(({ type, action }) => machines.includes(type) && action !== "update"))
+  if (changed.some((one) => isMachineResource(one) && one.action !== "update"))
     return "adds or removes a node, which can cut the tunnel. A new node is not reachable through it";
-  if (changed.some(({ type }) => [...machines, resourceType.configurationApply].includes(type)))
+  if (changed.some((one) => isMachineResource(one) || one.type === resourceType.configurationApply))
     return "changes a node. If that restarts, it can cut the tunnel for minutes";
   return server.action === "same"
     ? undefined

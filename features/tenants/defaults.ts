@@ -9,7 +9,7 @@ import { siteLabelKey } from "../../config/siteLabel";
 import { tenantBackupClass, tenantPriorityClass } from "../../config/tenantLabel";
 import { cel } from "../admission/policy";
 import { add, mutation } from "./mutation";
-import { storageClasses } from "./namespace";
+import type { StorageClasses } from "./namespace";
 import { annotationCel, matchesCel, tenantLabel } from "./requests";
 
 /* What the API server fills in for a tenant. `guards.ts` checks the results. */
@@ -80,7 +80,9 @@ const podPatches = [
 ].join(" + ");
 
 /** The API server has already set the default class of the cluster, which can be that of the other site. */
-const claimPatches = `object.spec.?storageClassName.orValue('${storageClasses.home}') in ${cel(Object.values(storageClasses))}
+const claimPatches = (
+  storageClasses: StorageClasses,
+): string => `object.spec.?storageClassName.orValue('${storageClasses.home}') in ${cel(Object.values(storageClasses))}
   ? [${add("'/spec/storageClassName'", annotationCel("storageClass"))}] : []`;
 
 const routePatches = `[${add(
@@ -98,10 +100,10 @@ const labelPatches = (labels: readonly string[]): string =>
 export const defaultLabels = (labels: readonly string[]): readonly PlannedObject[] =>
   labels.length === 0 ? [] : mutation("labels", ["", "pods"], ["CREATE"], labelPatches(labels));
 
-export const defaults: readonly PlannedObject[] = [
+export const defaults = (storageClasses: StorageClasses): readonly PlannedObject[] => [
   kubernetesObject(priorityClass),
   ...mutation("pods", ["", "pods"], ["CREATE"], podPatches),
-  ...mutation("claims", ["", "persistentvolumeclaims"], ["CREATE"], claimPatches),
+  ...mutation("claims", ["", "persistentvolumeclaims"], ["CREATE"], claimPatches(storageClasses)),
   ...mutation(
     "routes",
     ["gateway.networking.k8s.io", "httproutes"],

@@ -8,7 +8,8 @@ import { kubernetesObject } from "../../config/kubernetes/object";
 import { dns, ownNameRules, podsOf, publicAddresses, tcp } from "../../config/networkRules";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings } from "../../config/schema";
+import { volumeClassOf } from "../../config/planning/volumeClasses";
+import type { CoreSettings, Site } from "../../config/schema";
 import { tenantBackupClass } from "../../config/tenantLabel";
 import { authentikPods } from "../login/requests";
 import { agentSize } from "./agent";
@@ -17,7 +18,15 @@ import { objectCounts } from "./role";
 
 /* What limits a namespace. It stays when the tenant is removed, because its pods keep running. */
 
-export const storageClasses = { vps: "hcloud-volumes", home: "proxmox" } as const;
+/** The class of each site. */
+export const storageClassesOf = (
+  core: Pick<CoreSettings, "nodes">,
+): Readonly<Record<Site, string>> => ({
+  vps: volumeClassOf(core, "vps"),
+  home: volumeClassOf(core, "home"),
+});
+
+export type StorageClasses = ReturnType<typeof storageClassesOf>;
 
 const kept = (tenant: Tenant) => ({
   ...inNamespace(tenant, "tenant"),

@@ -14,7 +14,7 @@ import type { Monitoring } from "../monitoring/schema";
 import { agentName, agentOf, agentRole, agentTokenOf } from "./agent";
 import { backupPriorityClass, defaultLabels, defaults } from "./defaults";
 import { guards } from "./guards";
-import { limitsOf, storageClasses } from "./namespace";
+import { limitsOf, storageClassesOf } from "./namespace";
 import { podWarnings } from "./podWarnings";
 import { releasedVolumes } from "./releasedVolumes";
 import { repositoryOf } from "./repository";
@@ -79,6 +79,7 @@ export function planTenants(
   const login = sectionOf("login") as LoginSettings | undefined;
   const { requiredLabels = [] } = (sectionOf("admission") ?? {}) as Partial<Admission>;
   const monitoring = sectionOf("monitoring") as Monitoring | undefined;
+  const storageClasses = storageClassesOf(core);
   const hasMonitoring = monitoring !== undefined && monitoring.alertsOnly !== true;
   return {
     namespaces: tenants.map(({ namespace }) => namespace),
@@ -99,10 +100,10 @@ export function planTenants(
     followsBulkSite: own.some(({ site }) => site === undefined),
     // No tenant has access without them, not even while it is added or removed.
     prerequisites: [
-      ...defaults,
+      ...defaults(storageClasses),
       ...defaultLabels(requiredLabels),
       ...releasedVolumes,
-      ...podWarnings,
+      ...podWarnings(storageClasses),
       ...guards,
       ...(core.backup === undefined ? [] : [backupPriorityClass]),
       role,

@@ -1,7 +1,7 @@
 import type { PlannedObject } from "../../config/features/plan";
 import { admissionPolicy, cel, type Refusal } from "../admission/policy";
 import { isNotFromKubernetes, workloadResources, workloadVariables } from "../admission/workloads";
-import { containerDefaults, storageClasses } from "./namespace";
+import { containerDefaults, type StorageClasses } from "./namespace";
 import { annotationCel, tenantNamespaces } from "./requests";
 
 /* Kubernetes checks Pod Security, limits, quota and claims only when a controller creates the pod. */
@@ -81,7 +81,7 @@ const aboveQuota: readonly Refusal[] = [
   ),
 ];
 
-const ofClaims: readonly Refusal[] = [
+const ofClaims = (storageClasses: StorageClasses): readonly Refusal[] => [
   noPod(
     `variables.claims.exists(s, has(s.storageClassName) && !(s.storageClassName in ${cel(Object.values(storageClasses))})
       || has(s.volumeName) || has(s.selector) || has(s.dataSource) || has(s.dataSourceRef))`,
@@ -95,18 +95,19 @@ const ofClaims: readonly Refusal[] = [
 ];
 
 /** Warns of a workload whose pods would be refused. */
-export const podWarnings: readonly PlannedObject[] = admissionPolicy({
-  name: "hybrid-tenant-templates",
-  resources: workloadResources.filter(({ group }) => group === "apps" || group === "batch"),
-  namespaceSelector: tenantNamespaces,
-  onlyWarns: true,
-  failsOpen: true,
-  conditions: { isNotFromKubernetes },
-  variables: {
-    ...workloadVariables,
-    contexts:
-      "([variables.pod] + variables.containers).map(one, dyn(one.?securityContext.orValue({})))",
-    claims: "dyn(object.spec).?volumeClaimTemplates.orValue([]).map(t, t.spec)",
-  },
-  refusals: [...ofSecurity, ...aboveDefaultLimit, ...aboveQuota, ...ofClaims],
-});
+export const podWarnings = (storageClasses: StorageClasses): readonly PlannedObject[] =>
+  admissionPolicy({
+    name: "hybrid-tenant-templates",
+    resources: workloadResources.filter(({ group }) => group === "apps" || group === "batch"),
+    namespaceSelector: tenantNamespaces,
+    onlyWarns: true,
+    failsOpen: true,
+    conditions: { isNotFromKubernetes },
+    variables: {
+      ...workloadVariables,
+      contexts:
+        "([variables.pod] + variables.containers).map(one, dyn(one.?securityContext.orValue({})))",
+      claims: "dyn(object.spec).?volumeClaimTemplates.orValue([]).map(t, t.spec)",
+    },
+    refusals: [...ofSecurity, ...aboveDefaultLimit, ...aboveQuota, ...ofClaims(storageClasses)],
+  });

@@ -1,5 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { claimedGib } from "../../config/cost/quantity";
+import { machineProvisioner } from "../../config/planning/volumeClasses";
 import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObjects";
 import { releaseOf } from "./releases";
 import { known, collectUnknowns } from "../engine/unknown";
@@ -114,6 +115,7 @@ export type ClassPlace = "vps" | "home" | "node";
 export const provisionerPlaces: Readonly<Record<string, ClassPlace>> = {
   "csi.hetzner.cloud": "vps",
   "csi.proxmox.sinextra.dev": "home",
+  [machineProvisioner]: "home",
   "rancher.io/local-path": "node",
 };
 

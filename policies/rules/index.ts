@@ -31,6 +31,7 @@ import { etcdToleratesTheDistance } from "./nodes/etcdToleratesTheDistance";
 import { homeMachinesStayOnTheirHost } from "./nodes/homeMachinesStayOnTheirHost";
 import { hostNamesArePinned } from "./nodes/hostNamesArePinned";
 import { kubernetesVersionsFit } from "./nodes/kubernetesVersionsFit";
+import { machinesSelectTheirDisk } from "./nodes/machinesSelectTheirDisk";
 import { mirrorsFallBackToUpstream } from "./nodes/mirrorsFallBackToUpstream";
 import { nodeAddressesArePinned } from "./nodes/nodeAddressesArePinned";
 import { nodeLeftoversAreAbsent } from "./nodes/nodeLeftoversAreAbsent";
@@ -127,6 +128,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   nodeAddressesArePinned,
   etcdToleratesTheDistance,
   disksAreNamedLastingly,
+  machinesSelectTheirDisk,
   nodeLeftoversAreAbsent,
   mirrorsFallBackToUpstream,
   kubeSpanIsEnabled,

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { type InstalledChart, charts } from "../../../catalog";
+import { machineVolumes } from "../../../catalog/localPath";
 import { type ChartValues, mergeValues, releaseValues } from "../../../catalog/values";
 import {
   externalDnsValues,
@@ -24,10 +25,13 @@ import { defaultStorageClass } from "../../../components/platform/defaultStorage
 import { gatewaySpec } from "../../../components/platform/gateway";
 import { gatewayAddressObjects } from "../../../components/platform/gatewayAddress";
 import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
-import { localPathNodes, localPathValues } from "../../../components/platform/localPathValues";
+import {
+  localPathNodes,
+  localPathValues,
+  machineVolumesValues,
+} from "../../../components/platform/localPathValues";
 import { metadataDeny } from "../../../components/platform/metadataPolicy";
-import { controllerTolerations } from "../../../components/platform/placement";
-import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
+import { proxmoxCsiValuesOf } from "../../../components/platform/proxmoxCsiValues";
 import { publishedPorts } from "../../../components/publishedPorts";
 import {
   diskImageUrl,
@@ -49,9 +53,9 @@ import { failureImpactSummary } from "../../../config/planning/failureImpact";
 import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
 import { clusterMtu, type MtuChain } from "../../../config/planning/mtuChain";
 import { placementOf } from "../../../config/planning/placement";
-import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
 import { withReadyMade } from "../../../config/planning/readyMadeSettings";
-import { hasSite } from "../../../config/planning/topology";
+import { hasSite, hasVendor } from "../../../config/planning/topology";
+import { machineStorageClass, machinesWithVolumes } from "../../../config/planning/volumeClasses";
 import { planZones } from "../../../config/planning/zones/plan";
 import type { Settings } from "../../../config/schema";
 import { featureFiles } from "./featureFiles";
@@ -95,16 +99,14 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
         }),
       ),
     }),
-    ...(hasSite(settings, "home") && {
-      "proxmox-csi": values(charts.proxmoxCsi, {
-        ...proxmoxCsiValues(
-          sites.home.proxmox,
-          digestPlaceholder,
-          defaultClass,
-          proxmoxHosts(settings),
-        ),
-        ...controllerTolerations(nodes, "home"),
-      }),
+    ...(hasVendor(settings, "proxmox") && {
+      "proxmox-csi": values(
+        charts.proxmoxCsi,
+        proxmoxCsiValuesOf(settings, digestPlaceholder, defaultClass),
+      ),
+    }),
+    ...(machinesWithVolumes(settings).length > 0 && {
+      [machineStorageClass]: values(machineVolumes, machineVolumesValues(nodes, placement)),
     }),
     "local-path": values(charts.localPath, localPathValues(localPathNodes(nodes), placement)),
     "cert-manager": values(charts.certManager, certManagerValues(placement, dns.provider)),
@@ -130,7 +132,8 @@ function platformDocuments(settings: Settings, mtu: MtuChain): Readonly<Record<s
       tenantListenersOf(settings),
       hasTenants(settings),
     ),
-    ...(gateway.address !== undefined && gatewayAddressObjects(gateway.address)),
+    ...(gateway.address !== undefined &&
+      gatewayAddressObjects(gateway.address, hasVendor(settings, "nobody"))),
     "metadata-policy": metadataDeny,
     ...(inference.hostname !== undefined && {
       "gpu-stack":

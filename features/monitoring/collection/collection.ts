@@ -148,7 +148,7 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
       namespacePolicy(namespace, openPort),
       scrapePolicy(scraper, targetsOf(scraper, core, requests)),
     ],
-    objects: workloads.flatMap(objectsOf),
+    objects: workloads.flatMap((one) => objectsOf(one, core)),
     pods: workloads.map((workload) => podsOf(workload, core)),
     ciliumValues: { prometheus: { enabled: true } },
     talosPatches: { controlplane: [controlPlanePatch] },

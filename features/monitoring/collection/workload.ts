@@ -13,6 +13,7 @@ import {
 import { steadyLimitMiB } from "../../../config/kubernetes/pods";
 import { placementOf } from "../../../config/planning/placement";
 import { sum } from "../../../config/planning/sum";
+import { volumeClassOf } from "../../../config/planning/volumeClasses";
 import type { CoreSettings, Site } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { appName } from "./targets";
@@ -63,7 +64,6 @@ export interface Workload {
 export const configDirectory = "/etc/hybrid";
 export const dataDirectory = "/data";
 const skipAwait = { "pulumi.com/skipAwait": "true" } as const;
-const storageClasses = { vps: "hcloud-volumes", home: "proxmox" } as const;
 
 export const reads = (group: string, ...resources: readonly string[]) => ({
   apiGroups: [group],
@@ -166,7 +166,10 @@ function accessOf(workload: Workload): readonly PlannedObject[] {
 }
 
 /** Pulumi waits only for the Deployments: a node that is down must not stop a run. */
-export function objectsOf(workload: Workload): readonly PlannedObject[] {
+export function objectsOf(
+  workload: Workload,
+  core: Pick<CoreSettings, "nodes">,
+): readonly PlannedObject[] {
   const { name, namespace, files, volumeGiB, service } = workload;
   const site = siteOf(workload);
   const metadata = { name, namespace };
@@ -203,7 +206,7 @@ export function objectsOf(workload: Workload): readonly PlannedObject[] {
             kind: "PersistentVolumeClaim",
             metadata: unawaited,
             spec: {
-              storageClassName: storageClasses[site],
+              storageClassName: volumeClassOf(core, site),
               accessModes: ["ReadWriteOnce"],
               resources: { requests: { storage: `${volumeGiB}Gi` } },
             },

@@ -1,3 +1,4 @@
+import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
 import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";
 import { programRule } from "../../engine/rule";
@@ -15,7 +16,7 @@ export const schematicsFitTheirNodes = programRule(
     description: "The installer image of every node has the platform of its site.",
     severity: "critical",
     remediationSteps:
-      "use `hcloud-installer` for VPS and `nocloud-installer` for home, with one schematic for each kind of node.",
+      "use `hcloud-installer` for VPS, `nocloud-installer` for VMs and `metal-installer` for existing machines, with one schematic for each kind of node.",
     thresholds: {},
   },
   (program, _settings, report) => {
@@ -27,11 +28,14 @@ export const schematicsFitTheirNodes = programRule(
         if (installer === undefined) return;
         const label = (key: string): unknown => setting(undefined, "machine", "nodeLabels", key);
         const place = site ?? String(label("hybrid.cluster/site"));
-        const platform = platforms[place];
+        const isOwn = label(instanceTypeKey) === instanceTypes.nobody;
+        const platform = isOwn ? "metal" : platforms[place];
         if (platform !== undefined && installer.platform !== platform) {
           const actual = `installs platform ${installer.platform}`;
           report({ subject, actual, expected: `${platform} on site ${place}`, urn });
         }
+        // Each existing machine has the extensions for its own hardware.
+        if (isOwn) return;
         const kind = `${place}${label("nvidia.com/gpu") === "true" ? " with a GPU" : ""}`;
         const { schematic } = installer;
         const other = schematics.get(kind);

@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
 import { attachmentLimit, attachmentsLabel } from "../../../config/planning/volumeAttachments";
 import { eligibleNodes, programNodes, toleratedNodes } from "../../read/placement";
 import {
@@ -30,6 +31,8 @@ function attachable(
 ): number {
   const nodes = programNodes(inputs).filter((node) => node.site === site);
   const open = toleratedNodes({}, nodes);
+  // The volumes of an existing machine are directories.
+  if (open.some(({ labels }) => labels[instanceTypeKey] === instanceTypes.nobody)) return Infinity;
   let count = open.reduce(
     (sum, { labels }) => sum + attachmentLimit(site, labels[attachmentsLabel]),
     0,
@@ -52,7 +55,7 @@ export const claimsPerSiteAreBounded = programRule(
     thresholds: {
       vpsVolumes: limit(3, "Volumes of Hetzner's classes."),
       vpsGib: limit(30, "What they ask for together, in GiB."),
-      homeVolumes: limit(24, "Volumes of Proxmox' classes."),
+      homeVolumes: limit(24, "Volumes of Proxmox' classes and of `machine-volumes`."),
       homeGib: limit(2_000, "What they ask for together, in GiB."),
       nodeVolumes: limit(12, "Local volumes on one node, a replica of each claim."),
       nodeGib: limit(40, "What they ask for together, in GiB: the smallest local disk."),

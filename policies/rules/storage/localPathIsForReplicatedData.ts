@@ -8,7 +8,8 @@ export const localPathIsForReplicatedData = programRule(
     name: "local-path-is-for-replicated-data",
     description: "Only replicated databases have local volumes.",
     severity: "high",
-    remediationSteps: "use the storage class of the site: hcloud-volumes or proxmox.",
+    remediationSteps:
+      "use the storage class of the site: hcloud-volumes, proxmox, or machine-volumes with a backup.",
     thresholds: {
       workloads: nameList("Names of workloads and claims whose data may be lost."),
     },

@@ -1,4 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
 import { eachObject, objectsOf } from "../../read/kubernetesObjects";
 import { eligibleNodes, nodeList, programNodes, toleratedNodes } from "../../read/placement";
 import {
@@ -79,10 +80,19 @@ export const storageBelongsToItsSite = programRule(
             const name = effectiveClass(spec, inputs);
             if (name === undefined) return;
             const place = places.get(name);
-            if (place === undefined) {
+            const atHome = nodes.filter(({ site }) => site === "home");
+            const hasNoVm =
+              atHome.length > 0 &&
+              atHome.every(({ labels }) => labels[instanceTypeKey] === instanceTypes.nobody);
+            if (place === undefined || (name === "proxmox" && hasNoVm)) {
               if (isCreated(name, inputs)) return;
               const actual = `claim '${claim}' has the storage class ${name}, which nothing creates`;
-              report({ subject, actual, expected: [...places.keys()].join(", "), urn });
+              report({
+                subject,
+                actual,
+                expected: [...places.keys()].filter((one) => one !== name).join(", "),
+                urn,
+              });
               return;
             }
             if (place === "node") return;

@@ -1,0 +1,260 @@
+import { createHash } from "node:crypto";
+import { parse } from "protobufjs";
+import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
+import { type DiskSettings, diskSelector } from "../../../config/machineSchema";
+import { messageOf } from "../../../config/messageOf";
+import { mayConnectTo } from "../../../config/simulatedRun";
+import { toStrings } from "../../../config/values";
+import type { ClientCredentials } from "../../certificates/clientCertificate";
+import { listResources } from "../../gate/machineState";
+import { callTalos } from "../../gate/talosApi";
+
+/* What the Talos API reports about an existing machine. Each function contacts only the address that it is given. */
+
+/** A partition, or a file system on a whole disk. */
+export interface Content {
+  /** Such as `sda1`. It can change at each boot. */
+  readonly device: string;
+  /** The file system; empty if Talos does not know it. */
+  readonly format: string;
+  /** Of the partition, or else of its file system. */
+  readonly label: string;
+  readonly bytes: number;
+  /** The UUIDs of partition and file system, and the offset. */
+  readonly identity: string;
+}
+
+export interface Disk {
+  readonly device: string;
+  readonly wwid: string;
+  readonly serial: string;
+  readonly model: string;
+  readonly transport: string;
+  readonly bytes: number;
+  /** Talos selects no disk that is read-only, optical or virtual. */
+  readonly isWritable: boolean;
+  readonly contents: readonly Content[];
+}
+
+export interface Link {
+  readonly name: string;
+  readonly mac: string;
+  readonly driver: string;
+  readonly hasCarrier: boolean;
+  /** IPv4 addresses with their prefix length. */
+  readonly addresses: readonly string[];
+}
+
+export interface Hardware {
+  /** Whether it has a machine config of this cluster. Otherwise it is in maintenance mode. */
+  readonly isNode: boolean;
+  readonly talosVersion: string;
+  readonly architecture: string;
+  readonly hasSecureBoot: boolean;
+  readonly uuid: string;
+  readonly processor: string;
+  readonly cores: number;
+  readonly memoryMiB: number;
+  readonly links: readonly Link[];
+  readonly disks: readonly Disk[];
+  /** From DHCP; empty if it has none. */
+  readonly gateway: string;
+  readonly nameservers: readonly string[];
+}
+
+const messages = parse(
+  `
+  syntax = "proto3";
+  message Version { string tag = 1; string arch = 6; }
+  message Reply { Version version = 2; }
+  message VersionResponse { repeated Reply messages = 1; }
+  message Device { string device = 1; bool drop_partition = 4; }
+  message WipeRequest { repeated Device devices = 1; }
+  `,
+).root;
+
+/** A small machine answers slowly while it boots. */
+const answerSeconds = 15;
+
+function contentsOf(device: string, volumes: readonly Json[]): readonly Content[] {
+  const partitions = volumes.filter((one) => textAt(one, "parent") === device);
+  const whole = volumes.filter(
+    (one) => textAt(one, "id") === device && !["", "gpt"].includes(textAt(one, "name")),
+  );
+  return [...whole, ...partitions]
+    .toSorted((one, other) => numberAt(one, "offset") - numberAt(other, "offset"))
+    .map((one) => ({
+      device: textAt(one, "id"),
+      format: textAt(one, "name"),
+      label: textAt(one, "partition_label") || textAt(one, "label"),
+      bytes: numberAt(one, "size"),
+      identity: [textAt(one, "partition_uuid"), textAt(one, "uuid"), numberAt(one, "offset")].join(
+        "/",
+      ),
+    }));
+}
+
+async function read(address: string, credentials?: ClientCredentials): Promise<Hardware> {
+  const method = "/machine.MachineService/Version";
+  const response = await callTalos(address, credentials, method, new Uint8Array(), answerSeconds);
+  if ("detail" in response) throw new Error(response.detail);
+  const reply = messages
+    .lookupType("VersionResponse")
+    .decode(response.messages[0] ?? Buffer.alloc(0));
+  const [first] = objectsAt(reply.toJSON() as Json, "messages");
+  const list = (namespace: string, type: string) =>
+    listResources(address, credentials, namespace, type, answerSeconds);
+  const [
+    disks,
+    volumes,
+    links,
+    addresses,
+    routes,
+    [resolver],
+    [security],
+    [system],
+    [processor],
+    [cpus],
+    [memory],
+  ] = await Promise.all([
+    list("runtime", "Disks.block"),
+    list("runtime", "DiscoveredVolumes.block"),
+    list("network", "LinkStatuses.net"),
+    list("network", "AddressStatuses.net"),
+    list("network", "RouteStatuses.net"),
+    list("network", "ResolverStatuses.net"),
+    list("runtime", "SecurityStates"),
+    list("hardware", "SystemInformations.hardware"),
+    list("hardware", "Processors.hardware"),
+    list("perf", "CPUStats.perf"),
+    list("perf", "MemoryStats.perf"),
+  ]);
+  const isIpv4 = (one: Json): boolean => textAt(one, "family") === "inet4";
+  const route = routes.find(
+    (one) => isIpv4(one) && textAt(one, "dst") === "" && textAt(one, "gateway") !== "",
+  );
+  // A disk that Talos has not probed yet would seem empty.
+  const physical = disks.filter(
+    (one) => textAt(one, "transport") !== "" && one["cdrom"] !== true && numberAt(one, "size") > 0,
+  );
+  const unread = physical.find(({ id }) => !volumes.some((one) => one["id"] === id));
+  if (unread !== undefined)
+    throw new Error(`Talos has not read the disk ${textAt(unread, "id")} yet`);
+  return {
+    isNode: credentials !== undefined,
+    talosVersion: textAt(first, "version", "tag"),
+    architecture: textAt(first, "version", "arch"),
+    hasSecureBoot: security?.["secureBoot"] === true,
+    uuid: textAt(system, "uuid").toLowerCase(),
+    processor: textAt(processor, "productName") || textAt(processor, "manufacturer"),
+    cores: objectsAt(cpus, "cpu").length,
+    memoryMiB: Math.floor(numberAt(memory, "total") / 1_024),
+    links: links
+      .filter((one) => textAt(one, "type") === "ether" && textAt(one, "kind") === "")
+      .map((one) => ({
+        name: textAt(one, "id"),
+        mac: textAt(one, "permanentAddr"),
+        driver: textAt(one, "driver"),
+        hasCarrier: one["linkState"] === true,
+        addresses: addresses
+          .filter((own) => isIpv4(own) && own["linkName"] === one["id"])
+          .map((own) => textAt(own, "address")),
+      })),
+    disks: physical.map((one) => ({
+      device: textAt(one, "id"),
+      wwid: textAt(one, "wwid"),
+      serial: textAt(one, "serial"),
+      model: textAt(one, "model"),
+      transport: textAt(one, "transport"),
+      bytes: numberAt(one, "size"),
+      isWritable: one["readonly"] !== true,
+      contents: contentsOf(textAt(one, "id"), volumes),
+    })),
+    gateway: textAt(route, "gateway"),
+    nameservers: toStrings(resolver?.["dnsServers"]).filter((one) => !one.includes(":")),
+  };
+}
+
+const absence =
+  "check that it has booted the Talos image, and that its screen shows this address. It needs a cable: Talos has no Wi-Fi. " +
+  "Switch Secure Boot off. If Talos is installed, remove the USB stick (docs/machines.md#the-machine-does-not-answer)";
+
+/**
+ * Reads a machine in maintenance mode, or else as a node of the cluster.
+ *
+ * @param credentials of the cluster
+ * @returns why it cannot be read, with the fix
+ */
+export async function readHardware(
+  address: string,
+  credentials?: ClientCredentials,
+): Promise<Hardware | { readonly cause: string; readonly fix: string }> {
+  if (!mayConnectTo(`https://${address}`))
+    return { cause: "its vendors are simulated", fix: "hybrid lab" };
+  const causes: string[] = [];
+  // The cluster's authority first: only that proves a node.
+  for (const own of credentials ? [credentials, undefined] : [undefined]) {
+    try {
+      return await read(address, own);
+    } catch (error) {
+      causes.push(messageOf(error));
+    }
+  }
+  const cause = causes.at(-1) ?? "";
+  return /certificate required/i.test(cause)
+    ? {
+        cause: `Talos at ${address} has a machine config already, and is not in maintenance mode`,
+        fix: "check the address. To take the machine out of another cluster, run 'hybrid destroy' there (docs/machines.md#reset-a-machine)",
+      }
+    : { cause: `no Talos answers at ${address} (${cause})`, fix: absence };
+}
+
+/** Erases disks or partitions of a machine in maintenance mode. @throws Error with the cause alone */
+export async function wipe(address: string, devices: readonly string[]): Promise<void> {
+  const request = { devices: devices.map((device) => ({ device, dropPartition: true })) };
+  const body = messages.lookupType("WipeRequest").encode(request).finish();
+  const response = await callTalos(
+    address,
+    undefined,
+    "/storage.StorageService/BlockDeviceWipe",
+    body,
+    300,
+  );
+  if ("detail" in response) throw new Error(response.detail);
+}
+
+export const gibOf = (bytes: number): number => Math.floor(bytes / 2 ** 30);
+
+export function disksMatching(
+  { disks }: Pick<Hardware, "disks">,
+  wanted: Pick<DiskSettings, "wwid" | "serial">,
+): readonly Disk[] {
+  const [key, value] = diskSelector(wanted);
+  return disks.filter((disk) => disk[key] === value);
+}
+
+export const partitionOf = ({ contents }: Disk, label: string): Content | undefined =>
+  contents.find((one) => one.label === label);
+
+/** The value of `erase`. It changes with the disk, its partitions and their file systems. */
+export function eraseCode({ wwid, serial, bytes, contents }: Disk): string {
+  const layout = contents.map((one) => [one.format, one.label, one.bytes, one.identity]);
+  const digest = createHash("sha256")
+    .update(JSON.stringify([wwid, serial, bytes, layout]))
+    .digest("hex");
+  return [0, 4, 8].map((at) => digest.slice(at, at + 4)).join("-");
+}
+
+/** Such as `ntfs 'Photos' 931 GiB`. A label is a stranger's text. */
+export const contentsText = (contents: readonly Content[]): string =>
+  contents
+    .map(({ format, label, bytes }) =>
+      [
+        format || "unknown format",
+        label && `'${label.replaceAll(/\p{C}/gu, "?")}'`,
+        gibOf(bytes) > 0 ? `${gibOf(bytes)} GiB` : `${Math.ceil(bytes / 2 ** 20)} MiB`,
+      ]
+        .filter(Boolean)
+        .join(" "),
+    )
+    .join(", ");
