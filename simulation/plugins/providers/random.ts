@@ -24,6 +24,16 @@ export const random: ProviderModel = {
         return { outputs: { result: characters.join(""), bcryptHash } };
       },
     },
+    "random:index/randomId:RandomId": {
+      isStateOnly: true,
+      replaceOnChange: ["byteLength", "keepers"],
+      create: ({ inputs }) => {
+        const bytes = randomBytes(number(inputs["byteLength"]) ?? 0);
+        const [hex, b64Url] = [bytes.toString("hex"), bytes.toString("base64url")];
+        const dec = BigInt(`0x${hex}`).toString();
+        return { id: b64Url, outputs: { hex, dec, b64Url, b64Std: bytes.toString("base64") } };
+      },
+    },
     "random:index/randomBytes:RandomBytes": {
       isStateOnly: true,
       replaceOnChange: ["length"],
