@@ -19,6 +19,7 @@ export interface Content {
   readonly format: string;
   /** Of the partition, or else of its file system. */
   readonly label: string;
+  /** 0 if Talos does not know it. */
   readonly bytes: number;
   /** The UUIDs of partition and file system, and the offset. */
   readonly identity: string;
@@ -76,12 +77,17 @@ const messages = parse(
 /** A small machine answers slowly while it boots. */
 const answerSeconds = 15;
 
-function contentsOf(device: string, volumes: readonly Json[]): readonly Content[] {
-  const partitions = volumes.filter((one) => textAt(one, "parent") === device);
-  const whole = volumes.filter(
-    (one) => textAt(one, "id") === device && !["", "gpt"].includes(textAt(one, "name")),
-  );
-  return [...whole, ...partitions]
+/** Talos reads only a GPT, and discovers a disk with an MBR as empty. The kernel's `devices` have its partitions. */
+function contentsOf(
+  device: string,
+  volumes: readonly Json[],
+  devices: readonly Json[],
+): readonly Content[] {
+  const whole = volumes.filter((one) => textAt(one, "id") === device && textAt(one, "name") !== "");
+  const partitions = (all: readonly Json[]): readonly Json[] =>
+    all.filter((one) => textAt(one, "parent") === device);
+  const hasGpt = textAt(whole[0], "name") === "gpt";
+  return (hasGpt ? partitions(volumes) : [...whole, ...partitions(devices)])
     .toSorted((one, other) => numberAt(one, "offset") - numberAt(other, "offset"))
     .map((one) => ({
       device: textAt(one, "id"),
@@ -101,12 +107,13 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
   const reply = messages
     .lookupType("VersionResponse")
     .decode(response.messages[0] ?? Buffer.alloc(0));
-  const [first] = objectsAt(reply.toJSON() as Json, "messages");
+  const [first] = objectsAt(reply.toJSON(), "messages");
   const list = (namespace: string, type: string) =>
     listResources(address, credentials, namespace, type, answerSeconds);
   const [
     disks,
     volumes,
+    devices,
     links,
     addresses,
     routes,
@@ -119,6 +126,7 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
   ] = await Promise.all([
     list("runtime", "Disks.block"),
     list("runtime", "DiscoveredVolumes.block"),
+    list("runtime", "BlockDevices.block"),
     list("network", "LinkStatuses.net"),
     list("network", "AddressStatuses.net"),
     list("network", "RouteStatuses.net"),
@@ -168,7 +176,7 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
       transport: textAt(one, "transport"),
       bytes: numberAt(one, "size"),
       isWritable: one["readonly"] !== true,
-      contents: contentsOf(textAt(one, "id"), volumes),
+      contents: contentsOf(textAt(one, "id"), volumes, devices),
     })),
     gateway: textAt(route, "gateway"),
     nameservers: toStrings(resolver?.["dnsServers"]).filter((one) => !one.includes(":")),
@@ -252,7 +260,8 @@ export const contentsText = (contents: readonly Content[]): string =>
       [
         format || "unknown format",
         label && `'${label.replaceAll(/\p{C}/gu, "?")}'`,
-        gibOf(bytes) > 0 ? `${gibOf(bytes)} GiB` : `${Math.ceil(bytes / 2 ** 20)} MiB`,
+        bytes > 0 &&
+          (gibOf(bytes) > 0 ? `${gibOf(bytes)} GiB` : `${Math.ceil(bytes / 2 ** 20)} MiB`),
       ]
         .filter(Boolean)
         .join(" "),
