@@ -1,5 +1,6 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
+import { readHardware } from "../../components/machines/own/hardware";
 import { run, type RunOptions, type RunResult } from "../../config/processes";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
@@ -18,6 +19,7 @@ export interface Machine {
   readonly clock: Clock;
   readonly run: typeof run;
   readonly ensureTools: typeof ensureTools;
+  readonly readHardware: typeof readHardware;
 }
 
 export const thisMachine: Machine = {
@@ -28,4 +30,5 @@ export const thisMachine: Machine = {
   },
   run: (...args) => run(...args),
   ensureTools: (...args) => ensureTools(...args),
+  readHardware: (...args) => readHardware(...args),
 };

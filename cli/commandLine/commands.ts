@@ -25,6 +25,7 @@ import { importCommand } from "../commands/import/definition";
 import { initCommand } from "../commands/init/definition";
 import { labCommand, labDownCommand } from "../commands/lab/definition";
 import { mapCommand } from "../commands/map/definition";
+import { nodeAddCommand, nodeGroup } from "../commands/node/definition";
 import { outdatedCommand } from "../commands/outdated/definition";
 import { planGuardCommand } from "../commands/plan-guard/definition";
 import { previewCommand } from "../commands/preview/definition";
@@ -77,6 +78,8 @@ export const commands: readonly (Command | GroupDefinition)[] = [
   credentialsCommand,
   outdatedCommand,
   upgradeCommand,
+  nodeGroup,
+  nodeAddCommand,
   replaceNodeCommand,
   recoverCommand,
   restoreCommand,

@@ -1,7 +1,7 @@
 import type { PulumiCli } from "../../config/pulumi/cli";
 import type { Settings } from "../../config/schema";
 import type { Needs } from "../base/command/definition";
-import type { RunProgram } from "../base/machine";
+import type { Machine, RunProgram } from "../base/machine";
 import type { Progress } from "../base/terminal/progress";
 import type { Terminal } from "../base/terminal/terminal";
 import type { Wait } from "../base/wait";
@@ -42,6 +42,8 @@ export interface StackContext {
   readonly bucket: BucketClient;
   readonly hetzner: Hetzner;
   readonly proxmox: Proxmox;
+  /** Asks the Talos API of an existing machine. */
+  readonly readHardware: Machine["readHardware"];
   readonly terminal: Terminal;
   /** On standard output, or with `--json` on standard error. */
   readonly progress: Progress;

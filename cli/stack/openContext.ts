@@ -118,6 +118,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     get proxmox() {
       return new Proxmox(this);
     },
+    readHardware: machine.readHardware,
     terminal,
     progress,
     wait: new Wait(machine.clock, interruption, progress.say),

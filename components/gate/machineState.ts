@@ -45,7 +45,7 @@ export async function listResources(
   if ("detail" in response) throw new Error(response.detail);
   return response.messages.map((message) => {
     const resource = objectAt(
-      schema.lookupType("ResourcesResponse").decode(message).toJSON() as Json,
+      schema.lookupType("ResourcesResponse").decode(message).toJSON(),
       "resource",
     );
     const spec = parseYaml(textAt(resource, "spec", "yaml")) as Json;

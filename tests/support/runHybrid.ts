@@ -6,6 +6,7 @@ import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { Hetzner } from "../../cli/stack/vendors/hetzner";
+import type { Hardware } from "../../components/machines/own/hardware";
 import { messageOf } from "../../config/messageOf";
 import { MissingProgramError, run, type RunOptions, type RunResult } from "../../config/processes";
 
@@ -29,6 +30,8 @@ export type FakeProgram =
   "real" | ((args: readonly string[], options: RunOptions) => Answer | Promise<Answer>);
 
 export interface MachineInput {
+  /** The existing machines by their addresses. */
+  readonly hardware?: Readonly<Record<string, Hardware>>;
   /** By name. Any other program is not installed. */
   readonly programs?: Readonly<Record<string, FakeProgram>>;
   /** What the owner types. */
@@ -85,6 +88,10 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
     printed,
     calls,
     streams: { stdin, stdout, stderr },
+    readHardware: (address) =>
+      Promise.resolve(
+        given.hardware?.[address] ?? { cause: `no Talos answers at ${address}`, fix: "start it" },
+      ),
     clock: {
       milliseconds: () => elapsed,
       sleep: async (milliseconds, signal) => {

@@ -26,7 +26,11 @@ function leftoverOf(context: ClusterWork, volume: JsonObject): Leftover {
       );
       const body = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
       await context.cluster.patch(path, body);
-      await waitUntilGone(context, path, "its storage driver must reach Hetzner or Proxmox");
+      await waitUntilGone(
+        context,
+        path,
+        "its storage driver must reach Hetzner, Proxmox or the machine",
+      );
     },
   };
 }

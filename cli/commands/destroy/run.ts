@@ -24,6 +24,13 @@ import { claimsInCluster, claimsInState } from "./claims";
 import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } from "./execute";
 import { inventoryOf, requireTokens } from "./inventory";
 import { takeLastBackup } from "./lastBackup";
+import {
+  machinesIn,
+  notResetText,
+  type OwnMachines,
+  resetMachines,
+  silentMachines,
+} from "./machines";
 import { type DestroyPlan, isEmptyPlan, planOf, survivorsOf } from "./plan";
 import { backupsText, destructionText, stayingLines } from "./text";
 
@@ -84,6 +91,9 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
     );
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
+  const machines = started?.machines ?? machinesIn(resources);
+  if (skippedSite !== "home")
+    warnings.push(...(await silentMachines(invocation, resources, machines)).map(notResetText));
   const component = resources.find(({ type }) => type === resourceType.hybridCluster);
   const cluster =
     started?.cluster ?? (component ? resourceNameOf(component) : settings.cluster.name);
@@ -96,7 +106,7 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   return {
     accounts,
     plan,
-    destruction: { cluster, claims },
+    destruction: { cluster, claims, ...(machines.length > 0 && { machines }) },
     isContinued: started !== undefined,
     canBackUp: live !== undefined && hasGateway(state) && !isRestoring,
     warnings,
@@ -183,9 +193,20 @@ async function begin(
   await pulumi.importState(withDestruction(withHosts(reduced, plan.hosts), destruction));
 }
 
-async function destroy(context: DestroySteps, plan: DestroyPlan, isWhole: boolean): Promise<void> {
+async function destroy(
+  context: DestroySteps & Parameters<typeof resetMachines>[0],
+  plan: DestroyPlan,
+  machines: OwnMachines,
+  isWhole: boolean,
+): Promise<void> {
   const { stack, pulumi, progress, interruption } = context;
   try {
+    if (machines.length > 0) {
+      const silent = await progress.phase("resetting the machines", () =>
+        resetMachines(context, machines),
+      );
+      for (const one of silent) progress.say(`warning: ${notResetText(one)}`);
+    }
     await progress.phase("removing the protections", () => removeProtections(context, plan));
     await progress.phase("deleting", () => deleteResources(context, plan));
     await progress.phase("deleting the volumes", () => deleteVolumes(context, plan));
@@ -234,7 +255,13 @@ async function report(
     lines.length === 0
       ? "The vendors report nothing that is left."
       : "Others may use some of this. Delete what nobody needs in the vendor's console.";
-  progress.say(["", ...lines, advice, ending()].join("\n"));
+  const onMachines = (destruction.machines ?? []).map(
+    ({ name }) =>
+      `${name} keeps Talos and the volumes of its applications. To erase them: docs/machines.md#erase-a-disk`,
+  );
+  const hasVendors =
+    accounts.vps !== undefined || accounts.home !== undefined || onMachines.length === 0;
+  progress.say(["", ...lines, ...(hasVendors ? [advice] : []), ...onMachines, ending()].join("\n"));
   if (survivors.length > 0) return exitCodes.failure;
   return skippedSite === undefined ? exitCodes.success : exitCodes.incomplete;
 }
@@ -269,12 +296,13 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     logFile: logFileOf(invocation, "destroy"),
   });
   if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
-  progress.say(destructionText(destruction.cluster, plan, settings, warnings));
+  const machines = options.skipSite === "home" ? [] : (destruction.machines ?? []);
+  progress.say(destructionText(destruction.cluster, plan, settings, warnings, machines));
   const stored = await reviewBackups(invocation, found.canBackUp).catch(beforeStart);
   await requireName(invocation, destruction.cluster)
     .then(() => begin(invocation, context, found))
     .catch(beforeStart);
   removeJournal(invocation);
-  await destroy(context, plan, options.skipSite === undefined);
+  await destroy(context, plan, machines, options.skipSite === undefined);
   return report(context, found, stored, options.skipSite);
 }

@@ -20,6 +20,7 @@ import {
   type Resource,
 } from "../../stack/state/resources";
 import type { Inventory } from "./inventory";
+import type { OwnMachines } from "./machines";
 import type { DestroyPlan } from "./plan";
 
 type Row = readonly string[];
@@ -166,12 +167,23 @@ export function destructionText(
   plan: DestroyPlan,
   settings: Settings,
   warnings: readonly string[],
+  machines: OwnMachines = [],
 ): string {
   const hasBackups = bucketsOf(settings).length > 0;
   return [
     "",
-    ...section(`This deletes the cluster ${cluster}`, deletedRows(plan)),
-    ...section("This is kept", keptRows(plan, settings)),
+    ...section(`This deletes the cluster ${cluster}`, [
+      ...machines.map(({ name }) => [
+        "machine",
+        name,
+        "is reset: its machine config, etcd and local-path",
+      ]),
+      ...deletedRows(plan),
+    ]),
+    ...section("This is kept", [
+      ...machines.map(({ name }) => ["volumes", `those of applications on the disks of ${name}`]),
+      ...keptRows(plan, settings),
+    ]),
     ...stayingLines(plan.staying, (where) => `This stays ${where}`),
     hasBackups
       ? "All data on the nodes and the deleted volumes is lost, unless it has a backup. 'hybrid doctor' shows which has none."

@@ -3,6 +3,7 @@ import type { StackContext } from "../../stack/context";
 import { askDns } from "./dns";
 import { askHomeSite } from "./homeSite";
 import { askNames, nameCluster } from "./names";
+import { askOwnMachine } from "./ownMachine";
 import type { StackDocument } from "./stackDocument";
 import { askTrialVps, askVpsSite } from "./vpsSite";
 
@@ -11,13 +12,14 @@ export async function askCluster(
   interview: Interview,
   document: StackDocument,
   stack: string,
-  { hetzner, proxmox }: Pick<StackContext, "hetzner" | "proxmox">,
+  { hetzner, proxmox, readHardware }: Pick<StackContext, "hetzner" | "proxmox" | "readHardware">,
 ): Promise<Readonly<Record<string, string>>> {
   nameCluster(document, stack);
   const tokens = {
     ...(document.hasSite("vps") && (await askVpsSite(interview, document, hetzner))),
     ...(document.hasSite("home") && (await askHomeSite(interview, document, proxmox))),
   };
+  if (document.hasSite("machine")) await askOwnMachine(interview, document, readHardware);
   const domain = await askNames(interview, document, false);
   return { ...tokens, ...(await askDns(interview, document, domain, false)) };
 }

@@ -8,6 +8,7 @@ import { createFile, isTaken, replaceFile } from "../../base/files/newFile";
 import { InvalidAnswer, parseAnswer } from "../../deploy/interview/answers";
 import { askBackend, Stacks } from "../../deploy/interview/backend";
 import { Interview, type Setting } from "../../deploy/interview/interview";
+import { bootSteps } from "../../deploy/interview/machine";
 import { writeBackupSettings, writeProjectFiles } from "../../deploy/interview/project";
 import { showSetup } from "../../deploy/interview/proxmoxAccount";
 import { flagOf, type QuestionKey, questions, shapes } from "../../deploy/interview/questions";
@@ -37,7 +38,9 @@ function refuseIdleOptions(setting: Setting, document: StackDocument, isTrial: b
     const { site, inTrial } = questions[key];
     const isIdle = site !== undefined && !document.hasSite(site);
     if (!isIdle && (inTrial || !isTrial)) continue;
-    const where = isIdle ? `in a shape without ${site === "vps" ? "a VPS" : "a VM"}` : "in a trial";
+    const where = isIdle
+      ? `in a shape without ${{ vps: "a VPS", home: "a VM", machine: "a machine of your own" }[site]}`
+      : "in a trial";
     throw new UsageError(`${flagOf(key)}: has no effect ${where}. Fix: remove it`);
   }
 }
@@ -147,7 +150,10 @@ function requireValues(interview: Interview, document: StackDocument): void {
   if (hasHome && !interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts) {
     showSetup(interview);
   }
+  const hasMachine = document.hasSite("machine");
+  if (hasMachine && !interview.has("machine")) interview.setting.dialog.show(bootSteps());
   interview.require([
+    ...(hasMachine ? (["machine"] as const) : []),
     ...(document.hasSite("vps") ? (["hcloudTokenFile"] as const) : []),
     ...(hasHome ? (["proxmox", "proxmoxTokenFile"] as const) : []),
     "email",

@@ -3,6 +3,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isMap, isNode, isScalar, parseDocument, visit } from "yaml";
 import type { PassphraseCipher } from "../../../config/passphraseCipher";
+import { hasVendor } from "../../../config/planning/topology";
 import { packageDirectory } from "../../../config/root";
 import type { NodeSettings, Site } from "../../../config/schema";
 import { validate } from "../../../config/validate";
@@ -64,8 +65,10 @@ export class StackDocument {
       .filter((node) => node.site === site) as never;
   }
 
-  public hasSite(site: Site): boolean {
-    return this.nodesAt(site).length > 0;
+  /** Whether it has a server, a VM at `home`, or an existing machine. */
+  public hasSite(site: Site | "machine"): boolean {
+    const vendor = ({ vps: "hetzner", home: "proxmox", machine: "nobody" } as const)[site];
+    return hasVendor({ nodes: this.sections["nodes"] as NodeSettings[] }, vendor);
   }
 
   public has(keys: Path): boolean {

@@ -1,7 +1,7 @@
 import { totalEuros } from "../../../config/cost/bill";
 import { clusterMtu } from "../../../config/planning/mtuChain";
 import { sum } from "../../../config/planning/sum";
-import { hostOf, topologyOf } from "../../../config/planning/topology";
+import { hostOf, isVm, topologyOf, vendorOf } from "../../../config/planning/topology";
 import type { Settings, Site } from "../../../config/schema";
 import { groupBy } from "../../base/groupBy";
 import { type Content, euros, gibibytes, type Markup, markup, plural } from "./html";
@@ -64,8 +64,14 @@ function memoryBar({ workloads }: ClusterMap, { name, capacityMiB }: MapNode): M
 
 function nodeCard(map: Drawing, node: MapNode): Markup {
   const { settings: own, name, address, problem } = node;
-  const machine = own.site === "vps" ? [own.serverType, own.location] : [`VM ${own.vmId}`];
-  const facts = [...machine, `${sizeOf(own).cores} vCPU`].filter(Boolean).join(" · ");
+  const isOwn = vendorOf(own) === "nobody";
+  const machine =
+    own.site === "vps"
+      ? [own.serverType, own.location]
+      : [isOwn ? "own machine" : `VM ${own.vmId}`];
+  const facts = [...machine, `${sizeOf(own).cores} ${isOwn ? "threads" : "vCPU"}`]
+    .filter(Boolean)
+    .join(" · ");
   const roles = [
     own.role === "controlplane" ? "control plane" : "worker",
     topologyOf(map.settings).entry.nodes.includes(own) && "ingress",
@@ -95,12 +101,17 @@ const nodeGrid = (map: Drawing, nodes: readonly MapNode[]): Markup =>
 function hostFrames(map: Drawing, nodes: readonly MapNode[]): Markup {
   const { sites } = map.settings;
   const frames = topologyOf(map.settings).hosts.map((host) => {
-    const own = nodes.filter(({ settings }) => hostOf(settings, sites) === host);
+    const own = nodes.filter(({ settings }) => isVm(settings) && hostOf(settings, sites) === host);
     return markup`<div class="host ${columns(own.length)}">
 <p>${failButton(`host-${host}`, [icon("host"), host])} <span class="detail">Proxmox VE${sites.home.proxmox.ha && ", HA"}</span></p>
 ${nodeGrid(map, own)}</div>`;
   });
-  return markup`<div class="hosts">${frames}</div>`;
+  const others = nodes.filter(({ settings }) => !isVm(settings));
+  if (frames.length === 0) return nodeGrid(map, others);
+  const machines =
+    others.length > 0 &&
+    markup`<div class="host ${columns(others.length)}">${nodeGrid(map, others)}</div>`;
+  return markup`<div class="hosts">${frames}${machines}</div>`;
 }
 
 const clientIcons: Readonly<Record<OpenPort["clients"], IconName>> = {

@@ -72,7 +72,9 @@ const appDemand = (settings: Settings, app: App): Demand => ({
   app: app.name,
   kind: "app",
   isPerNode: false,
-  nodes: app.gpu ? gpuNodes(settings) : workersAt(settings, app.site),
+  nodes: (app.gpu ? gpuNodes(settings) : workersAt(settings, app.site)).filter(
+    ({ name }) => name === (app.node ?? app.volumesOn ?? name),
+  ),
   replicas: app.replicas,
   requestMiB: app.memoryMiB + sum(sidecarsOf(app).map(({ memoryMiB }) => memoryMiB)),
   hasVolume: Object.keys(app.volumes).length > 0,

@@ -1,5 +1,7 @@
 import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
-import { topologyOf } from "../../../config/planning/topology";
+import { textAt } from "../../../config/json";
+import { topologyOf, vendorOf } from "../../../config/planning/topology";
+import { machineStorageClass } from "../../../config/planning/volumeClasses";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { healthProblems } from "../../deploy/nodes/health";
 import { isResponding } from "../../deploy/nodes/liveness";
@@ -10,6 +12,7 @@ import {
   localVolumes,
 } from "../../deploy/nodes/volumes";
 import type { DeployedNode } from "../../stack/cluster/fromState";
+import { type MachinePlan, planMachine } from "./ownMachine";
 import type { ReplaceOptions } from "./switches";
 
 /** A node before its replacement, and the rest of its cluster. */
@@ -21,6 +24,8 @@ export interface ReplacementPlan {
   readonly responds: boolean;
   /** Whether clients reach the cluster through no other node. */
   readonly isOnlyEntry?: boolean;
+  /** Of an existing machine. */
+  readonly machine?: MachinePlan | undefined;
   readonly volumes: readonly LocalVolume[];
   readonly etcd: ClusterStatus;
   readonly otherProblems: readonly string[];
@@ -29,10 +34,14 @@ export interface ReplacementPlan {
 export const volumesOn = async (
   { cluster, settings }: NodeContext,
   nodeName: string,
+  machine?: MachinePlan,
 ): Promise<readonly LocalVolume[]> =>
   localVolumes(
     nodeName,
-    await cluster.list("/api/v1/persistentvolumes"),
+    (await cluster.list("/api/v1/persistentvolumes")).filter(
+      (one) =>
+        !(machine?.keepsVolumes && textAt(one, "spec", "storageClassName") === machineStorageClass),
+    ),
     await cluster.list("/api/v1/pods"),
     topologyOf(settings).quorum.length > 1,
   );
@@ -50,8 +59,9 @@ export async function planReplacement(
 ): Promise<ReplacementPlan> {
   const { clients, controlPlanes } = context;
   const responds = !lost && (await isResponding(context, node));
+  const machine = await planMachine(context, node.name);
   const [volumes, etcd, otherProblems] = await Promise.all([
-    volumesOn(context, node.name),
+    volumesOn(context, node.name, machine),
     clusterStatus(controlPlanes, clients),
     healthProblems(context, node.name),
   ]);
@@ -63,6 +73,7 @@ export async function planReplacement(
     newAddress: addressAfter(context, node),
     responds,
     isOnlyEntry,
+    machine,
     volumes,
     etcd,
     otherProblems,
@@ -82,12 +93,14 @@ function etcdProblems({ node, etcd }: ReplacementPlan): readonly string[] {
 /** A new control plane copies the etcd data from another one. */
 export const shapeRefusals = (
   controlPlanes: readonly DeployedNode[],
-  { name, role, site }: DeployedNode,
+  node: DeployedNode,
 ): readonly string[] =>
-  role === "controlplane" && controlPlanes.length === 1
+  node.role === "controlplane" && controlPlanes.length === 1
     ? [
-        `etcd: ${name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
-          `Fix: ${site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)`,
+        `etcd: ${node.name} is the only control plane, and all Kubernetes objects would be deleted with it. ` +
+          (vendorOf(node) === "nobody"
+            ? "Fix: take a backup, and restore the cluster on the new hardware (docs/machines.md#other-hardware)"
+            : `Fix: ${node.site === "vps" ? "add two control planes first, or " : ""}restore a snapshot on a new node (docs/runbooks/one-node.md#replace-the-node)`),
       ]
     : [];
 
@@ -103,6 +116,7 @@ export function refusals(
   const refusal = (subject: string, problems: readonly string[], fix: string): readonly string[] =>
     problems.length === 0 ? [] : [`${subject}: ${problems.join("; ")}. Fix: ${fix}`];
   return [
+    ...(plan.machine?.refusals ?? []),
     ...refusal(
       "etcd",
       node.role === "controlplane" ? etcdProblems(plan) : [],
@@ -138,6 +152,7 @@ export function describePlan({
   newAddress = node.address,
   responds,
   isOnlyEntry,
+  machine,
   volumes,
 }: ReplacementPlan): string {
   const onControlPlane = (step: string): readonly string[] =>
@@ -151,7 +166,10 @@ export function describePlan({
     ),
     node.site === "vps"
       ? `delete the server, and order a ${node.serverType} at today's price with the address ${node.address}`
-      : `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`,
+      : machine === undefined
+        ? `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`
+        : `reset Talos${machine.keepsVolumes ? ", keep the volumes of applications" : ""}, and configure the machine at ${newAddress}`,
+    ...(machine?.erased ?? []),
     "wait until the new node and its pods are ready" +
       (responds ? "" : ". KubeSpan may not reach it until 30 minutes after the old one stopped"),
   ];
@@ -161,7 +179,7 @@ export function describePlan({
     ...(node.site === "vps" && node.backups
       ? ["Hetzner deletes its backups of the server with it."]
       : []),
-    ...(node.site === "vps"
+    ...(node.site === "vps" || machine !== undefined
       ? []
       : [
           "Hardware that you have added to the VM in Proxmox, such as a USB stick, must be added again.",

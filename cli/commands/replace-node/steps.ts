@@ -1,6 +1,7 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { isOwnMachine } from "../../../config/planning/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { drain, uncordon } from "../../deploy/nodes/drain";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
@@ -18,6 +19,7 @@ import { ignoreMissing } from "../../stack/cluster/cluster";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { nodeNameOf } from "../../stack/cluster/objects";
 import { prepareServerDeletion } from "./hetzner";
+import { awaitMaintenance, resetMachine } from "./ownMachine";
 import { type ReplacementPlan, volumesOn } from "./plan";
 
 async function removePods(
@@ -49,7 +51,7 @@ async function removePods(
 /** A pod whose claim is bound to a deleted disk would never start. */
 async function deleteVolumes(
   context: NodeContext,
-  { node, volumes }: ReplacementPlan,
+  { node, volumes, machine }: ReplacementPlan,
 ): Promise<void> {
   const { cluster } = context;
   for (const volume of volumes) {
@@ -63,12 +65,13 @@ async function deleteVolumes(
     await cluster.remove(`/api/v1/persistentvolumes/${volume.name}`);
   }
   await waitForNodes(context, "the deletion of the volumes", async () =>
-    (await volumesOn(context, node.name)).map(describeVolume),
+    (await volumesOn(context, node.name, machine)).map(describeVolume),
   );
 }
 
 /** Talos stays installed, so the server or VM still boots if its deletion fails. */
 async function reset(context: NodeContext, node: DeployedNode, isGraceful: boolean): Promise<void> {
+  if (isOwnMachine(node)) return void (await resetMachine(context, node.name, isGraceful));
   const wipe = ["STATE", "EPHEMERAL"].map((label) => `--system-labels-to-wipe=${label}`);
   const options = [`--graceful=${String(isGraceful)}`, "--reboot=false", "--wait=false"];
   await talosctl(context, node, ["reset", ...options, ...wipe]);
@@ -132,7 +135,11 @@ export async function retire(context: NodeContext, plan: ReplacementPlan): Promi
   await prepareServerDeletion(context, plan.node);
   await deleteVolumes(context, plan);
   const isReset = isControlPlane && (await leaveEtcd(context, plan));
-  if (plan.responds && !isReset) await leaveDiscovery(context, plan.node);
+  if (plan.machine !== undefined) {
+    // Nobody deletes this machine, so only a reset removes its old data.
+    if (!isReset) await reset(context, plan.node, false);
+    await awaitMaintenance(context, plan.node.name);
+  } else if (plan.responds && !isReset) await leaveDiscovery(context, plan.node);
 }
 
 /** Waits for the new node, uncordons it, and waits for its pods. */

@@ -23,8 +23,8 @@ export const restoreCommand = defineCommand({
     lost: {
       value: "site",
       repeats: true,
-      choices: ["home", "vps"],
-      description: "this site will never return, and its vendor cannot confirm that",
+      description:
+        "home, vps or a machine of your own will never return, and no vendor can confirm that",
     },
     lostExport: {
       description:

@@ -2,10 +2,15 @@ import { hcloudStorageClass } from "../../../components/platform/hcloudCsiValues
 import { proxmoxStorageClass } from "../../../components/platform/proxmoxCsiValues";
 import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
 import { homeRegion } from "../../../config/nodeLabels";
+import {
+  machineProvisioner,
+  machineVolumesDirectory,
+} from "../../../config/planning/volumeClasses";
 import type { Site } from "../../../config/schema";
 import type { Loss } from "../../backups/loss/loss";
 import { localVolumes } from "../../deploy/nodes/volumes";
 import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { directoryOf, hasVolume, machineOfClaim } from "./ownMachines";
 import type { Views } from "./vendors";
 
 /* Which claims have lost their disks. The CSI drivers name a disk after its PersistentVolume. */
@@ -15,7 +20,9 @@ const regionKey = "topology.kubernetes.io/region";
 
 interface FoundDisk {
   readonly storage: string;
-  readonly csi: JsonObject;
+  readonly provisioner: string;
+  /** The key `csi` or `local` of a PersistentVolume. */
+  readonly source: JsonObject;
   readonly topology: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -30,6 +37,22 @@ function siteOfClass(name: string): Site | undefined {
   return name.split("-")[0] === proxmoxStorageClass ? "home" : undefined;
 }
 
+const ofDriver = (csi: JsonObject): Pick<FoundDisk, "provisioner" | "source"> => ({
+  provisioner: textAt(csi, "driver"),
+  source: { csi: { ...csi, fsType: "ext4" } },
+});
+
+function onMachine({ machines = [] }: Views, claim: Json): FoundDisk | undefined {
+  const view = machineOfClaim(machines, claim);
+  if (view === undefined || !isProvisioned(claim) || !hasVolume(view, claim)) return undefined;
+  return {
+    storage: textAt(claim, "spec", "resources", "requests", "storage"),
+    provisioner: machineProvisioner,
+    source: { local: { path: `${machineVolumesDirectory}/${directoryOf(claim)}` } },
+    topology: { "kubernetes.io/hostname": [view.node.name] },
+  };
+}
+
 function atHetzner({ vps }: Views, claim: Json, handle = ""): FoundDisk | undefined {
   const volume = vps?.volumes.find(
     ({ id, name }) => `${id}` === handle || (isProvisioned(claim) && name === volumeNameOf(claim)),
@@ -37,7 +60,7 @@ function atHetzner({ vps }: Views, claim: Json, handle = ""): FoundDisk | undefi
   return (
     volume && {
       storage: `${volume.size}Gi`,
-      csi: { driver: drivers.vps, volumeHandle: `${volume.id}` },
+      ...ofDriver({ driver: drivers.vps, volumeHandle: `${volume.id}` }),
       // The driver's own label has the same value, but a node gets it only when the driver starts.
       topology: { [regionKey]: [volume.location.name] },
     }
@@ -55,11 +78,11 @@ function atHome({ home }: Views, claim: Json, handle = ""): FoundDisk | undefine
   const { volid, size, isShared, host } = disk;
   return {
     storage: `${Math.ceil(size / 2 ** 20)}Mi`,
-    csi: {
+    ...ofDriver({
       driver: drivers.home,
       volumeHandle: [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/"),
       volumeAttributes: { storage: volid.slice(0, volid.indexOf(":")), cache: "none", ssd: "true" },
-    },
+    }),
     topology: {
       [regionKey]: [homeRegion],
       ...(!isShared && { "topology.kubernetes.io/zone": [host] }),
@@ -67,14 +90,17 @@ function atHome({ home }: Views, claim: Json, handle = ""): FoundDisk | undefine
   };
 }
 
-function persistentVolume(claim: Json, { storage, csi, topology }: FoundDisk): JsonObject {
+function persistentVolume(
+  claim: Json,
+  { storage, provisioner, source, topology }: FoundDisk,
+): JsonObject {
   const matchExpressions = Object.entries(topology).map(([key, values]) => ({
     key,
     operator: "In",
     values,
   }));
   // Without it, the driver ignores the request of `hybrid app purge` to delete the disk.
-  const annotations = { "pv.kubernetes.io/provisioned-by": textAt(csi, "driver") };
+  const annotations = { "pv.kubernetes.io/provisioned-by": provisioner };
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
@@ -86,7 +112,7 @@ function persistentVolume(claim: Json, { storage, csi, topology }: FoundDisk): J
       persistentVolumeReclaimPolicy: "Retain",
       storageClassName: classOf(claim),
       claimRef: { namespace: namespaceOf(claim), name: nameOf(claim) },
-      csi: { ...csi, fsType: "ext4" },
+      ...source,
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     },
   };
@@ -111,7 +137,7 @@ function doubtsAbout({ home }: Views, missing: readonly Json[]): readonly string
 export function disksOfNewCluster(claims: readonly JsonObject[], views: Views): DiskFates {
   const found = claims.map((claim) => ({
     claim,
-    disk: atHetzner(views, claim) ?? atHome(views, claim),
+    disk: onMachine(views, claim) ?? atHetzner(views, claim) ?? atHome(views, claim),
   }));
   const missing = found
     .filter(({ claim, disk }) => !disk && (isProvisioned(claim) || siteOfClass(classOf(claim))))
@@ -134,6 +160,8 @@ export function disksOfLiveCluster(
     .flatMap((node) => localVolumes(node, volumes, []))
     .map(({ name }) => name);
   const missing = claims.filter((claim) => {
+    const machine = machineOfClaim(views.machines ?? [], claim);
+    if (machine !== undefined) return isProvisioned(claim) && !hasVolume(machine, claim);
     if (onLostNodes.includes(volumeNameOf(claim))) return true;
     const volume = volumes.find((candidate) => nameOf(candidate) === volumeNameOf(claim));
     const driver =

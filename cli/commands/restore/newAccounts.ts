@@ -1,4 +1,5 @@
 import type { Change } from "../../../config/fix";
+import { hasVendor } from "../../../config/planning/topology";
 import { InvalidAnswer } from "../../deploy/interview/answers";
 import { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, showSetup } from "../../deploy/interview/proxmoxAccount";
@@ -28,7 +29,11 @@ export async function askNewAccounts(
     });
     Object.assign(secrets, { hcloudToken: token, hcloudCsiToken: token });
   }
-  if (lost.includes("home") && (silence.home ?? proxmox ?? proxmoxTokenFile) !== undefined) {
+  if (
+    lost.includes("home") &&
+    hasVendor(settings, "proxmox") &&
+    (silence.home ?? proxmox ?? proxmoxTokenFile) !== undefined
+  ) {
     if (!interview.has("proxmoxTokenFile") && !interview.setting.dialog.prompts)
       showSetup(interview);
     interview.require(["proxmox", "proxmoxTokenFile"]);

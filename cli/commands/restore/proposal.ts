@@ -2,7 +2,7 @@ import { authorityOf } from "../../../config/clusterIssuer";
 import { totalEuros } from "../../../config/cost/bill";
 import type { Change } from "../../../config/fix";
 import { locationOf } from "../../../config/nodeLabels";
-import { hostOf } from "../../../config/planning/topology";
+import { hostOf, isOwnMachine } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { table, titledTable } from "../../base/terminal/table";
@@ -61,7 +61,9 @@ export function proposalText(
     const machine =
       node.site === "vps"
         ? `${node.serverType} in ${locationOf(node, sites)}`
-        : `VM ${node.vmId} on ${hostOf(node, sites)}`;
+        : node.machine === undefined
+          ? `VM ${node.vmId} on ${hostOf(node, sites)}`
+          : `node on your machine at ${node.address}`;
     return [node.name, journal.lostNodes.includes(node.name) ? "lost" : "new", `a new ${machine}`];
   });
   const lines = editLines(edits);
@@ -82,7 +84,9 @@ export function proposalText(
       ...(journal.isNewCluster && authorityOf(settings.certificates) === "production"
         ? [certificateLimit]
         : []),
-      "No server, VM or disk is deleted.",
+      nodes.some((node) => isOwnMachine(node) && created.includes(node.name))
+        ? "No server or VM is deleted, and a machine keeps the volumes that it still has."
+        : "No server, VM or disk is deleted.",
       ...(needsSnapshot(settings) ? [snapshot] : []),
       costLine(settings, created),
       "",

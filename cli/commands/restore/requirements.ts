@@ -2,7 +2,7 @@ import { networkOf, overlap } from "../../../config/cidr";
 import { locationOf } from "../../../config/nodeLabels";
 import { deployedStackOf } from "../../../config/planning/deployedSettings";
 import { fixedSettingProblems } from "../../../config/planning/fixedSettings";
-import { hasSite, hostOf } from "../../../config/planning/topology";
+import { hasAccountAt, hostOf, isVm } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { serverTypes } from "../../../config/serverTypes";
@@ -15,6 +15,7 @@ import { proxmoxToken } from "../../health/doctor/proxmoxToken";
 import { secretsSet } from "../../health/doctor/secretsSet";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 import type { RestoreRun } from "./context";
+import { findingsOfNew } from "./ownMachines";
 import type { Views } from "./vendors";
 
 /* What would stop a restore halfway. It is checked before the question. */
@@ -30,6 +31,7 @@ export function conflictsOf(
     const entry = `hybrid:nodes[${index}]`;
     const orImport = "If it belongs to this stack, run 'hybrid recover'";
     if (node.site === "home") {
+      if (node.machine !== undefined) return [];
       const guest = home?.guests.find(({ vmid }) => vmid === node.vmId);
       return guest
         ? `${entry}.vmId: the guest '${guest.name ?? ""}' has this ID, got ${node.vmId}. Fix: choose another one. ${orImport}`
@@ -73,7 +75,7 @@ export async function foreignLan(
 ): Promise<readonly string[]> {
   const { nodes, sites } = settings;
   const hosts = nodes.flatMap((node) =>
-    node.site === "home" && created.includes(node.name) ? hostOf(node, sites) : [],
+    isVm(node) && created.includes(node.name) ? hostOf(node, sites) : [],
   );
   const problems = [...new Set(hosts)].map(async (host) => {
     const {
@@ -97,12 +99,13 @@ export async function unmetRequirements(
 ): Promise<readonly string[]> {
   const { settings } = run;
   const checks = [secretsSet, hetznerTokens, proxmoxToken, proxmoxHosts, bucket].filter(
-    ({ site }) => site === undefined || hasSite(settings, site),
+    ({ site }) => site === undefined || hasAccountAt(settings, site),
   );
   const secrets = Object.values(await run.secrets());
-  const findings = (await runChecks(run, checks))
-    .filter(({ outcome }) => outcome !== "ok")
-    .map(({ subject, seen, fix }) => maskSecrets(`${subject}: ${seen}. Fix: ${fix}`, secrets));
+  const findings = [
+    ...(await runChecks(run, checks)).filter(({ outcome }) => outcome !== "ok"),
+    ...findingsOfNew(views.machines ?? [], created).filter(({ outcome }) => outcome === "problem"),
+  ].map(({ subject, seen, fix }) => maskSecrets(`${subject}: ${seen}. Fix: ${fix}`, secrets));
   if (findings.length > 0) return findings;
   const silent = Object.entries(views.silence).map(
     ([site, cause]) => `${site}: ${cause}. Fix: hybrid doctor`,

@@ -2,7 +2,8 @@ import { withKeptVersions } from "../../../config/apps/keptVersions";
 import { withDeployedDatabases } from "../../../config/deployedDatabases";
 import type { Change } from "../../../config/fix";
 import { type JsonObject, textAt } from "../../../config/json";
-import { topologyOf } from "../../../config/planning/topology";
+import { isOwnMachine, topologyOf } from "../../../config/planning/topology";
+import { formatValue } from "../../../config/problem";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
@@ -11,6 +12,7 @@ import { features } from "../../../features";
 import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
 import type { Loss } from "../../backups/loss/loss";
 import { RestoreRecord, steps } from "../../backups/loss/record";
+import { UsageError } from "../../base/command/exitCodes";
 import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
 import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
 import { runsTalos } from "../../deploy/nodes/liveness";
@@ -32,6 +34,7 @@ import { formerStorage, liveStorage } from "./data/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
+import { erasureNotes } from "./ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
 import { refusedEdits, unmetRequirements } from "./requirements";
@@ -223,9 +226,23 @@ async function propose(
     journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
     edits: { ...edits, changes },
     created,
-    notes: [...notesOf(verdict, lost), ...(isNewCluster && !isSettled ? [unboundNote] : [])],
+    notes: [
+      ...notesOf(verdict, lost),
+      ...erasureNotes(views.machines, created),
+      ...(isNewCluster && !isSettled ? [unboundNote] : []),
+    ],
     pending: pendingEditsOf(run.settings, resources, recovery),
   };
+}
+
+/** A vendor knows the fate of each server and VM. */
+function refuseUnknownLoss({ options, settings }: RestoreRun): void {
+  const names = ["home", "vps", ...settings.nodes.filter(isOwnMachine).map(({ name }) => name)];
+  const wrong = options.lost.find((one) => !names.includes(one));
+  if (wrong !== undefined)
+    throw new UsageError(
+      `--lost: expected one of ${names.join(", ")}, got ${formatValue(wrong)}. Fix: name a site, or a node with 'machine'`,
+    );
 }
 
 /** Finds out what is lost, and plans its return. @throws Error if a restore is not safe, or would fail */
@@ -234,6 +251,7 @@ export async function surveyLoss(opened: RestoreRun): Promise<Proposal | NoLoss>
   const state = await pulumi.decryptedState();
   refuseDuringDestruction(state, stack);
   const { resources } = state.deployment;
+  refuseUnknownLoss(opened);
   const former = await progress.phase("asking the vendors", () => askVendors(opened, resources));
   const unlisted = resources.filter(
     (resource) => isMachine(resource) && !isListed(former, resource),

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
 import { messageOf } from "../../../config/messageOf";
-import { hasSite } from "../../../config/planning/topology";
+import { hasAccountAt } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Site } from "../../../config/schema";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
@@ -9,6 +9,7 @@ import { proxmoxTokenFault } from "../../deploy/removal/proxmox";
 import type { Resource } from "../../stack/state/resources";
 import type { ClusterResource } from "../../stack/vendors/proxmox";
 import type { RestoreRun } from "./context";
+import { askMachines, type MachineView } from "./ownMachines";
 
 const named = z.object({ id: z.number(), name: z.string() });
 const volumeSchema = named.extend({ size: z.number(), location: z.object({ name: z.string() }) });
@@ -40,10 +41,11 @@ export interface ProxmoxView {
   readonly unlisted: readonly string[];
 }
 
-/** A site is absent if it has no nodes, or its vendor has not answered. */
+/** A site is absent if it has no servers or VMs, or its vendor has not answered. */
 export interface Views {
   readonly vps?: HetznerView | undefined;
   readonly home?: ProxmoxView | undefined;
+  readonly machines?: readonly MachineView[];
   /** Why a vendor has not answered. */
   readonly silence: Readonly<Partial<Record<Site, string>>>;
 }
@@ -108,13 +110,17 @@ export async function askVendors(run: RestoreRun, resources: readonly Resource[]
     read: (context: RestoreRun, accounts: Accounts) => Promise<View>,
   ) => {
     try {
-      return hasSite(run.settings, site) ? await read(run, former) : undefined;
+      return hasAccountAt(run.settings, site) ? await read(run, former) : undefined;
     } catch (error) {
       run.interruption.throwIfAborted();
       silence[site] = messageOf(error);
       return undefined;
     }
   };
-  const [vps, home] = await Promise.all([ask("vps", askHetzner), ask("home", askProxmox)]);
-  return { vps, home, silence };
+  const [vps, home, machines] = await Promise.all([
+    ask("vps", askHetzner),
+    ask("home", askProxmox),
+    askMachines(run, resources),
+  ]);
+  return { vps, home, machines, silence };
 }

@@ -1,5 +1,6 @@
+import type { Hardware } from "../../../components/machines/own/hardware";
 import { textAt } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
+import { isMachineResource, isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
 import type { Site } from "../../../config/schema";
 import {
   inputsOf,
@@ -9,15 +10,17 @@ import {
   outputsOf,
   type Resource,
 } from "../../stack/state/resources";
+import { hasMac } from "../../stack/vendors/machines";
 import type { Views } from "./vendors";
 
-/* What is lost. Silence is no loss: only a vendor or the owner can state one. */
+/* What is lost. Silence is no loss: only a vendor, a machine itself or the owner can state one. */
 
 export interface JudgedNode {
   readonly name: string;
   readonly site: Site;
   readonly role: string;
   readonly fate: "exists" | "lost" | "unknown";
+  readonly isOwnMachine?: true;
 }
 
 export interface Verdict {
@@ -45,11 +48,20 @@ export interface Evidence {
 export const lossRunbook = "docs/runbooks/disaster.md";
 
 export const isMachine = (resource: Resource): boolean =>
-  isOfProgram(resource) &&
-  (resource.type === resourceType.server || resource.type === resourceType.homeVm);
+  isOfProgram(resource) && isMachineResource(resource);
+
+/** What answers with the MAC address of an existing machine. */
+function hardwareOf({ machines = [] }: Views, resource: Resource): Hardware | undefined {
+  const answer = machines.find(({ node }) => node.name === resourceNameOf(resource))?.answer;
+  return answer && hasMac(answer, textAt(outputsOf(resource), "keepers", "mac"))
+    ? answer
+    : undefined;
+}
 
 /** Whether the vendor lists a resource. The ID of a VM is not unique in the world, so its name counts too. */
-export function isListed({ vps, home }: Views, resource: Resource): boolean {
+export function isListed(views: Views, resource: Resource): boolean {
+  const { vps, home } = views;
+  if (isOwnMachineUrn(resource.urn)) return hardwareOf(views, resource)?.isNode === true;
   if (resource.type !== resourceType.homeVm) {
     return vps?.objects[resource.type]?.some(({ id }) => `${id}` === resource.id) ?? false;
   }
@@ -67,6 +79,11 @@ const isFormerAccount = ({ views, resources }: Evidence, site: Site): boolean =>
     (resource) => isAt(site, resource) && isOfProgram(resource) && isListed(views, resource),
   );
 
+const isNamed = (
+  named: readonly string[],
+  { site, name }: Pick<JudgedNode, "site" | "name">,
+): boolean => named.includes(site) || named.includes(name);
+
 function judgedNodes(evidence: Evidence): readonly JudgedNode[] {
   const { resources, views, named } = evidence;
   return resources
@@ -78,8 +95,16 @@ function judgedNodes(evidence: Evidence): readonly JudgedNode[] {
       const exists = resources.some(
         (child) => child.parent === node.urn && isMachine(child) && isListed(views, child),
       );
-      const isConfirmed = named.includes(site) || isFormerAccount(evidence, site);
+      const own = resources.find(({ parent, urn }) => parent === node.urn && isOwnMachineUrn(urn));
+      const isOwn =
+        own !== undefined || views.machines?.some((one) => one.node.name === resourceNameOf(node));
+      // A machine in maintenance mode states its own loss.
+      const isStated = isOwn
+        ? own === undefined || hardwareOf(views, own) !== undefined
+        : isFormerAccount(evidence, site);
+      const isConfirmed = isNamed(named, { site, name: resourceNameOf(node) }) || isStated;
       return {
+        ...(isOwn && { isOwnMachine: true }),
         name: resourceNameOf(node),
         site,
         role: stated("role"),
@@ -94,7 +119,7 @@ function refusalsOf(
   { named, responding }: Evidence,
   nodes: readonly JudgedNode[],
 ): readonly string[] {
-  const existing = nodes.filter(({ site, fate }) => fate === "exists" && named.includes(site));
+  const existing = nodes.filter((node) => node.fate === "exists" && isNamed(named, node));
   const running = nodes.filter(({ name, fate }) => fate === "lost" && responding.includes(name));
   const members = nodes.filter(({ role }) => role === "controlplane");
   const left = members.filter(({ fate }) => fate !== "lost");
@@ -111,10 +136,29 @@ function refusalsOf(
 
 export function verdictOf(evidence: Evidence): Verdict {
   const { views, named } = evidence;
-  const nodes = judgedNodes(evidence);
+  const judged = judgedNodes(evidence);
+  const isNewCluster = judged.every(({ role, fate }) => role !== "controlplane" || fate === "lost");
+  // Without a control plane, the Talos API of a worker stops within a day.
+  const nodes = judged.map((node): JudgedNode =>
+    isNewCluster &&
+    node.isOwnMachine &&
+    node.fate === "unknown" &&
+    !views.machines?.some((one) => one.node.name === node.name && "links" in one.answer)
+      ? { ...node, fate: "exists" }
+      : node,
+  );
+  const silent = nodes
+    .filter(({ isOwnMachine, fate }) => isOwnMachine && fate === "unknown")
+    .map(({ name }) => {
+      const answer = views.machines?.find(({ node }) => node.name === name)?.answer;
+      const cause = answer && "cause" in answer ? answer.cause : "another machine has its address";
+      return `${name}: unknown, which is no loss: ${cause}. Fix: start it, and run the command again. If it will never return, add --lost ${name}`;
+    });
   const sites = [...new Set(nodes.map(({ site }) => site))];
   const doubts = sites
-    .filter((site) => nodes.some((node) => node.site === site && node.fate === "unknown"))
+    .filter((site) =>
+      nodes.some((node) => node.site === site && node.fate === "unknown" && !node.isOwnMachine),
+    )
     .map((site) => {
       const cause =
         views.silence[site] ?? "the stack file leads to no account that has a part of this cluster";
@@ -123,8 +167,8 @@ export function verdictOf(evidence: Evidence): Verdict {
   return {
     nodes,
     replacedSites: sites.filter((site) => named.includes(site) && !isFormerAccount(evidence, site)),
-    isNewCluster: nodes.every(({ role, fate }) => role !== "controlplane" || fate === "lost"),
-    doubts,
+    isNewCluster,
+    doubts: [...doubts, ...silent],
     refusals: refusalsOf(evidence, nodes),
   };
 }

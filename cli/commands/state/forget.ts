@@ -1,4 +1,5 @@
 import { hasSite } from "../../../config/planning/topology";
+import { isOwnMachineUrn } from "../../../config/resourceTypes";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { isAt, isOfProgram } from "../../stack/state/resources";
@@ -19,7 +20,8 @@ export async function run(invocation: Invocation): Promise<number> {
     (resource) => isAt("home", resource) && isOfProgram(resource),
   )?.provider;
   const atHome = resources.filter(
-    (resource) => provider !== undefined && resource.provider === provider,
+    (resource) =>
+      (provider !== undefined && resource.provider === provider) || isOwnMachineUrn(resource.urn),
   );
   await pulumi.importState(
     withChanges(

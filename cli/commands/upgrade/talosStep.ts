@@ -147,7 +147,9 @@ export function talosRollback(
   const reset =
     node.site === "vps"
       ? `hcloud server reset ${node.name}`
-      : `qm reset ${node.vmId}   # on the Proxmox host`;
+      : node.machine === undefined
+        ? `qm reset ${node.vmId}   # on the Proxmox host`
+        : "# connect a screen and a keyboard, and switch the machine off and on";
   return [
     `  hybrid credentials --stack ${stack}`,
     `  ${client} ${schematic === undefined ? "version" : "get extensions"}`,

@@ -1,10 +1,9 @@
-import { resourceType } from "../../../config/resourceTypes";
+import { isMachineResource, resourceType } from "../../../config/resourceTypes";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
 import { restartCause, staysOff } from "./restarts";
 
 const bootstrapType = "talos:machine/bootstrap:Bootstrap";
-const machineTypes: readonly string[] = [resourceType.server, resourceType.homeVm];
 
 /** A control plane with its server or VM and the resource that applies its machine config. */
 export interface ControlPlane {
@@ -43,30 +42,28 @@ export function controlPlanes({ resources }: Plan): readonly ControlPlane[] {
         (cluster === "" || before.parent === cluster),
     );
 
-  return resources
-    .filter(({ type }) => machineTypes.includes(type))
-    .flatMap((machine): readonly ControlPlane[] => {
-      const node = nodeOf(machine);
-      const source = node ?? machine;
-      const [before, after] = [roleOf(source.before?.inputs), roleOf(source.after?.inputs)];
-      if (before !== "controlplane" && after !== "controlplane") return [];
-      const cluster = (node && latestState(node)?.parent) ?? "";
-      const configuration = configurations.find(
-        (candidate) => node !== undefined && nodeOf(candidate)?.urn === node.urn,
-      );
-      const wasConfigured = configuration === undefined || configuration.before !== undefined;
-      const existed = machine.before !== undefined && before === "controlplane";
-      return [
-        {
-          name: machine.name,
-          cluster,
-          machine,
-          configuration,
-          isVoter: existed && wasConfigured && isBootstrapped(cluster),
-          isDemoted: before === "controlplane" && after !== undefined && after !== "controlplane",
-        },
-      ];
-    });
+  return resources.filter(isMachineResource).flatMap((machine): readonly ControlPlane[] => {
+    const node = nodeOf(machine);
+    const source = node ?? machine;
+    const [before, after] = [roleOf(source.before?.inputs), roleOf(source.after?.inputs)];
+    if (before !== "controlplane" && after !== "controlplane") return [];
+    const cluster = (node && latestState(node)?.parent) ?? "";
+    const configuration = configurations.find(
+      (candidate) => node !== undefined && nodeOf(candidate)?.urn === node.urn,
+    );
+    const wasConfigured = configuration === undefined || configuration.before !== undefined;
+    const existed = machine.before !== undefined && before === "controlplane";
+    return [
+      {
+        name: machine.name,
+        cluster,
+        machine,
+        configuration,
+        isVoter: existed && wasConfigured && isBootstrapped(cluster),
+        isDemoted: before === "controlplane" && after !== undefined && after !== "controlplane",
+      },
+    ];
+  });
 }
 
 /** Whether the gate runs before and after a change. */

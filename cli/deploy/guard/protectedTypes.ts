@@ -1,4 +1,4 @@
-import { resourceType } from "../../../config/resourceTypes";
+import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { valueAt } from "../../../config/values";
 import { isReplacedOrDeleted, type PlannedResource } from "./plan";
@@ -46,6 +46,7 @@ export const volumeLoss = (resource: PlannedResource): string =>
 export function protectedLoss(resource: PlannedResource): string | undefined {
   const { type, before, after } = resource;
   if (!isReplacedOrDeleted(resource)) return undefined;
+  if (isOwnMachineUrn(resource.urn)) return "a machine's place in the cluster";
   const description = protectedTypes.find(([pattern]) => pattern.test(type))?.[1];
   const isProtected = before?.isProtected === true || after?.isProtected === true;
   return description ?? (isProtected ? "a resource with 'protect'" : undefined);

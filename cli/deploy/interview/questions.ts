@@ -2,6 +2,7 @@
 export const shapes = {
   "one-vps": ["One VPS", "at Hetzner; each reboot is downtime"],
   "one-vm": ["One VM", "on Proxmox; each reboot is downtime"],
+  machine: ["A machine of my own", "a PC without Proxmox; each reboot is downtime"],
   vps: ["Three VPS", "survives the loss of any one"],
   home: ["Three VMs", "on Proxmox, without a public address"],
   entry: ["Three VMs and one VPS", "runs at home, with the VPS as its ingress node"],
@@ -19,8 +20,8 @@ export interface Question {
   readonly choices?: readonly string[];
   /** A secret: the option names a file, and this variable holds the secret itself. */
   readonly variable?: string;
-  /** It is asked only in a shape with this site. */
-  readonly site?: "home" | "vps";
+  /** It is asked only in a shape with a server, a VM or an existing machine. */
+  readonly site?: "home" | "vps" | "machine";
   /** It has a meaning also with `--trial`. */
   readonly inTrial?: true;
 }
@@ -165,6 +166,36 @@ const table = {
     description: "free addresses outside the DHCP range, or the first of consecutive ones",
     value: "list",
     site: "home",
+  },
+  machine: {
+    message: "Address that the screen of the machine shows",
+    description: "address of your machine, which has booted Talos",
+    value: "address",
+    site: "machine",
+  },
+  disk: {
+    message: "On which disk shall Talos be installed?",
+    description: "wwid or serial of the disk for Talos; it has no default",
+    value: "id",
+    site: "machine",
+  },
+  dataDisk: {
+    message: "Shall a second disk hold the volumes of applications?",
+    description: "wwid or serial of a second disk for volumes; by default none",
+    value: "id",
+    site: "machine",
+  },
+  volumesGib: {
+    message: "GiB for the volumes of applications. It cannot change later",
+    description: "room for volumes on the disk for Talos; by default most of it",
+    value: "size",
+    site: "machine",
+  },
+  erase: {
+    message: "To erase this data, type 'erase'",
+    description: "consent to erase disks with data: their codes from the list of disks",
+    value: "codes",
+    site: "machine",
   },
   email: {
     message: "Your e-mail address, for Let's Encrypt",

@@ -1,14 +1,16 @@
 import { imageKind } from "../../../components/schematic";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { imageSuffix } from "../../../config/planning/proxmoxHosts";
+import { isOwnMachine, isVm, vendorOf } from "../../../config/planning/topology";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { policyPack } from "../../stack/state/runEngine";
 import type { NodeContext } from "./context";
 
-const typeOf = ({ site }: DeployedNode): string =>
-  site === "vps" ? resourceType.server : resourceType.homeVm;
+const { server, homeVm, ownMachine } = resourceType;
+const typeOf = (node: DeployedNode): string =>
+  ({ hetzner: server, proxmox: homeVm, nobody: ownMachine })[vendorOf(node)];
 
 export const machineOf = (
   { resources }: NodeContext,
@@ -39,7 +41,8 @@ export function pulumiOptions(
   const targets = [
     own(typeOf(node)),
     own(resourceType.configurationApply),
-    ...(node.site === "home"
+    ...(isOwnMachine(node) ? [shared(resourceType.schematic, `*-${imageKind(node)}`)] : []),
+    ...(isVm(node)
       ? [
           own(resourceType.pciMapping, "-gpu"),
           own(resourceType.haResource),

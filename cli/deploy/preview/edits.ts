@@ -1,7 +1,9 @@
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import { imageVersion } from "../../../config/apps/version";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
+import { diskName } from "../../../config/machineSchema";
 import { locationOf } from "../../../config/nodeLabels";
+import { isOwnMachine } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
@@ -70,6 +72,8 @@ function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewE
 function newNodeText(name: string, settings: Settings | undefined): string {
   const node = settings?.nodes.find((one) => one.name === name);
   if (settings === undefined || node === undefined) return "";
+  if (isOwnMachine(node))
+    return `your machine at ${node.address}, on the disk with ${diskName(node.machine.disk)}`;
   return node.site === "vps"
     ? `a ${node.serverType} in ${locationOf(node, settings.sites)}`
     : `a VM with ${node.cores} cores and ${node.memoryMiB / 1_024} GiB`;

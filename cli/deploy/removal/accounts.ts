@@ -1,5 +1,5 @@
 import { type Json, templateText, textAt, valueAt } from "../../../config/json";
-import { hasSite } from "../../../config/planning/topology";
+import { hasAccountAt } from "../../../config/planning/topology";
 import type { Site } from "../../../config/schema";
 import type { StackContext } from "../../stack/context";
 import {
@@ -45,7 +45,7 @@ export function accountsOf(
     if (site === skippedSite) return undefined;
     const provider = providerOf(resources, site);
     if (provider) return { provider: referenceOf(provider), client: stored(inputsOf(provider)) };
-    return hasSite(context.settings, site) ? { client: own } : undefined;
+    return hasAccountAt(context.settings, site) ? { client: own } : undefined;
   };
   const { hetzner, proxmox } = context;
   return {

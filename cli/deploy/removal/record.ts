@@ -14,7 +14,14 @@ const claimSchema = z.object({
 
 export type Claim = z.infer<typeof claimSchema>;
 
-const recordSchema = z.object({ cluster: z.string(), claims: z.array(claimSchema) });
+const recordSchema = z.object({
+  cluster: z.string(),
+  claims: z.array(claimSchema),
+  /** The existing machines, which are reset. */
+  machines: z
+    .array(z.object({ name: z.string(), address: z.string(), mac: z.string() }))
+    .optional(),
+});
 
 /** A destruction that has started. It is the only stack output until the end, so a run on any machine finds it. */
 export type Destruction = z.infer<typeof recordSchema>;

@@ -51,7 +51,8 @@ export async function checkRequirements(
     .filter(({ outcome }) => outcome !== "ok")
     .map((result) => ({ ...result, seen: maskSecrets(result.seen, secrets) }));
   const stopping = findings.filter(stopsDeployment);
-  if (stopping.length === 0) return findings.filter(({ check }) => !required.includes(check));
+  if (stopping.length === 0)
+    return findings.filter(({ check }) => check === "machines" || !required.includes(check));
   // Without the secrets, every check of a vendor repeats their error.
   const ofSecrets = stopping.filter(({ check }) => check === "secrets");
   const shown = ofSecrets.length > 0 ? ofSecrets : stopping;

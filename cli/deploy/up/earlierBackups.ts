@@ -1,6 +1,6 @@
 import { changeCommand } from "../../../config/fix";
 import type { ExportedState } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import { isMachineResource, resourceType } from "../../../config/resourceTypes";
 import { ageRows, type StoredData, storedData, unreadableBuckets } from "../../backups/data/stored";
 import { table } from "../../base/terminal/table";
 import type { UpContext } from "./context";
@@ -24,7 +24,7 @@ export async function earlierData(
 
 function restoreAdvice(stack: string, state: ExportedState): string {
   const restore = `hybrid restore --stack ${stack}`;
-  if (hasType(state, resourceType.server, resourceType.homeVm))
+  if (state.deployment.resources.some(isMachineResource))
     return `if the unfinished cluster has no data of its own: hybrid destroy --stack ${stack} && ${restore}`;
   return hasType(state, resourceType.machineSecrets)
     ? restore

@@ -19,7 +19,7 @@ import { canAsk, type UpContext } from "./context";
 import { earlierData, refuseEarlierBackups, refuseUnreadableBuckets } from "./earlierBackups";
 import { featureNotes } from "./featureNotes";
 import { guardPlan } from "./guard";
-import { refreshIncomplete } from "./incomplete";
+import { forgetUnappliedConfigs, refreshIncomplete } from "./incomplete";
 import { changedInputs, type Inputs, projectInputs } from "./inputs";
 import { previewDeployment, refreshMovedVms, reportOf } from "./preview";
 import { refreshObjects } from "./refresh";
@@ -131,6 +131,7 @@ export async function prepare(
   if (needsSnapshot(context.settings)) await ensureSnapshot(context);
 
   await refreshIncomplete(context);
+  await forgetUnappliedConfigs(context);
   await refreshObjects(context, unrecorded);
   let previewed = await context.state.decrypted();
   let preview = await previewDeployment(context);

@@ -1,2 +1,2 @@
 /** A deployment can succeed without these checks, such as while a Proxmox host is down. */
-export const skippable = ["hetzner", "proxmox", "hosts", "clock", "bucket", "charts"];
+export const skippable = ["hetzner", "proxmox", "hosts", "machines", "clock", "bucket", "charts"];

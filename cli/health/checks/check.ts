@@ -15,6 +15,7 @@ export type CheckContext = Pick<
   | "bucket"
   | "hetzner"
   | "proxmox"
+  | "readHardware"
 >;
 
 /**
@@ -42,7 +43,7 @@ export interface Finding {
 export interface Check {
   /** Name for `--only`. */
   readonly name: string;
-  /** The site whose vendor it checks. It is omitted in a stack without nodes there. */
+  /** The site whose vendor it checks. It is omitted in a stack without servers or VMs there. */
   readonly site?: Site;
   readonly run: (context: CheckContext) => Promise<readonly Finding[]>;
 }

@@ -1,5 +1,5 @@
 import { messageOf } from "../../../config/messageOf";
-import { hasSite } from "../../../config/planning/topology";
+import { hasSite, hasVendor } from "../../../config/planning/topology";
 import { backupJobs } from "../../backups/jobs";
 import { curlCommand, sendRequest } from "../../base/http/request";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
@@ -27,7 +27,7 @@ async function checkClock(address: string): Promise<Finding> {
 const addresses = ({ hetzner, settings }: CheckContext): ReadonlySet<string> =>
   new Set([
     ...(hasSite(settings, "vps") ? [`${hetzner.endpoint}/servers`] : []),
-    ...(hasSite(settings, "home") ? [settings.sites.home.proxmox.endpoint] : []),
+    ...(hasVendor(settings, "proxmox") ? [settings.sites.home.proxmox.endpoint] : []),
     ...backupJobs(settings).map((job) => job.settings.endpoint),
   ]);
 

@@ -1,5 +1,5 @@
 import { featureFile } from "../../../config/features/featureFile";
-import { hasSite } from "../../../config/planning/topology";
+import { hasAccountAt, hasVendor } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import type { Check } from "../checks/check";
 import { addresses } from "./addresses";
@@ -10,6 +10,7 @@ import { certificates } from "./certificates";
 import { clock } from "./clock";
 import { hetznerTokens } from "./hetznerTokens";
 import { lock } from "./lock";
+import { machines } from "./machines";
 import { pins } from "./pins";
 import { placeholders } from "./placeholders";
 import { prices } from "./prices";
@@ -32,6 +33,7 @@ export const coreChecks: readonly Check[] = [
   addresses,
   proxmoxToken,
   proxmoxHosts,
+  machines,
   space,
   clock,
   certificates,
@@ -48,12 +50,14 @@ export const coreChecks: readonly Check[] = [
 ];
 
 /**
- * The checks of the core for the sites with nodes, then those in `doctor.ts` of each enabled feature.
+ * The checks of the core for the vendors of the nodes, then those in `doctor.ts` of each enabled feature.
  *
  * @param sources the folder that contains `features`
  */
 export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
-  ...coreChecks.filter(({ site }) => site === undefined || hasSite(settings, site)),
+  ...coreChecks
+    .filter(({ site }) => site === undefined || hasAccountAt(settings, site))
+    .filter((check) => check !== machines || hasVendor(settings, "nobody")),
   ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),

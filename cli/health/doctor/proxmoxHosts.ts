@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { proxmoxHosts as hostsOfStack } from "../../../config/planning/proxmoxHosts";
-import { hasSite } from "../../../config/planning/topology";
+import { hasVendor } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import type { Datastore, Host } from "../../stack/vendors/proxmox";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
@@ -101,7 +101,7 @@ async function checkEndpoint(context: CheckContext, hosts: readonly Host[]): Pro
 
 async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { settings } = context;
-  if (!hasSite(settings, "home")) return [];
+  if (!hasVendor(settings, "proxmox")) return [];
   const { ha } = settings.sites.home.proxmox;
   const hosts = await context.proxmox.hosts();
   const [named, existing] = [hostsOfStack(settings), hosts.map(({ name }) => name)];

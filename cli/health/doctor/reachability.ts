@@ -4,6 +4,7 @@ import { noteFailedConnection } from "../../../components/gate/failedConnections
 import { machineStage } from "../../../components/gate/machineState";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { isOwnMachine } from "../../../config/planning/topology";
 import { tcpError } from "../../base/tcp";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
@@ -32,10 +33,10 @@ export async function connectionError(host: string, port: number): Promise<strin
   return reason;
 }
 
-const fixOf = (site: string): string =>
+const fixOf = (site: string, isOwn: boolean): string =>
   site === "vps"
     ? "add your public address to hybrid:network.adminCidrs. If the VPS is down: docs/runbooks/lost-nodes.md"
-    : "run this command in the home LAN. If the VM is stopped, start it in Proxmox VE";
+    : `run this command in the home LAN. ${isOwn ? "Check the power, the cable and the screen of the machine" : "If the VM is stopped, start it in Proxmox VE"}`;
 
 async function checkStage(subject: string, address: string, talosconfig: string): Promise<Finding> {
   const file = parse(talosconfig) as Json;
@@ -67,7 +68,14 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
         }
         return error === undefined
           ? ok(subject, `${api.name} accepts connections`)
-          : { ...problem(subject, `${api.name}: ${error}`, fixOf(site)), node: name };
+          : {
+              ...problem(
+                subject,
+                `${api.name}: ${error}`,
+                fixOf(site, isOwnMachine(context.settings.nodes.find((one) => one.name === name))),
+              ),
+              node: name,
+            };
       }),
     ),
   );

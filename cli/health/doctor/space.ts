@@ -5,7 +5,7 @@ import { homeClaimsOf } from "../../../config/planning/claims";
 import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
 import { sum } from "../../../config/planning/sum";
 import { ephemeralMiB, systemDiskGiB } from "../../../config/planning/systemDisk";
-import { hasSite, isUntainted } from "../../../config/planning/topology";
+import { hasVendor, isUntainted, isVm } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import { groupBy } from "../../base/groupBy";
 import { UnavailableError } from "../../base/unavailableError";
@@ -21,11 +21,9 @@ function disksOf(settings: Settings) {
       ? volumeDatastore
       : moreVolumeDatastores[storageClass.replace(/^proxmox-/, "")];
   const disks = [
-    ...settings.nodes.flatMap((node) =>
-      node.site === "home"
-        ? { owner: node.name, sizeGiB: node.systemDiskGiB, id: diskDatastore }
-        : [],
-    ),
+    ...settings.nodes
+      .filter(isVm)
+      .map((node) => ({ owner: node.name, sizeGiB: node.systemDiskGiB, id: diskDatastore })),
     ...homeClaimsOf(settings).map((claim) => ({
       ...claim,
       id: datastoreOf(claim.storageClass) ?? "",
@@ -39,7 +37,7 @@ async function roomGiB(
   { settings, proxmox }: CheckContext,
   id: string,
 ): Promise<readonly [number, number] | undefined> {
-  const vmIds = settings.nodes.flatMap((node) => (node.site === "home" ? node.vmId : []));
+  const vmIds = settings.nodes.filter(isVm).map(({ vmId }) => vmId);
   const isOurs = new RegExp(`vm-(\\d+-pvc|${vmIds.join("|")})-`);
   const rooms = new Map<string, readonly [number, number]>();
   for (const host of proxmoxHosts(settings)) {
@@ -56,7 +54,7 @@ async function roomGiB(
 }
 
 async function datastoreFindings(context: CheckContext): Promise<readonly Finding[]> {
-  if (!hasSite(context.settings, "home")) return [];
+  if (!hasVendor(context.settings, "proxmox")) return [];
   const findings = disksOf(context.settings).map(
     async ([id, disks]): Promise<readonly Finding[]> => {
       // The check of the hosts reports a datastore that cannot be read.

@@ -1,6 +1,6 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
-import { topologyOf } from "../../../config/planning/topology";
+import { hasAccountAt, topologyOf } from "../../../config/planning/topology";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret } from "../../stack/secrets";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
@@ -61,9 +61,9 @@ export const orphanedDisks: Check = {
       return { driver: textAt(csi, "driver"), handle: textAt(csi, "volumeHandle") };
     });
     const findings = await Promise.all(
-      topologyOf(context.settings).sites.map((site) =>
-        checkVendor(context, site === "vps" ? "hetzner" : "proxmox", used),
-      ),
+      topologyOf(context.settings)
+        .sites.filter((site) => hasAccountAt(context.settings, site))
+        .map((site) => checkVendor(context, site === "vps" ? "hetzner" : "proxmox", used)),
     );
     return findings.flat();
   },

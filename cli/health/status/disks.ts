@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { nameOf } from "../../stack/cluster/objects";
+import { machineStorageClass } from "../../../config/planning/volumeClasses";
+import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 
 /** The system disk of a node, or a volume that a pod mounts. */
@@ -9,6 +10,8 @@ export interface DiskUse {
   /** Of a volume. */
   readonly namespace?: string;
   readonly name: string;
+  /** The machine whose partition the volume shares. The figures are those of that partition. */
+  readonly machine?: string;
   readonly usedBytes: number;
   /** Without the blocks that are reserved for root. */
   readonly sizeBytes: number;
@@ -29,7 +32,13 @@ function useOf(stats: Json | undefined, name: string, namespace?: string): reado
 export async function readDisks(
   api: Pick<ClusterReader, "ask" | "impatient">,
   nodes: readonly Json[],
+  claims: readonly Json[] = [],
 ): Promise<readonly DiskUse[]> {
+  const onMachines = new Set(
+    claims
+      .filter((one) => textAt(one, "spec", "storageClassName") === machineStorageClass)
+      .map(qualifiedName),
+  );
   const ofNode = async (name: string): Promise<readonly DiskUse[]> => {
     const path = `/api/v1/nodes/${name}/proxy/stats/summary`;
     const summary = await Promise.race([
@@ -41,6 +50,9 @@ export async function readDisks(
       .filter((one) => "pvcRef" in one)
       .flatMap((one) =>
         useOf(one, textAt(one, "pvcRef", "name"), textAt(one, "pvcRef", "namespace")),
+      )
+      .map((one) =>
+        onMachines.has(`${one.namespace ?? ""}/${one.name}`) ? { ...one, machine: name } : one,
       );
     return [...useOf(valueAt(summary, "node", "fs"), name), ...volumes];
   };
@@ -49,3 +61,10 @@ export async function readDisks(
   const byName = new Map(all.map((one) => [`${one.namespace ?? ""}/${one.name}`, one]));
   return [...byName].toSorted(([a], [b]) => a.localeCompare(b)).map(([, one]) => one);
 }
+
+/** The disks with one entry for all volumes of a machine. */
+export const withPartitions = (disks: readonly DiskUse[]): readonly DiskUse[] =>
+  disks.filter(
+    ({ machine }, index) =>
+      machine === undefined || disks.findIndex((one) => one.machine === machine) === index,
+  );

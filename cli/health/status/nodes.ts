@@ -1,5 +1,6 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../config/json";
+import { isOwnMachine } from "../../../config/planning/topology";
 import type { NodeSettings } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
 import { conditionOf, isCordoned, nameOf, nodeAddressOf } from "../../stack/cluster/objects";
@@ -28,7 +29,11 @@ function problemsOf(
   }
   const ready = conditionOf(node, "Ready");
   if (textAt(ready, "status") === "Unknown") {
-    const where = site === "home" ? "its VM, its host and the connection of home" : "its server";
+    const isOwn = isOwnMachine(context.settings.nodes.find(({ name }) => name === nameOf(node)));
+    const atHome = isOwn
+      ? "its power, its cable and its screen"
+      : "its VM, its host and the connection of home";
+    const where = site === "home" ? atHome : "its server";
     const next = `check ${where}: ${doctor} (docs/runbooks/lost-nodes.md)`;
     return [{ kind: "node", state: "down", cause: "it does not respond", next }];
   }

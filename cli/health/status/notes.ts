@@ -7,10 +7,10 @@ import { numberAt } from "../../../config/json";
 import { ageText } from "../../base/terminal/amounts";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { StatusContext } from "./context";
-import { shareOf } from "./disks";
+import { shareOf, withPartitions } from "./disks";
 import { lastFault } from "./podCause";
 import type { Note } from "./report";
-import { roomInVolume, roomOnNode } from "./room";
+import { roomInVolume, roomOnMachine, roomOnNode } from "./room";
 
 /* What the owner should know although all runs. No note changes the exit code. */
 
@@ -25,16 +25,21 @@ function contextOf(context: StatusContext, namespace: string): StatusContext {
 }
 
 const diskNotes = (context: StatusContext): readonly Note[] =>
-  context.cluster.disks
+  withPartitions(context.cluster.disks)
     .filter((disk) => shareOf(disk) >= fullShare)
-    .map(({ namespace, name, ...disk }) => ({
-      name: namespace ?? name,
-      kind: "disk",
-      text: `its ${namespace ? `volume ${name}` : "system disk"} is ${Math.floor(100 * shareOf({ name, ...disk }))} % full`,
-      next: namespace
-        ? roomInVolume(contextOf(context, namespace), name)
-        : roomOnNode(context, name),
-    }));
+    .map((disk): Note => {
+      const { namespace, name, machine } = disk;
+      const note = (owner: string, what: string, next: string): Note => ({
+        name: owner,
+        kind: "disk",
+        text: `its ${what} is ${Math.floor(100 * shareOf(disk))} % full`,
+        next,
+      });
+      if (machine) return note(machine, "partition for volumes", roomOnMachine);
+      return namespace
+        ? note(namespace, `volume ${name}`, roomInVolume(contextOf(context, namespace), name))
+        : note(name, "system disk", roomOnNode(context, name));
+    });
 
 const restartNotes = (context: StatusContext): readonly Note[] =>
   context.cluster.lists.pods.filter(isReady).flatMap((pod): readonly Note[] => {

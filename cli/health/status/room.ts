@@ -1,4 +1,5 @@
 import { volumeName } from "../../../config/planning/appNames";
+import { vendorOf } from "../../../config/planning/topology";
 import { type StatusContext, up } from "./context";
 
 /* The next step for a full disk. */
@@ -6,12 +7,18 @@ import { type StatusContext, up } from "./context";
 /** No system disk grows. */
 export function roomOnNode({ settings }: StatusContext, name: string): string {
   const index = settings.nodes.findIndex((node) => node.name === name);
-  const key = settings.nodes[index]?.site === "vps" ? "serverType" : "systemDiskGiB";
+  const keys = { hetzner: "serverType", proxmox: "systemDiskGiB", nobody: "disk" };
+  const key = keys[vendorOf(settings.nodes[index] ?? {})];
   return `stop an application with large images or 'scratch', or replace the node with a larger ${key}${index < 0 ? "" : ` in hybrid:nodes[${index}]`} (docs/runbooks/replace-nodes.md)`;
 }
 
+/** The volumes of a machine share one partition. */
+export const roomOnMachine =
+  "delete files, or move an application to another disk (docs/machines.md#volumes)";
+
 export function roomInVolume(context: StatusContext, claim: string): string {
   const { entry } = context;
+  if (entry?.app.volumesOn !== undefined) return roomOnMachine;
   const directory = Object.keys(entry?.app.volumes ?? {}).find((one) => volumeName(one) === claim);
   return entry && directory
     ? `raise ${directory} in 'volumes' of hybrid:${entry.path}, then ${up(context)}`

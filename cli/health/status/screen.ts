@@ -2,7 +2,7 @@ import { groupBy } from "../../base/groupBy";
 import { ageText, sizeText } from "../../base/terminal/amounts";
 import { table, titledTable } from "../../base/terminal/table";
 import { progressText } from "../../stack/cluster/resticProgress";
-import { type DiskUse, shareOf } from "./disks";
+import { type DiskUse, shareOf, withPartitions } from "./disks";
 import {
   isOfOwner,
   type NodeStatus,
@@ -80,7 +80,11 @@ function problemSection(report: Report, title: string, isFailure: boolean): read
 }
 
 const diskRow = (disk: DiskUse): readonly string[] => [
-  disk.namespace ? `${disk.namespace}/${disk.name}` : disk.name,
+  disk.machine
+    ? `volumes on ${disk.machine}`
+    : disk.namespace
+      ? `${disk.namespace}/${disk.name}`
+      : disk.name,
   `${Math.floor(100 * shareOf(disk))} %`.padStart(5),
   `${sizeText(disk.usedBytes)} of ${sizeText(disk.sizeBytes)}`,
 ];
@@ -93,7 +97,10 @@ function diskSection({ disks, nodes }: Report): readonly string[] {
   return [
     "",
     "Disks",
-    table([...unknown.map(({ name }) => [name, "", "unknown"]), ...disks.map(diskRow)]),
+    table([
+      ...unknown.map(({ name }) => [name, "", "unknown"]),
+      ...withPartitions(disks).map(diskRow),
+    ]),
   ];
 }
 

@@ -130,7 +130,7 @@ export async function readSnapshot(
   const names = Object.keys(listPaths) as ListName[];
   const [lists, disks] = await Promise.all([
     Promise.all(names.map(async (name) => [name, await read(name)])),
-    read("nodes").then((nodes) => readDisks(api, nodes)),
+    Promise.all([read("nodes"), read("claims")]).then((both) => readDisks(api, ...both)),
   ]);
   return new Snapshot(Object.fromEntries(lists) as Lists, unread, Date.now(), disks);
 }

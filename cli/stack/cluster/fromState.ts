@@ -4,7 +4,11 @@ import {
   administratorFiles,
 } from "../../../components/administratorFiles";
 import type { ClientAuthorities } from "../../../components/certificates/credentials";
-import { type ExportedState, unwrapSecrets } from "../../../config/pulumi/state";
+import {
+  type ExportedState,
+  type StateResource,
+  unwrapSecrets,
+} from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import type { NodeSettings, Settings } from "../../../config/schema";
 
@@ -17,6 +21,13 @@ const machineSecretsSchema = z.object({
 });
 const configurationSchema = z.object({ node: z.string() });
 const nodeSchema = z.object({ hostname: z.string(), address: z.string() });
+
+/** The certificate authorities in the resources of a decrypted state; undefined before the first deployment. */
+export const authoritiesIn = (resources: readonly StateResource[]): ClientAuthorities | undefined =>
+  resources
+    .filter(({ type }) => type === resourceType.machineSecrets)
+    .flatMap(({ outputs }) => machineSecretsSchema.safeParse(unwrapSecrets(outputs)).data ?? [])[0]
+    ?.machineSecrets.certs;
 
 const notDeployed = (stack: string, missing: string): Error =>
   new Error(
@@ -42,10 +53,8 @@ export function clusterFromState(
     resources
       .filter((resource) => resource.type === type)
       .map(({ outputs }) => unwrapSecrets(outputs));
-  const [secrets] = outputsOf("talos:machine/secrets:Secrets").flatMap(
-    (outputs) => machineSecretsSchema.safeParse(outputs).data ?? [],
-  );
-  if (secrets === undefined) {
+  const authorities = authoritiesIn(resources);
+  if (authorities === undefined) {
     throw notDeployed(stack, "no machine secrets");
   }
   const addresses = new Map(
@@ -66,7 +75,7 @@ export function clusterFromState(
   if (!deployed.some(({ role }) => role === "controlplane")) {
     throw notDeployed(stack, "no control plane with an address");
   }
-  return { nodes: deployed, authorities: secrets.machineSecrets.certs };
+  return { nodes: deployed, authorities };
 }
 
 /**

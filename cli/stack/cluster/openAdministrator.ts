@@ -34,7 +34,7 @@ export interface Administrator {
 
 const decode = (base64: string): string => Buffer.from(base64, "base64").toString();
 
-const decoded = (credentials: EncodedCredentials): ClientCredentials => ({
+export const decoded = (credentials: EncodedCredentials): ClientCredentials => ({
   authorityPem: decode(credentials.caCertificate),
   certificatePem: decode(credentials.clientCertificate),
   privateKeyPem: decode(credentials.clientKey),

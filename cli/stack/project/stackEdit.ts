@@ -163,6 +163,47 @@ export function withListEntry(
   return text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
 }
 
+/**
+ * Adds an entry to `hybrid:nodes`, or replaces one.
+ *
+ * @param index -1 for a new one
+ * @param lines the entry as a list without indentation
+ * @returns undefined if the file has a form in which that would change something else
+ */
+export function withNode(
+  written: string,
+  index: number,
+  entry: object,
+  lines: readonly string[],
+): string | undefined {
+  const { text, yaml, config } = parseStackFile(written.replaceAll("\r\n", "\n"), features);
+  const map = yaml.nodeAt(["config"]);
+  const pair =
+    isMap(map) &&
+    map.items.find(({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey("nodes"));
+  if (!pair) return undefined;
+  const old = isSeq(pair.value) ? pair.value.items[index] : undefined;
+  const [start, end] = rangeOf(old);
+  const block = indentedLines(
+    lines.map((line) => line.slice(2)),
+    columnOf(text, start),
+  )
+    .join("\n")
+    .trimStart();
+  const edited = isMap(old)
+    ? text.slice(0, start) +
+      (isSeq(pair.value) && pair.value.flow ? JSON.stringify(entry) : block) +
+      text.slice(text.slice(0, end).trimEnd().length)
+    : withEntries(text, pair, lines, columnOf(text, rangeOf(pair.key)[0]), []);
+  const nodes = [config[fullKey("nodes")] ?? []].flat();
+  const expected = {
+    ...config,
+    [fullKey("nodes")]: index < 0 ? [...nodes, entry] : nodes.with(index, entry),
+  };
+  if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
+  return written.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+}
+
 /** @returns the text unchanged if the key is in no map */
 function withValue(text: string, keys: Path, value: string): string {
   const { yaml, documentPath } = parseStackFile(text, features);

@@ -1,6 +1,6 @@
 import { type Json, textAt } from "../../../config/json";
 import { type StateResource, unwrapSecrets } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
 import type { Site } from "../../../config/schema";
 
 /** With the options and links that a deletion must respect. */
@@ -27,7 +27,7 @@ export const isProvider = ({ type }: Resource): boolean => type.startsWith("pulu
  */
 export const isOfProgram = ({ urn, type }: Resource): boolean =>
   /(^|\$)hybrid:(cluster|secrets):/.test(urn.split("::")[2] ?? "") &&
-  /^(hcloud|proxmoxve|talos|pulumi:providers):/.test(type) &&
+  (/^(hcloud|proxmoxve|talos|pulumi:providers):/.test(type) || isOwnMachineUrn(urn)) &&
   type !== resourceType.volume;
 
 /** Whether its deletion from the state deletes something at a vendor. */
@@ -81,6 +81,7 @@ export function fatesOf(resources: readonly Resource[], skippedSite?: Site): Fat
   const isInCluster = (one: Resource): boolean =>
     providers.includes(referenceOf(one)) ||
     providers.includes(one.provider ?? "") ||
+    isOwnMachineUrn(one.urn) ||
     (one.type.startsWith("talos:") && isOfProgram(one) && !isIdentity(one));
   const others = resources.filter((one) => !isInCluster(one));
   const kept = new Set<Resource>();

@@ -44,7 +44,10 @@ export async function prepareMachine(
     if (lines.length > 0)
       throw new Error([...lines, `${node.name} got no machine config.`].join("\n"));
   };
-  if ("cause" in hardware) return refuse([refusalText(node, { key: "address", ...hardware })]);
+  if ("cause" in hardware) {
+    refuse([refusalText(node, { key: "address", ...hardware })]);
+    return;
+  }
   const { refusals, wiped } = hardware.isNode
     ? { refusals: linkRefusals(node, hardware), wiped: [] }
     : planInstallation(node, hardware);
@@ -60,7 +63,7 @@ export async function prepareMachine(
 const installationMinutes = 20;
 
 /** @throws Error unless the node runs from its disk in time */
-async function awaitInstallation(
+export async function awaitInstallation(
   { name, address }: MachineNode,
   credentials: ClientCredentials,
 ): Promise<void> {

@@ -19,6 +19,7 @@ import {
 import { planRecovery } from "../data/plan";
 import { formerStorage } from "../data/storage";
 import { disksOfNewCluster } from "../disks";
+import { erasureNotes } from "../ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "../pendingEdits";
 import { endedPrices, type Proposal } from "../proposal";
 import { unmetRequirements } from "../requirements";
@@ -118,7 +119,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
   const edits = carriedSettings(from, await keysOf(opened));
   const run = withPending(opened, edits.secrets);
   const created = settings.nodes.map(({ name }) => name);
-  await progress.phase("asking the vendors", async () => {
+  const erasures = await progress.phase("asking the vendors", async () => {
     const views = await askVendors(run, []);
     refuseRestore(
       [
@@ -126,6 +127,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
         ...addressProblems(old.settings, settings, views),
       ].map(inFile),
     );
+    return erasureNotes(views.machines, created);
   });
   const recovery = await progress.phase("looking for backups", async () => {
     const [bucket, at] = [bucketContextOf(old, resources), timeLimitOf(old)];
@@ -154,6 +156,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     created,
     pending: pendingEditsOf(settings, resources, recovery),
     notes: [
+      ...erasures,
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
       `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,
       ...(left.length > 0

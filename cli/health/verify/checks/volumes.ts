@@ -3,7 +3,11 @@ import { hcloudStorageClass } from "../../../../components/platform/hcloudCsiVal
 import { controlPlaneToleration } from "../../../../components/platform/placement";
 import { datastoresByClass } from "../../../../components/platform/proxmoxCsiValues";
 import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/json";
-import { hasSite } from "../../../../config/planning/topology";
+import { hasSite, hasVendor } from "../../../../config/planning/topology";
+import {
+  machineStorageClass,
+  machinesWithVolumes,
+} from "../../../../config/planning/volumeClasses";
 import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
 import { nameOf } from "../../../stack/cluster/objects";
@@ -25,7 +29,9 @@ function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
       "hcloudCsiToken is invalid or read-only, or the project has reached its limit of volumes",
     fix: "hybrid doctor --only hetzner",
   };
-  const atHome = hasSite(settings, "home") ? datastoresByClass(settings.sites.home.proxmox) : {};
+  const atHome = hasVendor(settings, "proxmox")
+    ? datastoresByClass(settings.sites.home.proxmox)
+    : {};
   const proxmox = (datastore: string): Diagnosis => ({
     cause: `the datastore ${datastore} is full or offline, or the home nodes do not reach the Proxmox API`,
     fix: `hybrid doctor --only hosts; ${podsOf(charts.proxmoxCsi)}`,
@@ -37,6 +43,14 @@ function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
   return new Map([
     ...(hasSite(settings, "vps") ? [[hcloudStorageClass, hetzner] as const] : []),
     ...Object.entries(atHome).map(([name, datastore]) => [name, proxmox(datastore)] as const),
+    ...(machinesWithVolumes(settings).length > 0
+      ? [
+          [
+            machineStorageClass,
+            { ...local, cause: "the machine's partition for volumes is full or not mounted" },
+          ] as const,
+        ]
+      : []),
     ["local-path", local],
   ]);
 }

@@ -1,0 +1,57 @@
+import { NotYet } from "../../base/wait";
+import type { Destruction } from "../../deploy/removal/record";
+import type { StackContext } from "../../stack/context";
+import type { Resource } from "../../stack/state/resources";
+import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines";
+
+/* Nobody deletes an existing machine. It is reset, and keeps the volumes of its applications. */
+
+export type OwnMachines = NonNullable<Destruction["machines"]>;
+
+export const machinesIn = (resources: readonly Resource[]): OwnMachines =>
+  deployedMachines(resources)
+    .filter(({ address }) => address !== "")
+    .map(({ name, address, mac }) => ({ name, address, mac }));
+
+export async function silentMachines(
+  context: Pick<StackContext, "readHardware">,
+  resources: readonly Resource[],
+  all: OwnMachines,
+): Promise<OwnMachines> {
+  const answers = await Promise.all(
+    all.map(({ address }) => new Machines(context, resources).read(address)),
+  );
+  return all.filter(
+    ({ mac }, index) => !answers.slice(index, index + 1).some((one) => hasMac(one, mac)),
+  );
+}
+
+export const notResetText = ({ name, address }: OwnMachines[number]): string =>
+  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. If it can still start: docs/machines.md#reset-a-machine`;
+
+/**
+ * Resets all machines first, and then waits: without a control plane, the API of a worker does not last.
+ *
+ * @returns those that do not answer
+ */
+export async function resetMachines(
+  context: Pick<StackContext, "readHardware" | "run" | "prepare" | "wait" | "state">,
+  all: OwnMachines,
+): Promise<OwnMachines> {
+  const { resources } = (await context.state.decrypted()).deployment;
+  const [silent, machines] = [
+    await silentMachines(context, resources, all),
+    new Machines(context, resources),
+  ];
+  const answering = all.filter((one) => !silent.includes(one));
+  for (const machine of answering) await machines.reset(context, machine);
+  for (const { name, address } of answering) {
+    const look = async (): Promise<NotYet | undefined> => {
+      const answer = await machines.read(address);
+      // In maintenance mode it can get another address.
+      return "isNode" in answer && answer.isNode ? new NotYet("it still runs") : undefined;
+    };
+    await context.wait.until(look, { what: `the reset of ${name}`, seconds: 600, pollSeconds: 2 });
+  }
+  return silent;
+}

@@ -1,0 +1,90 @@
+import { machineAnnotation } from "../../../components/apps/claims";
+import { nodeAnnotation } from "../../../components/backup/claims/search";
+import { planInstallation } from "../../../components/machines/own/installation";
+import { type Json, textAt } from "../../../config/json";
+import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
+import { machineStorageClass, volumesGiBOf } from "../../../config/planning/volumeClasses";
+import { installationFindings } from "../../health/doctor/machines";
+import type { Finding } from "../../health/checks/check";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import type { Resource } from "../../stack/state/resources";
+import { type MachineAnswer, Machines } from "../../stack/vendors/machines";
+import type { RestoreRun } from "./context";
+
+/** What answers at the address of a node with `machine`. */
+export interface MachineView {
+  readonly node: MachineNode;
+  readonly answer: MachineAnswer;
+  /** The directories of its volumes. In maintenance mode, only the existence of their partition is known. */
+  readonly volumes: readonly string[] | "all" | "unknown";
+}
+
+/** @param resources of the decrypted state */
+export function askMachines(
+  run: RestoreRun,
+  resources: readonly Resource[],
+): Promise<readonly MachineView[]> {
+  const machines = new Machines(run, resources);
+  const views = run.settings.nodes.filter(isOwnMachine).map(async (node): Promise<MachineView> => {
+    const answer = await machines.read(node.address);
+    if ("cause" in answer) return { node, answer, volumes: "unknown" };
+    if (answer.isNode)
+      return {
+        node,
+        answer,
+        volumes: (await machines.directories(node.address, answer)) ?? "unknown",
+      };
+    return { node, answer, volumes: planInstallation(node, answer).keepsVolumes ? "all" : [] };
+  });
+  return Promise.all(views);
+}
+
+/** The provisioner names a directory after its volume and its claim. */
+export const directoryOf = (claim: Json): string =>
+  [textAt(claim, "spec", "volumeName"), namespaceOf(claim), nameOf(claim)].join("_");
+
+/** The machine of a claim; undefined for one of another class, or of an unknown machine. */
+export function machineOfClaim(
+  views: readonly MachineView[],
+  claim: Json,
+): MachineView | undefined {
+  if (textAt(claim, "spec", "storageClassName") !== machineStorageClass) return undefined;
+  const stated = (key: string): string => textAt(claim, "metadata", "annotations", key);
+  const name = stated(nodeAnnotation) || stated(machineAnnotation);
+  const candidates = views.filter(({ node }) =>
+    name === "" ? volumesGiBOf(node) > 0 : node.name === name,
+  );
+  return candidates.length === 1 ? candidates[0] : undefined;
+}
+
+/** Silence is no loss. A pod does not start without its directory, and the next restore then finds that loss. */
+export const hasVolume = ({ volumes }: MachineView, claim: Json): boolean =>
+  typeof volumes === "string" || volumes.includes(directoryOf(claim));
+
+/** Whether the machines of these nodes can be installed, and what that erases. */
+export const findingsOfNew = (
+  views: readonly MachineView[],
+  created: readonly string[],
+): readonly Finding[] =>
+  views
+    .filter(({ node }) => created.includes(node.name))
+    .flatMap(({ node, answer }) =>
+      installationFindings(
+        node,
+        "isNode" in answer && answer.isNode
+          ? {
+              cause: "still runs a node of the former cluster",
+              fix: "docs/machines.md#reset-a-machine",
+            }
+          : answer,
+      ),
+    );
+
+/** For the plan. */
+export const erasureNotes = (
+  views: readonly MachineView[] = [],
+  created: readonly string[] = [],
+): readonly string[] =>
+  findingsOfNew(views, created).flatMap(({ outcome, subject, seen }) =>
+    outcome === "warning" ? `${subject}: ${seen}.` : [],
+  );

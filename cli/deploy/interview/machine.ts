@@ -1,0 +1,236 @@
+import { z } from "zod";
+import { defaultVersions } from "../../../catalog/images";
+import {
+  contentsText,
+  type Disk,
+  disksMatching,
+  eraseCode,
+  gibOf,
+  type Hardware,
+  partitionOf,
+} from "../../../components/machines/own/hardware";
+import {
+  atStake,
+  type DiskKey,
+  hasTalos,
+  planInstallation,
+  unfitHardware,
+  volumesLabel,
+} from "../../../components/machines/own/installation";
+import { diskImageUrl, schematic } from "../../../components/schematic";
+import { networkOf } from "../../../config/cidr";
+import { ipv4 } from "../../../config/formats";
+import {
+  type DiskSettings,
+  diskIdentifier,
+  diskSelector,
+  type MachineSettings,
+} from "../../../config/machineSchema";
+import { systemGiB } from "../../../config/planning/systemDisk";
+import type { MachineNode } from "../../../config/planning/topology";
+import { UsageError } from "../../base/command/exitCodes";
+import { printable } from "../../base/terminal/printable";
+import { table } from "../../base/terminal/table";
+import { UnavailableError } from "../../base/unavailableError";
+import type { StackContext } from "../../stack/context";
+import { listIn, parseAnswer } from "./answers";
+import type { Interview } from "./interview";
+
+/** The image without extensions exists for each release. The installer brings those of the node. */
+export const bootSteps = (talosVersion: string = defaultVersions.talos): readonly string[] => [
+  "Write this image to a USB stick:",
+  `  ${diskImageUrl("metal", schematic([]).id, talosVersion)}`,
+  "Back up every disk in the machine. Switch Secure Boot off, connect a network cable, and boot the stick.",
+  "The screen then shows an address. Reserve it for this machine in your router.",
+];
+
+/** Asks for the address, and reads the machine there. */
+export function askHardware(
+  interview: Interview,
+  readHardware: StackContext["readHardware"],
+): Promise<{ readonly address: string; readonly hardware: Hardware }> {
+  return interview.text("machine", {}, async (answer) => {
+    const address = parseAnswer(ipv4, answer, "an IPv4 address");
+    const hardware = await readHardware(address);
+    if ("cause" in hardware) throw new UnavailableError(hardware.cause, hardware.fix);
+    const [unfit] = unfitHardware(hardware);
+    if (unfit !== undefined) throw new UnavailableError(`${address}: ${unfit.cause}`, unfit.fix);
+    return { address, hardware };
+  });
+}
+
+/** The key that selects this disk and no other; undefined if it has none, or is the stick with the image. */
+function identityOf(
+  hardware: Hardware,
+  disk: Disk,
+): Pick<DiskSettings, "wwid" | "serial"> | undefined {
+  if (!disk.isWritable || disk.contents.some(({ format }) => format === "iso9660"))
+    return undefined;
+  return [{ wwid: disk.wwid }, { serial: disk.serial }].find(
+    (one) =>
+      diskIdentifier.safeParse(diskSelector(one)[1]).success &&
+      disksMatching(hardware, one).length === 1,
+  );
+}
+
+const titleOf = ({ model, transport, bytes }: Disk): string =>
+  printable(`${model || "disk"} (${transport}, ${gibOf(bytes)} GiB)`);
+
+function hardwareLines(hardware: Hardware): readonly string[] {
+  const { processor, cores, memoryMiB, talosVersion, links, disks } = hardware;
+  const linesOf = (disk: Disk): readonly string[] => {
+    const identity = identityOf(hardware, disk);
+    return [
+      `  ${titleOf(disk)}`,
+      `    ${identity ? diskSelector(identity).join(" ") : "not usable: a boot medium, read-only, or without an id of its own"}`,
+      ...(disk.contents.length === 0
+        ? ["    no partitions, and no file system that Talos knows"]
+        : disk.contents.map((one) => `    has ${contentsText([one])}`)),
+      ...(identity && disk.contents.length > 0 ? [`    code ${eraseCode(disk)}`] : []),
+    ];
+  };
+  return [
+    printable(
+      `${processor || "x86-64"}, ${cores} threads, ${memoryMiB} MiB, Talos ${talosVersion}`,
+    ),
+    "Links",
+    table(
+      links.map(({ name, mac, driver, hasCarrier, addresses }) =>
+        [name, mac, driver, hasCarrier ? addresses.join(", ") || "connected" : "no carrier"].map(
+          (cell) => printable(cell),
+        ),
+      ),
+    ),
+    "Disks",
+    ...disks.flatMap(linesOf),
+  ];
+}
+
+/** No default and no earlier answer gives this consent. */
+async function askConsent(
+  { setting }: Interview,
+  key: DiskKey,
+  disk: Disk,
+): Promise<Pick<DiskSettings, "erase">> {
+  const lost = atStake(key, disk);
+  if (lost.length === 0) return {};
+  const [erase, { prompts, warn }] = [eraseCode(disk), setting.dialog];
+  if (listIn(String(setting.options.erase ?? "").toLowerCase()).includes(erase)) return { erase };
+  const data = `${titleOf(disk)} has data that the installation erases: ${contentsText(lost)}`;
+  if (prompts === undefined)
+    throw new UsageError(
+      `--erase: is missing, and ${data}. --yes does not replace it. Fix: save that data, then add --erase ${erase}`,
+    );
+  warn(data);
+  if ((await prompts.text("To erase this data, type 'erase'")).trim().toLowerCase() === "erase")
+    return { erase };
+  throw new Error("not confirmed: nothing was written, and no disk was changed");
+}
+
+async function askDisks(interview: Interview, hardware: Hardware) {
+  const usable = hardware.disks.flatMap((disk) => {
+    const identity = identityOf(hardware, disk);
+    const hint = contentsText(disk.contents) || "empty";
+    return identity
+      ? [{ disk, identity, value: diskSelector(identity)[1], label: titleOf(disk), hint }]
+      : [];
+  });
+  if (usable.length === 0)
+    throw new UnavailableError(
+      "the machine has no usable disk",
+      "set its disk controller to AHCI in the firmware, not to RAID",
+    );
+  const chosen = await interview.choice("disk", usable);
+  const others = usable.filter(({ value }) => value !== chosen);
+  const offered = others.find(({ disk }) => partitionOf(disk, volumesLabel))?.value ?? "none";
+  const second = await interview.choice("dataDisk", [{ value: "none", label: "No" }, ...others], {
+    offered,
+  });
+  const named = async (key: DiskKey, id: string) => {
+    const one = usable.find(({ value }) => value === id);
+    if (one === undefined) return undefined;
+    const settings = {
+      ...one.identity,
+      sizeGiB: gibOf(one.disk.bytes),
+      ...(await askConsent(interview, key, one.disk)),
+    };
+    return { found: one.disk, settings };
+  };
+  return { system: await named("disk", chosen), data: await named("dataDisk", second) };
+}
+
+/** Of the rest of the disk, images and logs get a fifth, but at least 40 and at most 100 GiB. */
+function askVolumesGiB(
+  interview: Interview,
+  restGiB: number,
+  former?: number,
+): Promise<number> | undefined {
+  const mostGiB = restGiB - systemGiB;
+  if (mostGiB < 2) return undefined;
+  const usual = Math.max(
+    Math.floor(mostGiB / 2),
+    restGiB - Math.min(100, Math.max(40, Math.floor(restGiB / 5))),
+    2,
+  );
+  const offered = String(former !== undefined && former <= mostGiB ? former : usual);
+  return interview.text("volumesGib", { offered }, (answer) =>
+    parseAnswer(z.int().min(2).max(mostGiB), answer, `2 to ${mostGiB}`),
+  );
+}
+
+type NodeKeys = Pick<MachineNode, "address" | "cores" | "memoryMiB"> & {
+  readonly machine: Omit<MachineSettings, "extensions"> & Partial<MachineSettings>;
+};
+
+/**
+ * Shows the links and disks of a machine, and asks for their use. It changes nothing on the machine.
+ *
+ * @param node the other keys of its entry
+ * @throws Error if the installation would be refused
+ */
+export async function askMachine(
+  interview: Interview,
+  { address, hardware }: Awaited<ReturnType<typeof askHardware>>,
+  node: Partial<MachineNode>,
+): Promise<NodeKeys> {
+  interview.setting.dialog.show(hardwareLines(hardware));
+  const link = hardware.links.find(({ addresses }) =>
+    addresses.some((one) => one.startsWith(`${address}/`)),
+  );
+  if (link === undefined)
+    throw new UsageError(
+      `${address}: is on no link of the machine that answers. Fix: give the address that its screen shows`,
+    );
+  const { system, data } = await askDisks(interview, hardware);
+  if (system === undefined)
+    throw new UsageError("--disk: is missing. Fix: name a disk of the list");
+  const holder = data?.found ?? (hasTalos(system.found) ? system.found : undefined);
+  const kept = holder && partitionOf(holder, volumesLabel);
+  const restGiB = system.settings.sizeGiB - (node.localPathGiB ?? 0);
+  const volumesGiB = kept
+    ? Math.ceil(kept.bytes / 2 ** 30)
+    : data
+      ? undefined
+      : await askVolumesGiB(interview, restGiB, node.machine?.volumesGiB);
+  const maker = /intel|amd/i.exec(hardware.processor)?.[0].toLowerCase();
+  const extensions = node.machine?.extensions ?? (maker ? [`siderolabs/${maker}-ucode`] : []);
+  const machine = {
+    mac: link.mac,
+    disk: system.settings,
+    ...(data && { dataDisk: data.settings }),
+    ...(volumesGiB !== undefined && { volumesGiB }),
+    ...(extensions.length > 0 && { extensions }),
+  };
+  const keys = { address, cores: hardware.cores, memoryMiB: hardware.memoryMiB, machine };
+  const { refusals } = planInstallation({ ...node, ...keys } as MachineNode, hardware);
+  if (refusals.length === 0) return keys;
+  throw new Error(
+    refusals.map(({ key, cause, fix }) => `${key}: ${cause}. Fix: ${fix}`).join("\n"),
+  );
+}
+
+/** The section `sites.home`, as DHCP has told it to the machine. */
+export function lanOf(address: string, { links, gateway, nameservers }: Hardware) {
+  const own = links.flatMap((link) => link.addresses).find((one) => one.startsWith(`${address}/`));
+  return { lanCidr: networkOf(own ?? `${address}/24`), gateway, nameservers };
+}

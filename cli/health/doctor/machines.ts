@@ -1,0 +1,59 @@
+import {
+  linkRefusals,
+  planInstallation,
+  type Refusal,
+} from "../../../components/machines/own/installation";
+import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
+import { deployedMachines, type MachineAnswer, Machines } from "../../stack/vendors/machines";
+import { type Check, type CheckContext, type Finding, ok, problem, warning } from "../checks/check";
+
+/** Whether a machine can get its first machine config, and what that erases. */
+export function installationFindings(node: MachineNode, answer: MachineAnswer): readonly Finding[] {
+  const { name } = node;
+  if ("cause" in answer) return [problem(name, answer.cause, answer.fix)];
+  const refused = ({ key, cause, fix }: Refusal): Finding => problem(name, `${key}: ${cause}`, fix);
+  const { refusals, erased = [] } = answer.isNode
+    ? { refusals: linkRefusals(node, answer) }
+    : planInstallation(node, answer);
+  const findings = [
+    ...refusals.map(refused),
+    ...erased.map(({ disk, contents }) =>
+      warning(
+        name,
+        `its installation erases ${contents} on the disk with ${disk}`,
+        "to keep that data, remove 'erase' from the stack file",
+      ),
+    ),
+  ];
+  return findings.length > 0 ? findings : [ok(name, "is the machine of the stack file")];
+}
+
+async function run(context: CheckContext): Promise<readonly Finding[]> {
+  const { stack, settings, state } = context;
+  const { resources } = (await state.decrypted()).deployment;
+  const isBootstrapped = resources.some(({ type }) => type.endsWith(":Bootstrap"));
+  const findings = settings.nodes
+    .filter(isOwnMachine)
+    .map(async (node): Promise<readonly Finding[]> => {
+      const answer = await new Machines(context, resources).read(node.address);
+      const isConfigured = deployedMachines(resources).some(
+        ({ name, address }) => name === node.name && address !== "",
+      );
+      if (!isConfigured || !isBootstrapped) return installationFindings(node, answer);
+      // The check `nodes` reports a node that does not answer.
+      if ("cause" in answer) return [];
+      if (answer.isNode) return installationFindings(node, answer);
+      const fix = `hybrid restore --stack ${stack}. With other control planes: hybrid replace-node ${node.name} --stack ${stack}`;
+      return [
+        problem(
+          node.name,
+          `Talos at ${node.address} is in maintenance mode, and has no machine config`,
+          fix,
+        ),
+      ];
+    });
+  return (await Promise.all(findings)).flat();
+}
+
+/** Compares each existing machine with its node. */
+export const machines: Check = { name: "machines", run };

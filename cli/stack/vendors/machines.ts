@@ -1,0 +1,108 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { administratorCredentials } from "../../../components/certificates/credentials";
+import { listDirectory } from "../../../components/gate/machineState";
+import { type Hardware, partitionOf } from "../../../components/machines/own/hardware";
+import { resetLabels, volumesLabel } from "../../../components/machines/own/installation";
+import { talosconfig } from "../../../components/talosconfig";
+import { objectAt, textAt } from "../../../config/json";
+import type { MachineKeys } from "../../../config/planning/deployedNodes";
+import { machineVolumesDirectory } from "../../../config/planning/volumeClasses";
+import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
+import { authoritiesIn } from "../cluster/fromState";
+import { decoded } from "../cluster/openAdministrator";
+import type { StackContext } from "../context";
+import { outputsOf, type Resource, resourceNameOf } from "../state/resources";
+
+/* Existing machines have no vendor. Each answers for itself, also when the state has only the cluster's keys. */
+
+export type MachineAnswer = Awaited<ReturnType<StackContext["readHardware"]>>;
+
+export interface DeployedMachine extends MachineKeys {
+  readonly name: string;
+  /** To which its machine config was sent; empty if it has none. */
+  readonly address: string;
+}
+
+export const deployedMachines = (resources: readonly Resource[]): readonly DeployedMachine[] =>
+  resources
+    .filter(({ urn }) => isOwnMachineUrn(urn))
+    .map((machine) => {
+      const configuration = resources.find(
+        ({ type, parent }) => type === resourceType.configurationApply && parent === machine.parent,
+      );
+      return {
+        ...(objectAt(outputsOf(machine), "keepers") as MachineKeys),
+        name: resourceNameOf(machine),
+        address: textAt(configuration && outputsOf(configuration), "node"),
+      };
+    });
+
+export const hasMac = (answer: MachineAnswer, mac: string): answer is Hardware =>
+  "links" in answer && answer.links.some((link) => link.mac === mac);
+
+/** The existing machines, with the credentials of a decrypted state. */
+export class Machines {
+  public constructor(
+    private readonly context: Pick<StackContext, "readHardware">,
+    private readonly resources: readonly Resource[],
+  ) {}
+
+  public async read(address: string): Promise<MachineAnswer> {
+    const credentials = await this.#credentials();
+    return this.context.readHardware(address, credentials && decoded(credentials));
+  }
+
+  /** The directories of a node's volumes; undefined if they are unknown. */
+  public async directories(
+    address: string,
+    { isNode, disks }: Hardware,
+  ): Promise<readonly string[] | undefined> {
+    const credentials = await this.#credentials();
+    if (!isNode || !credentials || !disks.some((disk) => partitionOf(disk, volumesLabel)))
+      return undefined;
+    return listDirectory(address, decoded(credentials), machineVolumesDirectory).catch(
+      () => undefined,
+    );
+  }
+
+  /**
+   * Returns a node to maintenance mode. Talos stays installed, and the volumes of applications stay.
+   *
+   * @returns false if no node of the cluster with this MAC address answers
+   */
+  public async reset(
+    { run, prepare }: Pick<StackContext, "run" | "prepare">,
+    { address, mac }: Pick<DeployedMachine, "address" | "mac">,
+    isGraceful = false,
+  ): Promise<boolean> {
+    const [hardware, credentials] = [await this.read(address), await this.#credentials()];
+    if (!hasMac(hardware, mac) || !hardware.isNode || credentials === undefined) return false;
+    await prepare({ tools: ["talosctl"] });
+    const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
+    try {
+      const file = path.join(directory, "talosconfig");
+      const target = { clusterName: "reset", endpoints: [address], nodes: [address] };
+      writeFileSync(file, talosconfig(target, credentials), { mode: 0o600 });
+      const wipe = resetLabels(hardware).map((label) => `--system-labels-to-wipe=${label}`);
+      const args = [
+        "reset",
+        `--graceful=${String(isGraceful)}`,
+        "--reboot",
+        "--wait=false",
+        ...wipe,
+      ];
+      const { code, output } = await run("talosctl", args, { variables: { TALOSCONFIG: file } });
+      if (code !== 0) throw new Error(`'talosctl reset' failed for ${address}: ${output.trim()}`);
+      return true;
+    } finally {
+      rmSync(directory, { recursive: true, force: true });
+    }
+  }
+
+  async #credentials() {
+    const authorities = authoritiesIn(this.resources);
+    return authorities && administratorCredentials("talos", authorities, new Date());
+  }
+}
