@@ -3,7 +3,9 @@ import { type DesiredLab, emptyLab, type ReadDesired } from "./desiredLab";
 import type { Machine, MachineVendor } from "./machine";
 import { machineVendors } from "./machineVendors";
 import { type Network, readNetwork } from "./network/network";
+import { ownMachines } from "./own/machines";
 import { Store } from "./store";
+import { clusterKeys } from "./talos/configuration";
 import { hasApi } from "./talos/connection";
 import { nodeAddress, nodeName } from "./talos/node";
 import { type Cluster, type Records, recordsOf } from "./talos/records";
@@ -34,10 +36,12 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
   updateRecords(store, vendors);
   const records = recordsOf(store);
   const [found] = records.clusters.entries();
-  if (found === undefined) return emptyLab;
+  const network = readNetwork(store, vendors);
+  const outside = ownMachineApis(store, network, found?.[0]);
+  if (found === undefined)
+    return { ...emptyLab, ...(outside.length > 0 && { machineApis: outside }) };
   const [clusterId, cluster] = found;
   const { keys, serviceCidr, podCidr, serviceAccountIssuer, bootstrapId, margin } = cluster;
-  const network = readNetwork(store, vendors);
   const machines = machinesOf(records, network, clusterId, cluster);
   return {
     cluster: {
@@ -54,9 +58,12 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
         ({ machine, hasApiServer }) => hasApiServer && isReachable(network, machine, apiServerPort),
       )
       .map(({ address }) => address),
-    machineApis: machines
-      .filter(({ machine }) => isReachable(network, machine, machineApiPort))
-      .map(({ address, members }) => ({ address, ...(members && { members }) })),
+    machineApis: [
+      ...machines
+        .filter(({ machine }) => isReachable(network, machine, machineApiPort))
+        .map(({ address, members }) => ({ address, ...(members && { members }) })),
+      ...outside,
+    ],
     nodes: nodesOf(records, clusterId),
   };
 }
@@ -64,6 +71,32 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
 /** Whether the operator can connect to a port. The lab listens only on such ports. */
 const isReachable = (network: Network, machine: Machine, port: number): boolean =>
   network.unreachableReason("operator", machine, { protocol: "tcp", port }) === undefined;
+
+/** The existing machines outside the bootstrapped cluster: in maintenance mode, or with another machine config. */
+function ownMachineApis(
+  store: Store,
+  network: Network,
+  clusterId?: string,
+): readonly DesiredMachineApi[] {
+  const { machines, configurations } = recordsOf(store);
+  return ownMachines(store)
+    .entries()
+    .flatMap(([id, { address }]): readonly DesiredMachineApi[] => {
+      const [machine, record] = [network.machine(id), machines.get(id)];
+      if (machine === undefined || !isReachable(network, machine, machineApiPort)) return [];
+      if (record === undefined) return [{ address, authority: "maintenance mode" }];
+      if (record.running.clusterId === clusterId || !hasApi(record)) return [];
+      const [signer = ""] =
+        machines
+          .entries()
+          .find(
+            ([, { running }]) =>
+              running.role === "controlplane" && running.osAuthority === record.running.osAuthority,
+          ) ?? [];
+      const text = configurations.get(signer)?.running;
+      return text === undefined ? [] : [{ address, authority: clusterKeys(text).talos }];
+    });
+}
 
 interface ClusterMachine extends DesiredMachineApi {
   readonly machine: Machine;

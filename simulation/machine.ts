@@ -1,13 +1,13 @@
 import type { Site } from "../config/schema";
 
-/** A Hetzner server or a Proxmox VM. */
+/** A Hetzner server, a Proxmox VM or an existing machine. */
 export interface Machine {
   /** Unique and never reused: `hcloud/42`, `proxmox/atlas/2101#1`. */
   readonly id: string;
   readonly site: Site;
   /** Name at the vendor. The machine configuration sets the hostname. */
   readonly name: string;
-  /** Hetzner location, or the Proxmox node. */
+  /** Hetzner location, or the Proxmox node. Empty for an existing machine. */
   readonly location: string;
   /** IPv4 addresses: public on a VPS, in the LAN at home. */
   readonly addresses: readonly string[];

@@ -1,9 +1,13 @@
 import type { Caller, MachineOperations } from "./machineApi/operations";
 import { machineVendors } from "./machineVendors";
+import { volumesLabel, wipeDevices } from "./own/disks";
+import { hardwareResources } from "./own/hardware";
+import { allOwnMachines, labelled, ownMachineId, ownMachines } from "./own/machines";
 import { Store } from "./store";
-import type { Target } from "./talos/connection";
+import { connect, type Target } from "./talos/connection";
 import { MachineApi } from "./talos/machineApi";
 import { recordsOf } from "./talos/records";
+import { rpcError } from "./talos/rpcError";
 import { MachineUpgrades } from "./talos/upgrades";
 
 /** Operations of the Talos API on the machines of a simulated world. */
@@ -16,16 +20,40 @@ export function machineOperations(
   const target = ({ endpoint, node, certificatePem }: Caller): Target => {
     // The TLS handshake has verified the client against the cluster's authority.
     const [found] = recordsOf(store).clusters.entries();
+    const own = allOwnMachines(store).find(({ address }) => address === endpoint);
+    const record = own && recordsOf(store).machines.get(ownMachineId(own));
     const client = {
-      caCertificate: found?.[1].keys.talos.cert ?? "",
+      caCertificate: record?.running.osAuthority ?? found?.[1].keys.talos.cert ?? "",
       clientCertificate: Buffer.from(certificatePem).toString("base64"),
       clientKey: "",
     };
     return { endpoint, node, client };
   };
+  /** The existing machine of a request, if it is one. */
+  const ownOf = (caller: Caller) => {
+    const { machine, record } = connect(store, machineVendors(store), target(caller));
+    const own = ownMachines(store).get(machine.id);
+    return { own, inMaintenance: record ? undefined : own };
+  };
   return {
-    boot: (caller) => upgrades.boot(target(caller)),
-    stage: (caller) => api.stage(target(caller)),
+    boot: (caller) => ownOf(caller).inMaintenance?.boot ?? upgrades.boot(target(caller)),
+    stage: (caller) => (ownOf(caller).inMaintenance ? "maintenance" : api.stage(target(caller))),
+    hardware: (caller, type) => {
+      const { own } = ownOf(caller);
+      return own && hardwareResources(own)[type.replace(/\.talos\.dev$/, "")];
+    },
+    volumeDirectories: (caller) => {
+      const { own, inMaintenance } = ownOf(caller);
+      const partition = own && !inMaintenance ? labelled(own, volumesLabel) : undefined;
+      return partition && (partition.directories ?? []);
+    },
+    wipe: (caller, devices) => {
+      store.transaction(() => {
+        const { inMaintenance } = ownOf(caller);
+        if (!inMaintenance) throw rpcError("FailedPrecondition", "blockdevice is in use");
+        wipeDevices(store, inMaintenance, devices);
+      });
+    },
     hasEtcdData: (caller) => api.hasEtcdData(target(caller)),
     pull: (caller, image) => {
       upgrades.pull(target(caller), image);

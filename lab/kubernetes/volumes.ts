@@ -1,4 +1,8 @@
-import { objectAt, textAt, valueAt } from "../../config/json";
+import { posix } from "node:path";
+import { objectAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { machineProvisioner, machineVolumesDirectory } from "../../config/planning/volumeClasses";
+import { toStrings } from "../../config/values";
+import { changeDirectories } from "../../simulation/own/disks";
 import { hosts, hostsWithAccess } from "../../simulation/proxmox/home";
 import type { Store } from "../../simulation/store";
 import type { ApiClient } from "./apiClient";
@@ -47,6 +51,10 @@ function volumeFor(
   const matchExpressions = Object.entries(volumeTopology(storageClass, node, world)).map(
     ([key, values]) => ({ key, operator: "In", values }),
   );
+  const path =
+    textAt(storageClass, "provisioner") === machineProvisioner
+      ? `${machineVolumesDirectory}/pvc-${uid}_${namespace}_${name}`
+      : `/var/mnt/${uid}`;
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
@@ -60,10 +68,21 @@ function volumeFor(
       persistentVolumeReclaimPolicy: "Retain",
       storageClassName: storageClass.metadata.name,
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid },
-      local: { path: `/var/mnt/${uid}` },
+      local: { path },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     },
   };
+}
+
+/** The node and the directory of a volume on an existing machine; undefined for any other volume. */
+export function machineDirectoryOf(
+  volume: ApiObject | undefined,
+): { readonly node: string; readonly name: string } | undefined {
+  const { dir, base } = posix.parse(textAt(volume, "spec", "local", "path"));
+  if (dir !== machineVolumesDirectory) return undefined;
+  const [term] = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
+  const [node = ""] = toStrings(objectsAt(term, "matchExpressions")[0]?.["values"]);
+  return { node, name: base };
 }
 
 /** Creates the volume of a claim whose pod the scheduler has assigned to a node. */
@@ -79,16 +98,25 @@ async function provision(
   if (storageClass === undefined || name === "") return;
   if (textAt(claim, "status", "phase") !== "Pending") return;
   const node = await client.get({ apiVersion: "v1", kind: "Node", name });
-  if (node !== undefined) await client.apply(volumeFor(claim, storageClass, node, world), options);
+  if (node === undefined) return;
+  const volume = volumeFor(claim, storageClass, node, world);
+  const directory = machineDirectoryOf(volume);
+  if (world && directory) changeDirectories(world, name, (names) => [...names, directory.name]);
+  await client.apply(volume, options);
 }
 
 /** A driver deletes its released volumes that have the policy `Delete`. */
-async function deleteReleased(client: ApiClient): Promise<void> {
+async function deleteReleased(client: ApiClient, world?: Store): Promise<void> {
   for (const volume of await client.list("v1", "PersistentVolume")) {
     if (annotationOf(volume, provisionedBy) === "") continue;
     if (textAt(volume, "spec", "persistentVolumeReclaimPolicy") !== "Delete") continue;
     // Kubernetes takes a local volume for its own, and cannot delete it.
     if (!["Released", "Failed"].includes(textAt(volume, "status", "phase"))) continue;
+    const directory = machineDirectoryOf(volume);
+    if (world && directory)
+      changeDirectories(world, directory.node, (names) =>
+        names.filter((one) => one !== directory.name),
+      );
     await client.delete({ apiVersion: "v1", kind: "PersistentVolume", name: volume.metadata.name });
   }
 }
@@ -126,6 +154,6 @@ export const volumes = (world?: Store): Controller => ({
     for (const claim of await client.list("v1", "PersistentVolumeClaim")) {
       await provision(client, claim, storageClasses, world);
     }
-    await deleteReleased(client);
+    await deleteReleased(client, world);
   },
 });

@@ -17,14 +17,15 @@ export function lossesOf(machines: readonly Machine[]): readonly Loss[] {
     machines.map(({ site }) => [site, machines.filter((one) => one.site === site)] as const),
   );
   const atHome = sites.get("home") ?? [];
-  const hosts = [...new Set(atHome.map(({ location }) => location))];
+  const hosts = [...new Set(atHome.map(({ location }) => location).filter(Boolean))];
+  const isOnOneHost = atHome.every(({ location }) => location === hosts[0]);
   const homeLine = atHome.length > 1 ? "home" : (atHome[0]?.name ?? "");
   const link = "the link between the sites";
   return [
     ...machines.map((one) => ({ title: one.name, line: one.name, outages: [powerOff(one)] })),
     ...hosts.map((host): Loss => ({
       title: `the Proxmox host ${host}`,
-      line: hosts.length > 1 ? `host ${host}` : homeLine,
+      line: isOnOneHost ? homeLine : `host ${host}`,
       outages: [{ kind: "hostDown", host }],
     })),
     // A site with one machine is lost with that machine.

@@ -1,6 +1,7 @@
 import type { Settings } from "../../config/schema";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { networkSettings } from "../../simulation/network/network";
+import { setUpOwnMachines } from "../../simulation/own/machines";
 import { setUpProxmox } from "../../simulation/proxmox/hostsOfStack";
 import { changeSetting } from "../../simulation/settings";
 import type { Store } from "../../simulation/store";
@@ -31,6 +32,7 @@ function setUpHetzner(cloud: HetznerCloud, { nodes, sites: { vps } }: Settings):
 export function setUpVendors(world: Store, settings: Settings): void {
   setUpHetzner(new HetznerCloud(world), settings);
   setUpProxmox(world, settings);
+  setUpOwnMachines(world, settings);
   const admin = settings.network.adminCidrs.find((cidr) => !cidr.includes(":"));
   if (admin !== undefined) changeSetting(world, networkSettings.homeAddress, admin.split("/")[0]);
 }

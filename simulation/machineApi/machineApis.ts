@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { KeyPair } from "../talos/secrets";
-import { Authority } from "../certificates";
+import { Authority, selfSigned } from "../certificates";
 import { type ListedMember, type Listener, serveMachineApi } from "./server";
 import type { MachineOperations } from "./operations";
 
@@ -9,6 +9,8 @@ export interface DesiredMachineApi {
   readonly address: string;
   /** The etcd members; undefined without a quorum. */
   readonly members?: readonly ListedMember[];
+  /** Default: that of the bootstrapped cluster. */
+  readonly authority?: KeyPair | "maintenance mode" | undefined;
 }
 
 interface Served {
@@ -19,7 +21,6 @@ interface Served {
 /** The Talos APIs of a lab's machines. */
 export class MachineApis {
   readonly #served = new Map<string, Served>();
-  #authority: KeyPair | undefined;
 
   /** @param operations default: only the member list */
   public constructor(private readonly operations?: Partial<MachineOperations>) {}
@@ -29,34 +30,34 @@ export class MachineApis {
     machines: readonly DesiredMachineApi[],
     authority: KeyPair | undefined,
   ): Promise<void> {
-    if (!isDeepStrictEqual(authority, this.#authority)) await this.closeAll();
-    this.#authority = authority;
-    const desired = authority === undefined ? [] : machines;
-    const obsolete = [...this.#served.keys()].filter(
-      (address) => !desired.some((one) => one.address === address),
+    const desired = machines.map((one) => ({ authority, ...one }));
+    const obsolete = [...this.#served].filter(
+      ([address, served]) =>
+        !isDeepStrictEqual(
+          served.desired.authority,
+          desired.find((one) => one.address === address)?.authority,
+        ),
     );
-    await Promise.all(obsolete.map((address) => this.#close(address)));
-    if (authority === undefined) return;
-    const signer = new Authority(authority);
-    await Promise.all(desired.map((one) => this.#serve(one, signer)));
+    await Promise.all(obsolete.map(([address]) => this.#close(address)));
+    await Promise.all(desired.map((one) => this.#serve(one)));
   }
 
   public async closeAll(): Promise<void> {
     await Promise.all([...this.#served.keys()].map((address) => this.#close(address)));
   }
 
-  async #serve(desired: DesiredMachineApi, signer: Authority): Promise<void> {
-    const { address } = desired;
+  async #serve(desired: DesiredMachineApi): Promise<void> {
+    const { address, authority } = desired;
+    if (authority === undefined) return;
     const existing = this.#served.get(address);
     if (existing !== undefined) {
       existing.desired = desired;
       return;
     }
-    const { certificatePem, privateKeyPem } = await signer.sign({
-      subject: "CN=talos",
-      names: [address],
-    });
-    const credentials = { ca: signer.certificatePem, cert: certificatePem, key: privateKeyPem };
+    const signer = authority === "maintenance mode" ? undefined : new Authority(authority);
+    const request = { subject: "CN=talos", names: [address] };
+    const { certificatePem, privateKeyPem } = await (signer?.sign(request) ?? selfSigned(request));
+    const credentials = { ca: signer?.certificatePem, cert: certificatePem, key: privateKeyPem };
     const listener = await serveMachineApi(
       address,
       credentials,

@@ -1,4 +1,6 @@
+import { posix } from "node:path";
 import { parse } from "protobufjs";
+import { machineVolumesDirectory } from "../../config/planning/volumeClasses";
 import { minorDistance } from "../../config/versions";
 import { VendorError } from "../vendorError";
 import type { Caller, MachineOperations } from "./operations";
@@ -29,7 +31,9 @@ const messages = parse(
   `
   syntax = "proto3";
   message ResetRequest { bool graceful = 1; bool reboot = 2; repeated Text partitions = 3; }
-  message FileInfo { string name = 2; }
+  message FileInfo { string name = 2; string relative_name = 9; }
+  message WipeRequest { repeated Text devices = 1; }
+  message Version { string tag = 1; string arch = 6; }
   message RemoveMemberRequest { uint64 member_id = 1; }
   message Text { string text = 1; }
   message LegacyPullRequest { string image = 2; }
@@ -45,7 +49,7 @@ const messages = parse(
     repeated string peer_urls = 4;
     repeated string client_urls = 5;
   }
-  message Reply { Metadata metadata = 1; Text version = 2; repeated Member members = 3; }
+  message Reply { Metadata metadata = 1; Version version = 2; repeated Member members = 3; }
   message Response { repeated Reply messages = 1; }
   `,
   { keepCase: true },
@@ -62,6 +66,9 @@ const chunksOf = (file: Buffer): readonly Uint8Array[] =>
   Array.from({ length: Math.ceil(file.length / chunkBytes) }, (_, index) =>
     encode("Data", { bytes: file.subarray(index * chunkBytes, (index + 1) * chunkBytes) }),
   );
+
+const textsOf = (list: unknown = []): readonly string[] =>
+  (list as readonly { readonly text: string }[]).map(({ text }) => text);
 
 function memberList(members: Members): readonly object[] {
   const current = members();
@@ -108,32 +115,41 @@ export async function execute(
       );
       return reply();
     case "MachineService/Reset": {
-      const { graceful, reboot, partitions = [] } = read("ResetRequest");
-      const labels = (partitions as readonly { readonly text: string }[]).map(({ text }) => text);
+      const { graceful, reboot, partitions } = read("ResetRequest");
       operation("reset")(caller, {
         isGraceful: graceful === true,
         reboots: reboot === true,
-        labels,
+        labels: textsOf(partitions),
       });
       return reply();
     }
     case "MachineService/Version":
-      return reply({ version: { text: operation("boot")(caller).version } });
+      return reply({ version: { tag: operation("boot")(caller).version, arch: "amd64" } });
     case "MachineService/Read":
       if (read("Text")["text"] !== "/proc/sys/kernel/random/boot_id") unimplemented();
       return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
     case "MachineService/List": {
-      const name = "/var/lib/etcd/member";
-      if (read("Text")["text"] !== name) unimplemented();
-      if (operation("hasEtcdData")(caller)) return [encode("FileInfo", { name })];
-      throw new VendorError(`lstat ${name}: no such file or directory`);
+      const root = String(read("Text")["text"]);
+      if (![machineVolumesDirectory, "/var/lib/etcd/member"].includes(root)) unimplemented();
+      const names =
+        root === machineVolumesDirectory
+          ? operation("volumeDirectories")(caller)
+          : operation("hasEtcdData")(caller) && [];
+      if (!names) throw new VendorError(`lstat ${root}: no such file or directory`);
+      return [".", ...names].map((one) =>
+        encode("FileInfo", { name: posix.join(root, one), relative_name: one }),
+      );
     }
+    case "/storage.StorageService/BlockDeviceWipe":
+      operation("wipe")(caller, textsOf(read("WipeRequest")["devices"]));
+      return [new Uint8Array()];
     case "/cosi.resource.State/List":
       return (
         listResources(body, {
           boot: () => operation("boot")(caller),
           peers: () => operation("peers")(caller),
           stage: () => operation("stage")(caller),
+          hardware: (type) => operation("hardware")(caller, type),
         }) ?? unimplemented()
       );
     case "MachineService/ImagePull":

@@ -1,3 +1,4 @@
+import type { Specs } from "../own/hardware";
 import type { ResetOptions } from "../talos/machineApi";
 import type { Boot } from "../talos/records";
 
@@ -31,6 +32,11 @@ export interface MachineOperations {
   readonly upgrade: (caller: Caller, image: string) => void;
   readonly reboot: (caller: Caller) => void;
   readonly rollback: (caller: Caller) => void;
+  /** The resources of a type about an existing machine; undefined for any other type or machine. */
+  readonly hardware: (caller: Caller, type: string) => Specs | undefined;
+  /** The directories in the partition `volumes`; undefined if it is not mounted. */
+  readonly volumeDirectories: (caller: Caller) => readonly string[] | undefined;
+  readonly wipe: (caller: Caller, devices: readonly string[]) => void;
   /** Needs a real etcd. */
   readonly etcdSnapshot: () => Promise<Buffer>;
 }

@@ -1,5 +1,6 @@
 import { parse } from "protobufjs";
 import { stringify } from "yaml";
+import type { Specs } from "../own/hardware";
 import type { Boot } from "../talos/records";
 import type { PeerStatus } from "./operations";
 
@@ -7,7 +8,7 @@ import type { PeerStatus } from "./operations";
 const messages = parse(
   `
   syntax = "proto3";
-  message ListRequest { string type = 2; }
+  message ListRequest { string namespace = 1; string type = 2; }
   message Metadata { string namespace = 1; string type = 2; string id = 3; string version = 4; string phase = 6; }
   message Spec { bytes proto_spec = 1; string yaml_spec = 2; }
   message Resource { Metadata metadata = 1; Spec spec = 2; }
@@ -38,6 +39,7 @@ interface Sources {
   readonly boot: () => Boot;
   readonly peers: () => readonly PeerStatus[];
   readonly stage: () => string;
+  readonly hardware: (type: string) => Specs | undefined;
 }
 
 const encode = (name: string, message: object): Uint8Array =>
@@ -49,17 +51,20 @@ const response = (namespace: string, type: string, id: string, spec: object): Ui
   });
 
 /**
- * The response to a request for a list of resources. Only the stage, KubeSpan's peers and the extensions are simulated, and of
- * the extensions only the one that names the schematic.
+ * The response to a request for a list of resources. Only the stage, KubeSpan's peers, the hardware of existing
+ * machines and the extensions are simulated, and of the extensions only the one that names the schematic.
  *
  * @returns undefined for any other type
  */
 export function listResources(
   body: Uint8Array,
-  { boot, peers, stage }: Sources,
+  { boot, peers, stage, hardware }: Sources,
 ): readonly Uint8Array[] | undefined {
   const request = messages.lookupType("ListRequest");
-  const { type } = request.toObject(request.decode(body));
+  const { namespace = "", type = "" } = request.toObject(request.decode(body)) as Record<
+    string,
+    string
+  >;
   if (type === definitionType) {
     return [extensions, peerStatuses, machineStatuses].map((one) =>
       response("meta", definitionType, one.type.toLowerCase(), {
@@ -78,7 +83,15 @@ export function listResources(
     const spec = { yaml_spec: stringify({ stage: stage() }) };
     return [response(machineStatuses.namespace, machineStatuses.type, "machine", spec)];
   }
-  if (type !== extensions.type) return undefined;
+  if (type !== extensions.type) {
+    const specs = hardware(type);
+    return (
+      specs &&
+      Object.entries(specs).map(([id, spec]) =>
+        response(namespace, type, id, { yaml_spec: stringify(spec) }),
+      )
+    );
+  }
   const { schematic } = boot();
   if (!schematic) return [];
   const status = { image: "0.sqsh", metadata: { name: "schematic", version: schematic } };

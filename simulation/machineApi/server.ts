@@ -11,7 +11,8 @@ export type { ListedMember } from "./methods";
 
 /** PEM: the authority of the clients, and the server's certificate and key. */
 export interface ServerCredentials {
-  readonly ca: string;
+  /** Undefined in maintenance mode, in which Talos asks for no certificate. */
+  readonly ca?: string | undefined;
   readonly cert: string;
   readonly key: string;
 }
@@ -130,7 +131,7 @@ export function serveMachineApi(
     ca: credentials.ca,
     cert: credentials.cert,
     key: credentials.key,
-    requestCert: true,
+    requestCert: credentials.ca !== undefined,
     rejectUnauthorized: true,
   });
   server.on("stream", (stream, headers) => {

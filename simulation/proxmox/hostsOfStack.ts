@@ -1,5 +1,5 @@
 import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
-import { hostOf } from "../../config/planning/topology";
+import { hostOf, isVm } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import { changeSetting, setting } from "../settings";
 import type { Store } from "../store";
@@ -34,7 +34,7 @@ export function hostsOfStack({
   nodes,
   sites,
 }: Pick<Settings, "nodes" | "sites">): readonly ProxmoxHost[] {
-  const vms = nodes.filter((node) => node.site === "home");
+  const vms = nodes.filter(isVm);
   const on = (host: string): typeof vms => vms.filter((vm) => hostOf(vm, sites) === host);
   return proxmoxHosts({ nodes, sites }).map((name) => ({
     name,

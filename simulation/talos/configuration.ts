@@ -35,6 +35,9 @@ export interface NodeConfiguration {
   readonly kernelModules: readonly string[];
   /** The lab of an earlier release has recorded none. */
   readonly volumes?: readonly Volume[];
+  /** The user volumes on other disks, each with its disk selector. */
+  readonly dataVolumes?: readonly (Volume & { readonly match: string })[];
+  readonly install?: z.infer<typeof installSchema>;
   readonly kubeSpan: KubeSpanSettings;
   readonly podCidr: string;
   readonly serviceCidr: string;
@@ -43,6 +46,11 @@ export interface NodeConfiguration {
 
 const list = z.array(z.string()).default([]);
 const withImage = z.object({ image: z.string().default("") });
+const optionalText = z.string().optional();
+const installSchema = withImage.extend({
+  disk: optionalText,
+  diskSelector: z.object({ wwid: optionalText, serial: optionalText }).optional(),
+});
 const keyPair = z.object({ crt: z.string(), key: z.string() });
 const taint = z.object({
   key: z.string(),
@@ -55,7 +63,7 @@ const documentSchema = z.object({
   machine: z.object({
     type: z.enum(["controlplane", "worker"]),
     ca: z.object({ crt: z.string() }),
-    install: withImage.prefault({}),
+    install: installSchema.prefault({}),
     nodeLabels: z.record(z.string(), z.string()).default({}),
     kernel: z.object({ modules: z.array(z.object({ name: z.string() })).default([]) }).prefault({}),
     kubelet: z.object({
@@ -102,8 +110,8 @@ const ofKind = (documents: readonly Json[], kind = ""): Json | undefined =>
 
 const documentOf = (text: string): Json | undefined => ofKind(documentsOf(text));
 
-/** EPHEMERAL, then the user volumes of the system disk. */
-function volumesOf(documents: readonly Json[]): readonly Volume[] {
+/** On the system disk, EPHEMERAL precedes the user volumes. */
+function volumesOf(documents: readonly Json[]): Pick<NodeConfiguration, "volumes" | "dataVolumes"> {
   const volume = (label: string, document: Json | undefined): Volume => ({
     label,
     minSize:
@@ -115,12 +123,17 @@ function volumesOf(documents: readonly Json[]): readonly Volume[] {
   const all = (kind: string): readonly Json[] =>
     documents.filter((one) => textAt(one, "kind") === kind);
   const ephemeral = all("VolumeConfig").find((one) => textAt(one, "name") === "EPHEMERAL");
-  return [
-    volume("EPHEMERAL", ephemeral),
-    ...all("UserVolumeConfig")
-      .filter((one) => textAt(one, "provisioning", "diskSelector", "match") === "system_disk")
-      .map((one) => volume(`u-${textAt(one, "name")}`, one)),
-  ];
+  const ofUser = all("UserVolumeConfig").map((one) => ({
+    ...volume(`u-${textAt(one, "name")}`, one),
+    match: textAt(one, "provisioning", "diskSelector", "match"),
+  }));
+  return {
+    volumes: [
+      volume("EPHEMERAL", ephemeral),
+      ...ofUser.filter(({ match }) => match === "system_disk"),
+    ],
+    dataVolumes: ofUser.filter(({ match }) => match !== "system_disk"),
+  };
 }
 
 const controlPlaneRole = "node-role.kubernetes.io/control-plane";
@@ -159,7 +172,8 @@ export function nodeConfiguration(text: string): NodeConfiguration {
         }
       : {},
     kernelModules: machine.kernel.modules.map(({ name }) => name),
-    volumes: volumesOf(documents),
+    ...volumesOf(documents),
+    install: machine.install,
     kubeSpan: {
       isEnabled: kubeSpan.enabled,
       allowsDownPeerBypass: kubeSpan.allowDownPeerBypass,

@@ -40,8 +40,9 @@ function provision(
   { label, minSize, maxSize, grows, isEncrypted }: Volume,
   partitions: readonly Partition[],
   diskMiB: number,
+  firstMiB: number,
 ): Partition | string {
-  const gaps = [imageMiB, ...partitions.map(endOf)]
+  const gaps = [firstMiB, ...partitions.map(endOf)]
     .map((startMiB, index) => ({
       startMiB,
       sizeMiB: (partitions[index]?.startMiB ?? diskMiB - 1) - startMiB,
@@ -70,10 +71,11 @@ export const mountVolumes = (
   volumes: readonly Volume[],
   existing: readonly Partition[],
   diskMiB: number,
+  firstMiB = imageMiB,
 ): Disk =>
   volumes.reduce<Disk>(
     ({ partitions, errors }, volume) => {
-      const result = provision(volume, partitions, diskMiB);
+      const result = provision(volume, partitions, diskMiB, firstMiB);
       if (typeof result === "string") {
         return { partitions, errors: { ...errors, [volume.label]: result } };
       }

@@ -1,6 +1,8 @@
 import type { Machine, MachineVendor } from "../machine";
 import { readNetwork } from "../network/network";
 import { Outages } from "../outages";
+import { configureDisks, resetDisks } from "../own/disks";
+import { ownMachines } from "../own/machines";
 import type { Store } from "../store";
 import { clusterKeys, needsReboot, nodeConfiguration } from "./configuration";
 import { type Connection, connect, type Target } from "./connection";
@@ -76,7 +78,9 @@ export class MachineApi {
         }
         updateRecordsWithout(this.store, this.vendors, new Set([machine.id]));
       }
-      const boot = bootOf(machine, { ...record, running });
+      const own = ownMachines(this.store).get(machine.id);
+      const installed = own && configureDisks(this.store, own, running);
+      const boot = record?.boot ?? installed ?? bootOf(machine, { ...record, running });
       // A new or rebooting machine starts with the update of the records.
       machines.put(machine.id, { isUp: false, ...machines.get(machine.id), running, boot });
       configurations.put(machine.id, { running: text });
@@ -130,6 +134,8 @@ export class MachineApi {
   ): void {
     this.store.transaction(() => {
       const { machine, record } = this.#configured(target);
+      const own = ownMachines(this.store).get(machine.id);
+      if (own) resetDisks(this.store, own, labels, bootOf(machine, record));
       const { etcd: data, ...withoutData } = record;
       if (isGraceful && data !== undefined) {
         this.#changeEtcd(machine, record.running.clusterId, (etcd) => {

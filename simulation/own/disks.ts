@@ -1,0 +1,162 @@
+import { machineVolume } from "../../config/planning/volumeClasses";
+import type { Store } from "../store";
+import type { NodeConfiguration } from "../talos/configuration";
+import { mountVolumes, type Volume } from "../talos/disk";
+import { type Boot, recordsOf } from "../talos/records";
+import { rpcError } from "../talos/rpcError";
+import {
+  allOwnMachines,
+  labelled,
+  newPartition,
+  type OwnDisk,
+  type OwnMachine,
+  ownMachineId,
+  type OwnPartition,
+  putOwnMachine,
+  systemDiskOf,
+} from "./machines";
+
+/* What Talos does to the disks of an existing machine. It asks nothing. */
+
+export const volumesLabel = `u-${machineVolume}`;
+
+const bootLabels = ["EFI", "META", "STATE"];
+
+const changed = (
+  own: OwnMachine,
+  change: (disk: OwnDisk) => readonly OwnPartition[],
+): OwnMachine => ({
+  ...own,
+  disks: own.disks.map((disk) => ({ ...disk, partitions: change(disk) })),
+});
+
+const matchesGlob = (pattern: string, value = ""): boolean =>
+  new RegExp(`^${pattern.replaceAll(/[^\w*]/g, "\\$&").replaceAll("*", ".*")}$`).test(value);
+
+/** Erases the first disk that matches. A key of the selector that is not simulated matches each disk. */
+function install(own: OwnMachine, running: NodeConfiguration): OwnMachine {
+  const { disk: path = "", diskSelector: selector } = running.install ?? {};
+  const target = own.disks.find((disk) =>
+    selector
+      ? (["wwid", "serial"] as const).every((key) => matchesGlob(selector[key] ?? "*", disk[key]))
+      : path === `/dev/${disk.device}`,
+  );
+  if (target === undefined) {
+    const cause = selector ? "no disks matched the expression" : `no install disk "${path}"`;
+    throw rpcError("InvalidArgument", `runtime configuration validation failed: ${cause}`);
+  }
+  const partitions = [
+    newPartition("EFI", "vfat", 2_101),
+    newPartition("META", "talosmeta", 1, 2_102),
+  ];
+  return {
+    ...changed(own, (disk) => (disk === target ? partitions : disk.partitions)),
+    boot: {
+      id: own.boot.id,
+      version: running.installerVersion,
+      schematic: running.installerSchematic,
+    },
+  };
+}
+
+/** Creates the volumes whose labels no other disk has. @returns the machine, and the result for that disk */
+function provision(own: OwnMachine, device: string, volumes: readonly Volume[]) {
+  const disk = own.disks.find((one) => one.device === device);
+  const disks = own.disks.filter((one) => one !== disk);
+  const { partitions = [], sizeGiB = 0 } = disk ?? {};
+  const ofBoot = partitions.filter(({ label }) => bootLabels.includes(label));
+  const mounted = mountVolumes(
+    volumes.filter(({ label }) => !labelled({ disks }, label)),
+    partitions.filter((one) => !ofBoot.includes(one)),
+    sizeGiB * 1_024,
+    ofBoot.length === 0 ? 1 : undefined,
+  );
+  const next = [
+    ...ofBoot,
+    ...mounted.partitions.map((one) => ({ ...newPartition("", "xfs", 0), ...one })),
+  ];
+  return { mounted, own: changed(own, (one) => (one === disk ? next : one.partitions)) };
+}
+
+/** Applies a machine config. With a partition META on any disk, Talos installs nothing. @returns what it boots */
+export function configureDisks(store: Store, given: OwnMachine, running: NodeConfiguration): Boot {
+  const installed = systemDiskOf(given) ? given : install(given, running);
+  const system = systemDiskOf(installed);
+  const state = labelled(installed, "STATE") ? [] : [newPartition("STATE", "xfs", 100, 2_103)];
+  const withState = changed(installed, (disk) => [
+    ...disk.partitions,
+    ...(disk === system ? state : []),
+  ]);
+  const first = provision(withState, system?.device ?? "", running.volumes ?? []);
+  recordsOf(store).disks.put(ownMachineId(given), first.mounted);
+  const own = (running.dataVolumes ?? []).reduce((machine, { match, ...volume }) => {
+    const disk = machine.disks.find(
+      (one) =>
+        one.device !== system?.device &&
+        (["wwid", "serial"] as const).some((key) =>
+          match.includes(`disk.${key} == "${one[key] ?? ""}"`),
+        ),
+    );
+    return provision(machine, disk?.device ?? "", [volume]).own;
+  }, first.own);
+  putOwnMachine(store, own);
+  return own.boot;
+}
+
+/** Deletes partitions, or without labels the whole system disk. Otherwise Talos stays installed in its version. */
+export function resetDisks(
+  store: Store,
+  own: OwnMachine,
+  labels: readonly string[],
+  boot: Boot,
+): void {
+  const unknown = labels.find((label) => !labelled(own, label));
+  if (unknown !== undefined)
+    throw rpcError("InvalidArgument", `failed to get volume status with ID "${unknown}"`);
+  const erased = labels.length === 0 ? systemDiskOf(own) : undefined;
+  const next = changed(own, (disk) =>
+    disk.partitions.filter(({ label }) => disk !== erased && !labels.includes(label)),
+  );
+  putOwnMachine(store, { ...next, boot });
+}
+
+export const deviceOf = ({ device, partitions }: OwnDisk, partition: OwnPartition): string =>
+  `${device}${partitions.indexOf(partition) + 1}`;
+
+/** Erases disks and partitions. Talos refuses the disk that it runs from. */
+export function wipeDevices(store: Store, own: OwnMachine, devices: readonly string[]): void {
+  const known = own.disks.flatMap((disk) => [
+    disk.device,
+    ...disk.partitions.map((one) => deviceOf(disk, one)),
+  ]);
+  const unknown = devices.find((device) => !known.includes(device));
+  if (unknown !== undefined) throw rpcError("NotFound", `blockdevice "${unknown}" not found`);
+  const { device: system = "" } = systemDiskOf(own) ?? {};
+  if (devices.includes(system))
+    throw rpcError("FailedPrecondition", `blockdevice "${system}" is in use by volume "META"`);
+  const next = changed(own, (disk) =>
+    disk.partitions.filter(
+      (one) => !devices.includes(disk.device) && !devices.includes(deviceOf(disk, one)),
+    ),
+  );
+  putOwnMachine(store, next);
+}
+
+/** Changes the directories of the volumes on the machine of a node. */
+export function changeDirectories(
+  store: Store,
+  node: string,
+  change: (names: readonly string[]) => readonly string[],
+): void {
+  store.transaction(() => {
+    const own = allOwnMachines(store).find(({ name }) => name === node);
+    const volumes = own && labelled(own, volumesLabel);
+    if (own === undefined || volumes === undefined)
+      throw new Error(`${node}: has no partition ${volumesLabel}`);
+    const next = { ...volumes, directories: [...new Set(change(volumes.directories ?? []))] };
+    putOwnMachine(
+      store,
+      changed(own, ({ partitions }) => partitions.map((one) => (one === volumes ? next : one))),
+    );
+  });
+}

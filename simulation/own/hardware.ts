@@ -1,0 +1,66 @@
+import { prefixLengthOf } from "../../config/cidr";
+import { deviceOf } from "./disks";
+import { type OwnMachine, systemDiskOf } from "./machines";
+
+/** Specs by the id of their resource. */
+export type Specs = Readonly<Record<string, object>>;
+
+const link = (permanentAddr: string, linkState: boolean): object => ({
+  type: "ether",
+  kind: "",
+  driver: "igc",
+  permanentAddr,
+  linkState,
+});
+
+const discoveredVolumes = ({ disks }: OwnMachine): Specs =>
+  Object.fromEntries(
+    disks.flatMap((disk): readonly (readonly [string, object])[] => [
+      [
+        disk.device,
+        { name: disk.partitions.length > 0 ? "gpt" : "", size: disk.sizeGiB * 2 ** 30 },
+      ],
+      ...disk.partitions.map((one): readonly [string, object] => [
+        deviceOf(disk, one),
+        {
+          parent: disk.device,
+          name: one.isEncrypted ? "luks" : one.format,
+          partition_label: one.label,
+          partition_uuid: one.uuid,
+          offset: one.startMiB * 2 ** 20,
+          size: one.sizeMiB * 2 ** 20,
+        },
+      ]),
+    ]),
+  );
+
+/** The resources in which Talos reports an existing machine, by their type without `.talos.dev`. */
+export function hardwareResources(own: OwnMachine): Readonly<Record<string, Specs>> {
+  const { mac, address, lanCidr, gateway, cores, memoryMiB, disks } = own;
+  const system = systemDiskOf(own);
+  const cidr = `${address}/${prefixLengthOf(lanCidr)}`;
+  return {
+    "Disks.block": Object.fromEntries(
+      disks.map(({ device, wwid, serial, transport, sizeGiB }) => [
+        device,
+        { wwid, serial, transport, model: `Simulated ${transport} disk`, size: sizeGiB * 2 ** 30 },
+      ]),
+    ),
+    "DiscoveredVolumes.block": discoveredVolumes(own),
+    "BlockDevices.block": discoveredVolumes(own),
+    "SystemDisks.block": system ? { "system-disk": { diskID: system.device } } : {},
+    "LinkStatuses.net": { enp1s0: link(`fe${mac.slice(2)}`, false), enp2s0: link(mac, true) },
+    "AddressStatuses.net": {
+      [`enp2s0/${cidr}`]: { address: cidr, linkName: "enp2s0", family: "inet4" },
+    },
+    "RouteStatuses.net": { default: { family: "inet4", dst: "", gateway } },
+    "ResolverStatuses.net": { resolvers: { dnsServers: [gateway] } },
+    SecurityStates: { securitystate: { secureBoot: false } },
+    "SystemInformations.hardware": {
+      systeminformation: { uuid: `4c4c4544-0000-4000-8000-${mac.replaceAll(":", "")}` },
+    },
+    "Processors.hardware": { CPU0: { productName: "Simulated processor" } },
+    "CPUStats.perf": { latest: { cpu: Array.from({ length: cores }, () => ({ idle: 1 })) } },
+    "MemoryStats.perf": { latest: { total: memoryMiB * 1_024 } },
+  };
+}

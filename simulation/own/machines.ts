@@ -1,0 +1,137 @@
+import { randomUUID } from "node:crypto";
+import { type DiskSettings, diskSelector } from "../../config/machineSchema";
+import { isOwnMachine } from "../../config/planning/topology";
+import type { Settings } from "../../config/schema";
+import type { MachineVendor } from "../machine";
+import type { Collection, Store } from "../store";
+import type { Partition } from "../talos/disk";
+import type { Boot } from "../talos/records";
+
+export interface OwnPartition extends Partition {
+  readonly format: string;
+  readonly uuid: string;
+  /** The names in the root of its file system. */
+  readonly directories?: readonly string[];
+}
+
+export interface OwnDisk {
+  /** Such as `sda`. */
+  readonly device: string;
+  readonly wwid?: string | undefined;
+  readonly serial?: string | undefined;
+  readonly transport: string;
+  readonly sizeGiB: number;
+  readonly partitions: readonly OwnPartition[];
+}
+
+/** A machine that exists before any deployment. It also has a second link, without a cable. */
+export interface OwnMachine {
+  readonly name: string;
+  readonly mac: string;
+  readonly address: string;
+  readonly lanCidr: string;
+  readonly gateway: string;
+  readonly cores: number;
+  readonly memoryMiB: number;
+  /** In the order in which Talos finds them. */
+  readonly disks: readonly OwnDisk[];
+  /** The Talos that it runs in maintenance mode. */
+  readonly boot: Boot;
+}
+
+/** By `Machine.id`. */
+export const ownMachines = (store: Store): Collection<OwnMachine> =>
+  store.collection("own machine");
+
+export const ownMachineId = ({ mac }: Pick<OwnMachine, "mac">): string => `own/${mac}`;
+
+export const allOwnMachines = (store: Store): readonly OwnMachine[] =>
+  ownMachines(store)
+    .entries()
+    .map(([, machine]) => machine);
+
+export function putOwnMachine(store: Store, machine: OwnMachine): void {
+  ownMachines(store).put(ownMachineId(machine), machine);
+}
+
+/** The first partition with a label, on any disk. */
+export const labelled = (
+  { disks }: Pick<OwnMachine, "disks">,
+  label: string,
+): OwnPartition | undefined =>
+  disks.flatMap(({ partitions }) => partitions).find((one) => one.label === label);
+
+export const systemDiskOf = ({ disks }: Pick<OwnMachine, "disks">): OwnDisk | undefined =>
+  disks.find((disk) => labelled({ disks: [disk] }, "META"));
+
+export const newPartition = (
+  label: string,
+  format: string,
+  sizeMiB: number,
+  startMiB = 1,
+): OwnPartition => ({ label, format, sizeMiB, startMiB, isEncrypted: false, uuid: randomUUID() });
+
+export const ownMachineVendor = (store: Store): MachineVendor => ({
+  machines: () =>
+    allOwnMachines(store).map((own) => ({
+      id: ownMachineId(own),
+      site: "home",
+      name: own.name,
+      location: "",
+      addresses: [own.address],
+      isPoweredOn: true,
+      cpuCount: own.cores,
+      memoryMiB: own.memoryMiB,
+      diskMiB: (systemDiskOf(own)?.sizeGiB ?? 0) * 1_024,
+      gpuCount: 0,
+      providerId: "",
+    })),
+  firewallAllows: () => true,
+});
+
+const stick = (): OwnDisk => ({
+  device: "sda",
+  serial: "STICK0001",
+  transport: "usb",
+  sizeGiB: 28,
+  partitions: [newPartition("TALOS", "iso9660", 300)],
+});
+
+function withDisk(disks: readonly OwnDisk[], wanted: DiskSettings | undefined): readonly OwnDisk[] {
+  if (wanted === undefined) return disks;
+  const [key, value] = diskSelector(wanted);
+  if (disks.some((disk) => disk[key] === value)) return disks;
+  const device = `vd${String.fromCodePoint(96 + disks.length)}`;
+  const { sizeGiB } = wanted;
+  return [...disks, { device, [key]: value, transport: "virtio", sizeGiB, partitions: [] }];
+}
+
+/** A machine that runs a version of Talos from a USB stick, its first disk. */
+export const emptyMachine = (
+  place: Omit<OwnMachine, "disks" | "boot">,
+  version: string,
+  disks: readonly DiskSettings[] = [],
+): OwnMachine => ({
+  ...place,
+  boot: { id: randomUUID(), version },
+  disks: disks.reduce(withDisk, [stick()]),
+});
+
+/** Plugs in the machines of a stack file, with a USB stick and empty disks. The disks of an earlier call stay. */
+export function setUpOwnMachines(
+  store: Store,
+  { nodes, sites, cluster }: Pick<Settings, "nodes" | "sites" | "cluster">,
+): void {
+  for (const { name, address, cores, memoryMiB, machine } of nodes.filter(isOwnMachine)) {
+    const { mac, disk, dataDisk } = machine;
+    for (const other of allOwnMachines(store)) {
+      if (other.address === address && other.mac !== mac)
+        ownMachines(store).remove(ownMachineId(other));
+    }
+    const { lanCidr, gateway } = sites.home;
+    const place = { name, mac, address, lanCidr, gateway, cores, memoryMiB };
+    const { disks, boot } =
+      ownMachines(store).get(ownMachineId(machine)) ?? emptyMachine(place, cluster.talosVersion);
+    putOwnMachine(store, { ...place, boot, disks: [disk, dataDisk].reduce(withDisk, disks) });
+  }
+}
