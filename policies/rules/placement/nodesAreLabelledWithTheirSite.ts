@@ -36,7 +36,8 @@ export const nodesAreLabelledWithTheirSite = programRule(
         expect("topology.kubernetes.io/region", "a region", (value) => value !== "");
         expect("topology.kubernetes.io/zone", "a zone", (value) => value !== "");
         if (kind === undefined) return;
-        expect("node.kubernetes.io/instance-type", kind, (value) => value === kind);
+        const kinds = kind === "vps" ? [kind] : [kind, "machine"];
+        expect("node.kubernetes.io/instance-type", kind, (value) => kinds.includes(value));
       }),
     );
   },
