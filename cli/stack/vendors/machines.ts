@@ -13,6 +13,7 @@ import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
 import { authoritiesIn } from "../cluster/fromState";
 import { decoded } from "../cluster/openAdministrator";
 import type { StackContext } from "../context";
+import { insideLabVariable } from "../selectStack";
 import { outputsOf, type Resource, resourceNameOf } from "../state/resources";
 
 /* Existing machines have no vendor. Each answers for itself, also when the state has only the cluster's keys. */
@@ -79,7 +80,8 @@ export class Machines {
   ): Promise<boolean> {
     const [hardware, credentials] = [await this.read(address), await this.#credentials()];
     if (!hasMac(hardware, mac) || !hardware.isNode || credentials === undefined) return false;
-    await prepare({ tools: ["talosctl"] });
+    // A lab has its tools, and its own `pulumi` must stay first on PATH.
+    if (process.env[insideLabVariable] === undefined) await prepare({ tools: ["talosctl"] });
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
     try {
       const file = path.join(directory, "talosconfig");
