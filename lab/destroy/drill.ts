@@ -4,6 +4,7 @@ import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { parseDocument } from "yaml";
 import { decrypt } from "../../cli/backups/state/encryption";
+import { isOwnMachine } from "../../config/planning/topology";
 import { run } from "../../config/processes";
 import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
@@ -137,13 +138,16 @@ async function runExample(
 
   await context.step("it is killed after the first machine", async () => {
     const args = ["--confirm", clusterName, "--verbose"];
-    const end = await destroy(lab, vendors, args, /:(Server|VmLegacy) \S+ deleted/);
+    // Existing machines are reset before the protections are removed.
+    const hasVendor = !cluster.nodes.every(isOwnMachine);
+    const killAt = hasVendor ? /:(Server|VmLegacy) \S+ deleted/ : /removing the protections/;
+    const end = await destroy(lab, vendors, args, killAt);
     context.check("it was killed", end.code === 137 || end, true);
     await context.eventually("engines", [], () => enginesOf(lab.directory));
     context.check(
       "more than the foreign objects are left",
       leftovers(lab.world).length > staying.length,
-      true,
+      hasVendor,
     );
   });
 
@@ -199,7 +203,7 @@ async function runExample(
       [],
     );
     const identities = resources.filter(([urn]) =>
-      /\$(random:|talos:machine\/secrets)[^$]*$/.test(urn),
+      /(?<!TalosNode)\$(random:|talos:machine\/secrets)[^$]*$/.test(urn),
     );
     const now = await resourcesOf(lab);
     context.check(

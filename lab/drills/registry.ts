@@ -9,6 +9,7 @@ import { life } from "../firstCluster/life";
 import { removeApp } from "../firstCluster/removeApp";
 import { mapDrill } from "../map/drill";
 import { newcomer } from "../newcomer/drill";
+import { machineLife } from "../ownMachine/life";
 import { packageDrill } from "../package/drill";
 import { pipelines } from "../pipelines/drill";
 import { replaceSwitches } from "../replaceNode/drill";
@@ -66,6 +67,7 @@ export const drills: readonly Drill[] = [
   mapDrill,
   ...replacements,
   replaceSwitches,
+  machineLife,
   interrupted,
   identity,
   faults,

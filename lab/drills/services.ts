@@ -35,11 +35,16 @@ const services = {
 };
 
 /** A drill that is a program with namespaces of its own. @param file its path in the project */
-export const programDrill = (name: string, description: string, file: string): Drill => ({
+export const programDrill = (
+  name: string,
+  description: string,
+  file: string,
+  ...args: readonly string[]
+): Drill => ({
   name,
   description,
   run: async (context) => {
-    const { code } = await run(process.execPath, program(file), {
+    const { code } = await run(process.execPath, [...program(file), ...args], {
       cwd: context.stage.options.root,
       stdio: "inherit",
       signal: context.stage.signal,
@@ -64,6 +69,12 @@ export const serviceDrills: readonly Drill[] = [
     "restore-whole",
     "'hybrid restore' with real restic: every file, a vanished backup, second runs, kills and cut connections",
     "lab/restoreWhole/main.ts",
+  ),
+  programDrill(
+    "restore-machine",
+    "'hybrid restore' with real restic on an existing machine: with its disk lost, with its volumes kept, and from a VM",
+    "lab/restoreWhole/main.ts",
+    "--machine",
   ),
   programDrill(
     "git-chart",

@@ -111,12 +111,14 @@ export interface StackChoice {
   readonly sections: JsonObject;
   /** Of a proxy before the bucket. */
   readonly endpoint?: string;
+  /** The options of `hybrid init` for an existing machine. */
+  readonly machine?: readonly string[];
 }
 
 export async function initStack(
   { context, vendors, bucket }: Estate,
   owner: Owner,
-  { name = stack, shape, sections, endpoint = bucket.endpoint }: StackChoice,
+  { name = stack, shape, sections, endpoint = bucket.endpoint, machine }: StackChoice,
 ): Promise<void> {
   const args = [
     [
@@ -132,7 +134,7 @@ export async function initStack(
       `ops@${domain}`,
     ],
     ["--backup-endpoint", endpoint, "--backup-bucket", "drill"],
-    shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox],
+    machine ?? (shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox]),
   ].flat();
   const env = {
     HCLOUD_TOKEN: hetznerToken(1),

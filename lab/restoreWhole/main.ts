@@ -7,11 +7,13 @@ import { withEstate } from "../restore/estate";
 import { seed } from "./disturbances";
 import { drillsOn, missingForRestore } from "./drills";
 import { Line } from "./line";
+import { machineDrills } from "./machine";
 import { HomeNode } from "./node";
 
 /*
- * `[SEED=<n>] node start.js lab/restoreWhole/main.ts [--only <part of a name>] [--logs <directory>]`: the drill of
- * `hybrid restore` with data. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ * `[SEED=<n>] node start.js lab/restoreWhole/main.ts [--machine] [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `hybrid restore` with data, on one VM or on one existing machine.
+ * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
 runInside(
@@ -21,11 +23,12 @@ runInside(
     console.log(`SEED=${seed}`);
     const stage = await Stage.open({ root, directory: "/run/lab" });
     const context = new DrillContext(stage, (text) => process.stdout.write(text));
-    const node = await HomeNode.start(stage.lab.directory);
+    const node = await HomeNode.start(stage.lab);
     let code = 1;
     await withEstate(context, async (estate) => {
       const line = new Line(`${stage.lab.networks.homePrefix}.251`, estate.bucket.endpoint);
-      code = await runDrills(stage, drillsOn({ ...estate, node, line }));
+      const drills = process.argv.includes("--machine") ? machineDrills : drillsOn;
+      code = await runDrills(stage, drills({ ...estate, node, line }));
       keepLogs("/run");
     });
     return context.problems.length === 0 ? code : 1;

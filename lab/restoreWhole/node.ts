@@ -1,22 +1,51 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { namespaceOf } from "../../cli/stack/cluster/objects";
 import { repositoryUrl } from "../../config/backups/server";
 import { type JsonObject, numberAt, objectAt, textAt } from "../../config/json";
+import { machineOfNode, volumesLabel } from "../../simulation/own/disks";
+import { labelled } from "../../simulation/own/machines";
+import type { Store } from "../../simulation/store";
 import { run } from "../daemons/command";
 import { localHosts, podDirectory } from "../daemons/container";
 import { ApiClient } from "../kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../kubernetes/apiObject";
 import { runControllers } from "../kubernetes/controllers";
+import { machineDirectoryOf } from "../kubernetes/volumes";
 import { WatchedClient } from "../kubernetes/watchedClient";
+import type { Lab } from "../lab";
 import { isRealPod, realPodsFile } from "../nodes/realPods";
 import { readStatus } from "../supervisor/status";
 import { realPods, serveLogs } from "../volumes/kubelet";
 
 const disks = `${podDirectory}/disks`;
 
-/** The directory of a claim's PersistentVolume. A new one is as ext4 leaves it. */
-async function diskOf(client: ApiClient, namespace: string, name: string): Promise<string> {
+/** The directory of a volume on an existing machine. It lasts as long as its partition. */
+function directoryOn(world: Store, node: string, name: string): string {
+  const own = machineOfNode(world, node);
+  const { uuid = "", directories = [] } = (own && labelled(own, volumesLabel)) ?? {};
+  if (!directories.includes(name)) throw new Error(`${node}: has no directory ${name}`);
+  const directory = `${podDirectory}/partitions/${uuid}/${name}`;
+  // As the provisioner creates it.
+  if (mkdirSync(directory, { recursive: true }) !== undefined) chmodSync(directory, 0o777);
+  return directory;
+}
+
+/** The directory of a claim's PersistentVolume. A new disk is as ext4 leaves it. */
+async function diskOf(
+  world: Store,
+  client: ApiClient,
+  namespace: string,
+  name: string,
+): Promise<string> {
   const claim = await client.get({
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -25,6 +54,10 @@ async function diskOf(client: ApiClient, namespace: string, name: string): Promi
   });
   const volume = textAt(claim, "spec", "volumeName");
   if (volume === "") throw new Error(`${namespace}/${name}: has no volume`);
+  const own = machineDirectoryOf(
+    await client.get({ apiVersion: "v1", kind: "PersistentVolume", name: volume }),
+  );
+  if (own) return directoryOn(world, own.node, own.name);
   mkdirSync(`${disks}/${volume}`, { recursive: true, mode: 0o755 });
   mkdirSync(`${disks}/${volume}/lost+found`, { recursive: true, mode: 0o700 });
   return `${disks}/${volume}`;
@@ -52,7 +85,7 @@ async function objectsIn(client: ApiClient, namespace: string): Promise<readonly
   return [...secrets, ...(await client.list("v1", "ConfigMap", { namespace }))];
 }
 
-/** Runs the real pods of each cluster that a lab has in its life, at home. The disks are lost with their cluster. */
+/** Runs the real pods of each cluster that a lab has in its life, at home. The disks of VMs are lost with their cluster. */
 export class HomeNode {
   /** The pods whose log a client has read. */
   public readonly readLogs = new Set<string>();
@@ -60,11 +93,11 @@ export class HomeNode {
   public onStart: (pod: ApiObject) => Promise<void> = () => Promise.resolve();
   #cluster: { readonly client: WatchedClient; readonly power: AbortController } | undefined;
 
-  private constructor(private readonly directory: string) {}
+  private constructor(private readonly lab: Lab) {}
 
   /** Must precede the first cluster, within the namespaces of `runInside`. */
-  public static async start(directory: string): Promise<HomeNode> {
-    const node = new HomeNode(directory);
+  public static async start(lab: Lab): Promise<HomeNode> {
+    const [node, { directory }] = [new HomeNode(lab), lab];
     mkdirSync(directory, { recursive: true });
     writeFileSync(realPodsFile(directory), "");
     const server = new URL(repositoryUrl("", "home").replace("rest:", "")).hostname;
@@ -92,12 +125,12 @@ export class HomeNode {
   /** @throws Error if the claim has no volume */
   public async disk(namespace: string, claim: string): Promise<string> {
     if (this.#cluster === undefined) throw new Error("the lab has no cluster");
-    return diskOf(this.#cluster.client, namespace, claim);
+    return diskOf(this.lab.world, this.#cluster.client, namespace, claim);
   }
 
   async #followClusters(): Promise<void> {
     for (;;) {
-      const { phase, adminKubeconfig = "" } = readStatus(this.directory) ?? {};
+      const { phase, adminKubeconfig = "" } = readStatus(this.lab.directory) ?? {};
       if (phase === "ready" && !this.#cluster && existsSync(adminKubeconfig))
         this.#join(readFileSync(adminKubeconfig, "utf8"));
       if (phase !== "ready" && this.#cluster) {

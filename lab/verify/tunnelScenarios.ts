@@ -136,9 +136,12 @@ export const tunnelMetrics = scenario(
       site: "home",
       nodePort,
     } as const;
-    const exporters = exportersOf(scraper, parseSettings(stackFile({ "hybrid:nodes": nodes })));
+    const settings = parseSettings(stackFile({ "hybrid:nodes": nodes }));
+    const exporters = exportersOf(scraper, settings);
     await stage.apply(
-      exporters.filter(({ name }) => name === "node-exporter").flatMap(objectsOf) as JsonObject[],
+      exporters
+        .filter(({ name }) => name === "node-exporter")
+        .flatMap((one) => objectsOf(one, settings)) as JsonObject[],
     );
     const series = async (): Promise<readonly string[]> => {
       const ofNodes = stage.nodes.map(async ({ name, address }) => {

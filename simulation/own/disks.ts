@@ -142,6 +142,12 @@ export function wipeDevices(store: Store, own: OwnMachine, devices: readonly str
   putOwnMachine(store, next);
 }
 
+/** The existing machine that is configured as a node. */
+export const machineOfNode = (store: Store, node: string): OwnMachine | undefined =>
+  allOwnMachines(store).find(
+    (own) => recordsOf(store).machines.get(ownMachineId(own))?.running.hostname === node,
+  );
+
 /** Changes the directories of the volumes on the machine of a node. */
 export function changeDirectories(
   store: Store,
@@ -149,7 +155,7 @@ export function changeDirectories(
   change: (names: readonly string[]) => readonly string[],
 ): void {
   store.transaction(() => {
-    const own = allOwnMachines(store).find(({ name }) => name === node);
+    const own = machineOfNode(store, node);
     const volumes = own && labelled(own, volumesLabel);
     if (own === undefined || volumes === undefined)
       throw new Error(`${node}: has no partition ${volumesLabel}`);

@@ -15,6 +15,16 @@ describeDrill(
       },
       timeoutMilliseconds,
     );
+    it(
+      "passes on an existing machine",
+      async () => {
+        const { outcomes } = await reportOf("restoreWhole", "--machine");
+        expect(outcomes).toEqual(
+          ["one machine", "from a VM"].map((name) => ({ name, problems: [] })),
+        );
+      },
+      timeoutMilliseconds,
+    );
   },
   {},
   [...missingForRestore()],

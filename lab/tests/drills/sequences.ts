@@ -34,6 +34,7 @@ export const sequences = {
   restoreNode: ["restore-node"],
   restoreEntry: ["restore-entry"],
   restoreMove: ["restore-move"],
+  machineLife: ["machine-life"],
   map: ["map"],
   updates: ["updates"],
   appUpdate: ["app-update"],
