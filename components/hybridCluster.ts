@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { hasVendor } from "../config/planning/topology";
 import type { Role, Settings, Site } from "../config/schema";
 import type { HeldVersions } from "../config/upgradeRun";
 import { clusterAccess } from "./clusterAccess";
@@ -119,6 +120,7 @@ export class HybridCluster extends pulumi.ComponentResource {
         gatewayApiChart,
         placement,
         gateway: settings.gateway,
+        hasOwnMachines: hasVendor(settings, "nobody"),
         overrides: settings.helmValues["cilium"],
         featureValues: featureCiliumValues(settings),
         // Cilium runs on all nodes, so its update must not coincide with a restart of a node.

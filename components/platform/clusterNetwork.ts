@@ -4,7 +4,6 @@ import { gatewayApi } from "../../catalog/gatewayApi";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { clusterwidePolicy } from "../../config/kubernetes/ciliumPolicy";
-import { hasVendor } from "../../config/planning/topology";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import type { ClusterPlacement } from "../../config/planning/placement";
@@ -31,6 +30,8 @@ export interface ClusterNetworkArgs extends Dependencies {
   readonly placement?: ClusterPlacement;
   /** How clients reach the Gateway. Default: directly, at the addresses of the nodes. */
   readonly gateway?: Pick<Settings["gateway"], "address" | "proxy">;
+  /** Whether a node is an existing machine, whose links have other names than that of a VM. */
+  readonly hasOwnMachines?: boolean;
   /** Values of Cilium that features add. */
   readonly featureValues?: ChartValues;
   /** Values of Cilium in the stack file, which a transformation applies. */
@@ -86,7 +87,7 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     const addressObjects =
       address === undefined
         ? []
-        : Object.entries(gatewayAddressObjects(address, hasVendor(settings, "nobody")));
+        : Object.entries(gatewayAddressObjects(address, args.hasOwnMachines));
     for (const [noun, object] of addressObjects) {
       new k8s.apiextensions.CustomResource(`${name}-${noun}`, object, {
         parent: this,

@@ -76,7 +76,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     outputs: { url: url ?? endpointVariables.AWS_ENDPOINT_URL_S3 },
     summary: [
       `${sizeGiB} GiB on one volume${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
-      ...(hasBackups && stagingClaimOf({ site, sizeGiB }) !== undefined
+      ...(hasBackups && stagingClaimOf({ sizeGiB }) !== undefined
         ? [`Their backup needs a second volume of ${sizeGiB} GiB (docs/buckets.md#backups)`]
         : []),
       ...(url === undefined && quotas.some(({ gitlab }) => gitlab)

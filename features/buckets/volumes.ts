@@ -37,7 +37,7 @@ export const claimOf = (name: string, { storageClass, sizeGiB }: Volume): Planne
 export const nodeStagingGiB = 20;
 
 /** The claim that holds that copy for a larger volume. It is empty between the backups. */
-export const stagingClaimOf = ({ sizeGiB }: Volume): string | undefined =>
+export const stagingClaimOf = ({ sizeGiB }: Pick<Volume, "sizeGiB">): string | undefined =>
   sizeGiB > nodeStagingGiB ? "backup-staging" : undefined;
 
 export function stagingObjects(volume: Volume): readonly PlannedObject[] {

@@ -55,18 +55,14 @@ export async function planMachine(
   };
 }
 
-/** @returns whether the node was still running */
+/** Does nothing if the node no longer runs. */
 export async function resetMachine(
   context: NodeContext,
   nodeName: string,
   isGraceful: boolean,
-): Promise<boolean> {
+): Promise<void> {
   const old = bothOf(context, nodeName)?.old;
-  return (
-    old !== undefined &&
-    old.address !== "" &&
-    new Machines(context, context.resources).reset(context, old, isGraceful)
-  );
+  if (old?.address) await new Machines(context, context.resources).reset(context, old, isGraceful);
 }
 
 export async function awaitMaintenance(context: NodeContext, nodeName: string): Promise<void> {

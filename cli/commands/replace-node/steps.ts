@@ -71,7 +71,7 @@ async function deleteVolumes(
 
 /** Talos stays installed, so the server or VM still boots if its deletion fails. */
 async function reset(context: NodeContext, node: DeployedNode, isGraceful: boolean): Promise<void> {
-  if (isOwnMachine(node)) return void (await resetMachine(context, node.name, isGraceful));
+  if (isOwnMachine(node)) return resetMachine(context, node.name, isGraceful);
   const wipe = ["STATE", "EPHEMERAL"].map((label) => `--system-labels-to-wipe=${label}`);
   const options = [`--graceful=${String(isGraceful)}`, "--reboot=false", "--wait=false"];
   await talosctl(context, node, ["reset", ...options, ...wipe]);

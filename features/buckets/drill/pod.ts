@@ -18,6 +18,7 @@ export const key = "drill".repeat(8);
 const containers = serverObjects({
   site: "home",
   sizeGiB: 2,
+  storageClass: "proxmox",
   memoryMiB: 192,
   buckets: ["app-wiki"],
   quotas: [{ prefix: "alice", sizeGiB: 1 }],

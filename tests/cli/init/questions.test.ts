@@ -55,6 +55,7 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
   const secrets = await askCluster(interview, document, stack, {
     hetzner: hetznerAt(world().hetzner),
     proxmox: fakeContext().proxmox,
+    readHardware: fakeContext().readHardware,
   });
   const { directory } = world();
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);

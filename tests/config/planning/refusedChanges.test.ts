@@ -58,7 +58,10 @@ const newVps = { name: "new", site: "vps", role: "controlplane", serverType: "cp
 
 /** A refused change for each rule. `before` changes what the state says. */
 const examples: Readonly<
-  Record<Exclude<RefusedKey, `apps${string}`>, { edits: Edits; before?: Edits }>
+  Record<
+    Exclude<RefusedKey, `apps${string}` | `nodes[].machine${string}`>,
+    { edits: Edits; before?: Edits }
+  >
 > = {
   "cluster.name": { edits: { "cluster.name": "other" } },
   "cluster.core": { edits: { "nodes[0]": newVps, "nodes[1]": { ...newVps, name: "other" } } },

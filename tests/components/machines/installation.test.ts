@@ -1,0 +1,134 @@
+import { eraseCode, type Hardware } from "../../../components/machines/own/hardware";
+import {
+  afterReset,
+  planInstallation,
+  resetLabels,
+} from "../../../components/machines/own/installation";
+import type { MachineNode } from "../../../config/planning/topology";
+import {
+  content,
+  disk,
+  hardware,
+  installed,
+  machineNode,
+  photos,
+  systemDisk,
+} from "../../support/hardware";
+
+const node = machineNode();
+const second = { wwid: "naa.2", sizeGiB: 931 };
+
+describe("the installation on an existing machine", () => {
+  it("erases nothing but an empty disk without a consent, whatever the other disks have", () => {
+    const disks = [disk("naa.2", 931, photos), systemDisk()];
+    expect(planInstallation(node, hardware({ disks }))).toEqual({
+      refusals: [],
+      erased: [],
+      wiped: [],
+      keepsVolumes: false,
+    });
+  });
+
+  it.each<[string, MachineNode, Partial<Hardware>, RegExp]>([
+    ["another machine", machineNode({ mac: "02:00:00:00:00:09" }), {}, /another machine answers/],
+    [
+      "a link without a carrier",
+      machineNode({ mac: "02:00:00:00:00:02" }),
+      {},
+      /enp2s0 has no carrier/,
+    ],
+    ["no matching disk", node, { disks: [disk("naa.2", 476)] }, /one disk .* got 0/],
+    ["two matching disks", node, { disks: [systemDisk(), systemDisk()] }, /one disk .* got 2/],
+    [
+      "another size",
+      node,
+      { disks: [{ ...systemDisk(), bytes: 2 ** 40 }] },
+      /has 1024 GiB, got 476/,
+    ],
+    [
+      "data without a consent",
+      node,
+      { disks: [systemDisk(photos)] },
+      /is missing.*'Photos' 900 GiB/,
+    ],
+    [
+      "data on the second disk",
+      machineNode({ dataDisk: second }),
+      { disks: [systemDisk(), disk("naa.2", 931, photos)] },
+      /is missing.*Photos/,
+    ],
+    [
+      "Talos on another disk",
+      node,
+      { disks: [systemDisk(), disk("stick", 8, ...installed)] },
+      /another disk.*META/,
+    ],
+    [
+      "volumes on another disk",
+      node,
+      { disks: [systemDisk(), disk("naa.2", 931, content("u-volumes"))] },
+      /another disk.*u-volumes/,
+    ],
+    [
+      "volumes of another size",
+      node,
+      { disks: [systemDisk(...installed, content("u-volumes", 100))] },
+      /has 100 GiB, got 350/,
+    ],
+    [
+      "the etcd data of a former node",
+      node,
+      { disks: [systemDisk(...installed, content("EPHEMERAL"))] },
+      /is missing.*EPHEMERAL/,
+    ],
+    [
+      "encryption without a UUID",
+      { ...node, diskEncryption: true },
+      { uuid: "" },
+      /many mainboards/,
+    ],
+    [
+      "encryption with a shared UUID",
+      { ...node, diskEncryption: true },
+      { uuid: "03000200-0400-0500-0006-000700080009" },
+      /many mainboards/,
+    ],
+    ["ARM", node, { architecture: "arm64" }, /only for x86-64/],
+    ["Secure Boot", node, { hasSecureBoot: true }, /Sidero's keys/],
+  ])("refuses %s, and wipes nothing", (_, own, found, cause) => {
+    const { refusals, wiped } = planInstallation(own, hardware(found));
+    expect(refusals.map((one) => one.cause)).toEqual([expect.stringMatching(cause)]);
+    expect(wiped).toEqual([]);
+  });
+
+  it("binds a consent to the disk and its contents", () => {
+    const full = disk("naa.2", 931, photos);
+    const agreed = machineNode({ dataDisk: { ...second, erase: eraseCode(full) } });
+    const planWith = (...contents: (typeof photos)[]) =>
+      planInstallation(
+        agreed,
+        hardware({ disks: [systemDisk(), disk("naa.2", 931, ...contents)] }),
+      );
+    expect(planWith(photos).wiped).toEqual([full.device]);
+    expect(planWith({ ...photos, identity: "formatted again" }).refusals[0]?.cause).toMatch(
+      /consent for other contents/,
+    );
+    expect(eraseCode({ ...full, wwid: "naa.3" })).not.toBe(eraseCode(full));
+    expect(eraseCode({ ...full, device: "sdc" })).toBe(eraseCode(full));
+  });
+
+  it("keeps the volumes over a reset, and needs no consent afterwards", () => {
+    const own = ["STATE", "EPHEMERAL", "u-local-path"];
+    const disks = [
+      systemDisk(...installed, ...own.map((label) => content(label)), content("u-volumes", 350)),
+    ];
+    const running = hardware({ isNode: true, disks });
+    expect(resetLabels(running)).toEqual(own);
+    expect(planInstallation(node, afterReset(running))).toEqual({
+      refusals: [],
+      erased: [],
+      wiped: [],
+      keepsVolumes: true,
+    });
+  });
+});
