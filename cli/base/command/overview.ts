@@ -50,7 +50,7 @@ export function overview(names: readonly string[]): string {
   });
   return [
     "Usage: hybrid <command> [options]",
-    "Runs one Talos Kubernetes cluster on Hetzner, on Proxmox, or on both.",
+    "Runs one Talos Kubernetes cluster on Hetzner, at home, or on both.",
     "",
     "Every day",
     table(everyday),
