@@ -1,15 +1,20 @@
-import path from "node:path";
 import { listEtcdMembers } from "../../components/gate/etcdMembers";
 import { hasEtcdData, machineStage } from "../../components/gate/machineState";
 import { localPathDirectory, localPathVolumes } from "../../components/talos/volumes";
 import { textAt } from "../../config/json";
-import { ephemeralMiB } from "../../config/planning/systemDisk";
-import { run, seconds } from "../daemons/command";
+import { ephemeralMiB, systemDiskGiB } from "../../config/planning/systemDisk";
 import type { Needs } from "../daemons/prerequisites";
-import { readyTimeoutSeconds } from "../daemons/timeouts";
-import type { Drill, DrillContext, Interruptible } from "../drills/drill";
+import type { Drill, Interruptible } from "../drills/drill";
 import { etcdRestore, talosRestore } from "../runbooks/services";
-import { network, tapDevice } from "./lan";
+import {
+  checkIsolation,
+  type Context,
+  eventually,
+  nodesDirectory,
+  type Volume,
+  volumeOf,
+} from "./checks";
+import { machineDrills } from "./machine";
 import { TalosNode } from "./node";
 import { Vm } from "./vm";
 
@@ -18,6 +23,7 @@ export const talosNeeds = {
     "qemu-system-x86_64": "qemu-system-x86",
     sfdisk: "fdisk",
     genisoimage: "genisoimage",
+    "mkfs.ext4": "e2fsprogs",
     nft: "nftables",
     dnsmasq: "dnsmasq-base",
   },
@@ -25,28 +31,7 @@ export const talosNeeds = {
   devices: ["/dev/net/tun"],
 } as const satisfies Needs;
 
-export const nodesDirectory = "/run/nodes";
-
-type Context = DrillContext<Interruptible>;
-
-/** `partition` and `filesystem` are UUIDs. */
-interface Volume {
-  readonly partition: string;
-  readonly filesystem: string;
-  readonly sizeMiB: number;
-  readonly encryption: string;
-}
-
 type Volumes = Readonly<Record<"state" | "ephemeral" | "localPath", Volume>>;
-
-/** Asks seldom, because each TLS handshake slows the emulated node down. */
-const eventually = (
-  context: Context,
-  what: string,
-  expected: unknown,
-  look: () => Promise<unknown>,
-): Promise<void> =>
-  context.eventually(what, expected, () => seconds(3).then(look), readyTimeoutSeconds);
 
 /** Waits for a result of the gate's client: its kind, or the members. */
 const expectEtcd = (context: Context, node: TalosNode, expected: string): Promise<void> =>
@@ -85,22 +70,7 @@ async function volumesOf(context: Context, node: TalosNode): Promise<Volumes> {
   await eventually(context, `${localPathDirectory} is mounted`, localPathDirectory, async () =>
     textAt(await node.get("mountstatus", "u-local-path"), "target"),
   );
-  const volume = async (id: string): Promise<Volume> => {
-    const status = await node.get("volumestatus", id);
-    const content = await node.get(
-      "discoveredvolume",
-      path.basename(textAt(status, "mountLocation")),
-    );
-    const sizeMiB = Number(status["size"]) / 2 ** 20;
-    const encryption = textAt(status, "encryptionProvider") || "none";
-    context.measure(id, `${(sizeMiB / 1_024).toFixed(2)} GiB, encryption: ${encryption}`);
-    return {
-      partition: textAt(status, "partitionUUID"),
-      filesystem: textAt(content, "uuid"),
-      sizeMiB,
-      encryption,
-    };
-  };
+  const volume = (id: string): Promise<Volume> => volumeOf(context, node, id);
   return {
     state: await volume("STATE"),
     ephemeral: await volume("EPHEMERAL"),
@@ -109,11 +79,11 @@ async function volumesOf(context: Context, node: TalosNode): Promise<Volumes> {
 }
 
 function checkSizes(context: Context, { settings }: TalosNode, volumes: Volumes): void {
-  const { systemDiskGiB, localPathGiB } = settings;
+  const { localPathGiB } = settings;
   context.check(
     "MiB of EPHEMERAL",
     volumes.ephemeral.sizeMiB,
-    ephemeralMiB(systemDiskGiB, localPathGiB),
+    ephemeralMiB(systemDiskGiB(settings), localPathGiB),
   );
   context.check("MiB of local-path", volumes.localPath.sizeMiB, localPathGiB * 1_024);
 }
@@ -156,25 +126,17 @@ const scenario = (
   name,
   description,
   run: async (context) => {
-    const routes = await run("ip", ["route"]);
-    context.check("the LAN is the only route", routes.match(/^\S+ \S+ \S+/gm), [
-      `${network}.0/24 dev ${tapDevice}`,
-    ]);
+    await checkIsolation(context);
     const node = await TalosNode.create(`${nodesDirectory}/${name}`, edit);
-    const vm = new Vm(node.directory, node.settings);
-    try {
+    const vm = new Vm(node.directory);
+    await vm.during(async () => {
       await context.step("boot into maintenance mode", async () => {
         await expectEtcd(context, node, "unreachable");
-        await vm.boot();
+        await vm.boot(node.settings);
         await expectEtcd(context, node, "foreign machine");
       });
       await work(context, node);
-    } catch (error) {
-      console.log(vm.console().split("\n").slice(-40).join("\n"));
-      throw error;
-    } finally {
-      await vm.powerOff();
-    }
+    });
   },
 });
 
@@ -240,4 +202,5 @@ export const drills: readonly Drill<Interruptible>[] = [
     encrypted,
     (text) => text.replace(/( +)localPathGiB: \d+/, "$1localPathGiB: 36\n$1diskEncryption: true"),
   ),
+  ...machineDrills,
 ];

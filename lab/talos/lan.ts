@@ -6,6 +6,7 @@ import { root } from "../../config/root";
 import { run } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";
 import { type Image, newImage } from "../registry/image";
+import { installerImage } from "./installer";
 import { serveRegistry } from "./registry";
 
 /** What `tools/talos-node` builds. */
@@ -14,6 +15,9 @@ export const builtFile = (name: string): string => path.join(root, ".tools", "ta
 export const network = "10.53.0";
 export const routerAddress = `${network}.1`;
 export const tapDevice = "lan";
+
+/** The only lease of the router. */
+export const lease = { mac: "02:00:00:00:53:01", address: `${network}.10` } as const;
 
 /** The node pulls every image from the drill. */
 export const mirrorDocument = {
@@ -77,8 +81,14 @@ export async function openLan(): Promise<void> {
     ),
     "--local=/#/",
     `--address=/#/${routerAddress}`,
+    "--leasefile-ro",
+    `--dhcp-range=${network}.0,static`,
+    `--dhcp-host=${lease.mac},${lease.address}`,
   ]);
   await serveTime();
   const image = await serviceImage();
-  await serveRegistry(routerAddress, () => image);
+  const installer = await installerImage(builtFile("busybox"));
+  await serveRegistry(routerAddress, (repository) =>
+    repository.startsWith("metal-installer/") ? installer : image,
+  );
 }

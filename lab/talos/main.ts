@@ -1,7 +1,8 @@
 import { runInside } from "../daemons/inside";
 import { missingPrerequisites } from "../daemons/prerequisites";
 import { keepLogs, runDrills } from "../daemons/run";
-import { drills, nodesDirectory, talosNeeds } from "./drills";
+import { nodesDirectory } from "./checks";
+import { drills, talosNeeds } from "./drills";
 import { openLan } from "./lan";
 
 /*

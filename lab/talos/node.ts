@@ -24,7 +24,7 @@ import { mirrorDocument, network } from "./lan";
 
 const daySeconds = 86_400;
 
-/** The node of the example `one-vm`, as its owner and the program reach it. */
+/** The first node of a stack file, by default the example `one-vm`, as its owner and the program reach it. */
 export class TalosNode {
   public readonly settings: HomeNodeSettings;
 
@@ -34,6 +34,8 @@ export class TalosNode {
     private readonly secrets: string,
     /** The credentials of the gate. */
     public readonly reader: ClientCredentials,
+    /** The credentials of the machine config's hooks. */
+    public readonly administrator: ClientCredentials,
   ) {
     this.settings = stack.nodes[0] as HomeNodeSettings;
   }
@@ -52,14 +54,21 @@ export class TalosNode {
       key: textAt(certs, name, "key"),
     });
     const authorities = { os: pair("os"), k8s: pair("k8s") };
-    const reader = await clientCertificate(
-      authorityOf("talos", authorities),
-      "O=os:reader,CN=hybrid-gate",
-      validFor(daySeconds),
-    );
-    const node = new TalosNode(directory, stack, secrets, reader);
-    const nodes = [node.settings.address];
+    const client = (role: string): Promise<ClientCredentials> =>
+      clientCertificate(
+        authorityOf("talos", authorities),
+        `O=os:${role},CN=hybrid-gate`,
+        validFor(daySeconds),
+      );
     const administrator = await administratorCredentials("talos", authorities, new Date());
+    const node = new TalosNode(
+      directory,
+      stack,
+      secrets,
+      await client("reader"),
+      await client("admin"),
+    );
+    const nodes = [node.settings.address];
     mkdirSync(directory, { recursive: true });
     writeFileSync(
       `${directory}/talosconfig`,
