@@ -10,6 +10,7 @@ import { runHybrid } from "../support/runHybrid";
 let directory = "";
 beforeEach(() => {
   directory = mkdtempSync(path.join(tmpdir(), "node-add-"));
+  writeFileSync(path.join(directory, "package.json"), "{}");
   writeFileSync(path.join(directory, "Pulumi.yaml"), "name: hybrid\nruntime: nodejs\n");
 });
 afterEach(() => {
@@ -25,7 +26,7 @@ async function add(
   const file = path.join(directory, "Pulumi.main.yaml");
   writeFileSync(file, text);
   const machines = { [address]: hardware(own, address) };
-  const result = await runHybrid(["node", "add", address, "--yes", ...options], {
+  const result = await runHybrid(["node", "add", address, "--stack", "main", "--yes", ...options], {
     directory,
     hardware: machines,
   });

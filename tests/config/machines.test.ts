@@ -33,6 +33,7 @@ const wiki = {
   name: "wiki",
   image: "ghcr.io/me/wiki:1.0.0",
   port: 8_080,
+  user: 1_000,
   volumes: { "/data": 10 },
 };
 

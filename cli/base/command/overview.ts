@@ -11,7 +11,7 @@ const everyday = [
 
 /** The other commands by their first word. One that is not named here belongs to a feature. */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: ["init", "preview", "lab", "import", "map", "secret"],
+  Start: ["init", "preview", "lab", "import", "map", "node", "secret"],
   Applications: ["app", "outdated"],
   Backups: ["backup", "restore", "sheet", "state"],
   Cluster: [

@@ -20,6 +20,7 @@ export const unmirrored: Readonly<Record<string, readonly string[]>> = {
     "node-addresses-are-pinned",
     "etcd-tolerates-the-distance",
     "disks-are-named-lastingly",
+    "machines-select-their-disk",
     "mirrors-fall-back-to-upstream",
     "kube-span-is-enabled",
     "kube-span-endpoints-are-filtered",

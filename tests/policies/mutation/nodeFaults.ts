@@ -88,6 +88,9 @@ export const nodeFaults: Readonly<Record<string, Mutation>> = {
       "disk.dev_path == '/dev/sdb'",
     ),
   ),
+  "machines-select-their-disk": patch(
+    "machine: { nodeLabels: { node.kubernetes.io/instance-type: machine } }",
+  ),
   "node-leftovers-are-absent": patch(
     "machine: { sysctls: { net.ipv4.ip_no_pmtu_disc: '1', net.ipv4.tcp_mtu_probing: '1' } }",
   ),

@@ -1,6 +1,7 @@
 import { disksAreNamedLastingly } from "../../../policies/rules/nodes/disksAreNamedLastingly";
 import { etcdToleratesTheDistance } from "../../../policies/rules/nodes/etcdToleratesTheDistance";
 import { hostNamesArePinned } from "../../../policies/rules/nodes/hostNamesArePinned";
+import { machinesSelectTheirDisk } from "../../../policies/rules/nodes/machinesSelectTheirDisk";
 import { mirrorsFallBackToUpstream } from "../../../policies/rules/nodes/mirrorsFallBackToUpstream";
 import { nodeAddressesArePinned } from "../../../policies/rules/nodes/nodeAddressesArePinned";
 import { nodeLeftoversAreAbsent } from "../../../policies/rules/nodes/nodeLeftoversAreAbsent";
@@ -293,5 +294,42 @@ describeRule(mirrorsFallBackToUpstream, {
       resources: [patched(unknown, mirror("ghcr.io", [harbor]))],
       findings: [ends("ghcr.io", `"${harbor}"`, "https://ghcr.io")],
     },
+  ],
+});
+
+const installing = (selector: string) =>
+  patched(
+    `machine: { nodeLabels: { node.kubernetes.io/instance-type: machine }, install: { ${selector} } }`,
+  );
+const noSelector = (actual: string): string =>
+  `node 'a': machine.install.diskSelector is ${actual}, expected a wwid or a serial, without '*'`;
+
+describeRule(machinesSelectTheirDisk, {
+  accepts: [
+    { of: "a serial number", resources: [installing("diskSelector: { serial: S1 }")] },
+    {
+      of: "a VM without a selector",
+      resources: [patched("machine: { install: { disk: /dev/sda } }")],
+    },
+  ],
+  reports: [
+    {
+      of: "no selector",
+      resources: [installing("disk: /dev/sda")],
+      findings: [noSelector("nothing")],
+    },
+    {
+      of: "a kind of disk",
+      resources: [installing("diskSelector: { type: ssd }")],
+      findings: [noSelector('{"type":"ssd"}')],
+    },
+    {
+      of: "a pattern",
+      resources: [installing("diskSelector: { wwid: 'naa.*' }")],
+      findings: [noSelector('{"wwid":"naa.*"}')],
+    },
+  ],
+  leavesUnchecked: [
+    { of: "a selector that an unknown patch may set", resources: [patched(unknown)] },
   ],
 });

@@ -1,0 +1,76 @@
+import { disksOfLiveCluster, disksOfNewCluster } from "../../../cli/commands/restore/disks";
+import type { MachineView } from "../../../cli/commands/restore/ownMachines";
+import { verdictOf } from "../../../cli/commands/restore/verdict";
+import { fatesOf, type Resource } from "../../../cli/stack/state/resources";
+import { resourceType } from "../../../config/resourceTypes";
+import { hardware, machineNode } from "../../support/hardware";
+
+const node = machineNode();
+const viewsOf = (answer: MachineView["answer"], volumes: MachineView["volumes"] = "unknown") => ({
+  machines: [{ node, answer, volumes }],
+  silence: {},
+});
+const silent = { cause: "no Talos answers", fix: "start it" };
+
+const prefix = `urn:pulumi:main::hybrid::${resourceType.hybridCluster}$${resourceType.talosNode}`;
+const component = {
+  urn: `${prefix}::home-0`,
+  type: resourceType.talosNode,
+  inputs: { site: "home", role: "controlplane" },
+};
+const machine = {
+  urn: `${prefix}$${resourceType.ownMachine}::home-0`,
+  type: resourceType.ownMachine,
+  parent: component.urn,
+  outputs: { keepers: { mac: node.machine.mac } },
+};
+const resources: readonly Resource[] = [component, machine];
+
+it.each<[string, MachineView["answer"], readonly string[], string]>([
+  ["runs", hardware({ isNode: true }), [], "exists"],
+  ["is in maintenance mode", hardware(), [], "lost"],
+  ["is silent", silent, [], "unknown"],
+  ["has another machine at its address", hardware({ links: [] }), [], "unknown"],
+  ["is named by the owner", silent, ["home-0"], "lost"],
+])("judges a machine that %s", (_, answer, named, fate) => {
+  const { nodes } = verdictOf({ resources, views: viewsOf(answer), named, responding: [] });
+  expect(nodes.map((one) => one.fate)).toEqual([fate]);
+});
+
+it("does not keep a machine as an identity of the cluster", () => {
+  expect(fatesOf(resources).inCluster).toEqual([machine]);
+});
+
+describe("a claim on a machine", () => {
+  const volumeName = "pvc-00000000-0000-4000-8000-000000000001";
+  const directory = `${volumeName}_wiki_data`;
+  const claim = {
+    metadata: { namespace: "wiki", name: "data" },
+    spec: {
+      storageClassName: "machine-volumes",
+      volumeName,
+      resources: { requests: { storage: "1Gi" } },
+    },
+  };
+
+  it("is bound to its directory if the partition has survived", () => {
+    expect(disksOfNewCluster([claim], viewsOf(hardware(), "all"))).toMatchObject({
+      lostClaims: [],
+      volumes: [{ spec: { local: { path: `/var/mnt/volumes/${directory}` } } }],
+    });
+    expect(disksOfNewCluster([claim], viewsOf(hardware(), []))).toMatchObject({
+      lostClaims: ["wiki/data"],
+      volumes: [],
+    });
+  });
+
+  it("is lost in a running cluster only if the machine lacks its directory", () => {
+    const lostWith = (volumes: MachineView["volumes"]) =>
+      disksOfLiveCluster([claim], [], viewsOf(hardware({ isNode: true }), volumes), []).lostClaims;
+    expect([lostWith([directory]), lostWith("unknown"), lostWith(["other"])]).toEqual([
+      [],
+      [],
+      ["wiki/data"],
+    ]);
+  });
+});
