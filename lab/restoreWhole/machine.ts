@@ -162,7 +162,7 @@ export const machineDrills = (shared: Ground): readonly Drill[] => [
   {
     name: "from a VM",
     description:
-      "'hybrid restore --into' moves a cluster from Proxmox to a machine, with its files",
+      "a restore into another stack moves a cluster from Proxmox to a machine, with its files",
     run: async (context) => {
       const ground = { ...shared, context };
       const { bucket, node } = ground;

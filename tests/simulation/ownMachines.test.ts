@@ -32,7 +32,8 @@ const volume = (label: string) => ({
 const installed = ["EFI", "META", "STATE", "EPHEMERAL", "u-volumes"];
 
 let store: Store;
-const own = (): OwnMachine => ownMachines(store).get(ownMachineId(place)) as OwnMachine;
+const own = (): OwnMachine =>
+  ownMachines(store).get(ownMachineId(place)) ?? emptyMachine(place, "");
 const labels = (): unknown =>
   own().disks.map(({ partitions }) => partitions.map(({ label }) => label));
 
