@@ -181,7 +181,10 @@ export const machineDrills = (shared: Ground): readonly Drill[] => [
         burnHome(ground);
         await isGone(ground);
         await initOnMachine(ground, owner, target);
-        await restore(ground, owner, ["--stack", stack, "--into", target], saved, target);
+        // The volume is a directory of the provisioner now, and no file system of its own.
+        const { "lost+found": _ofExt4, ...kept } = saved;
+        const files = { ...kept, ".": "0:1000 42777 directory" };
+        await restore(ground, owner, ["--stack", stack, "--into", target], files, target);
         context.check(
           "directories on the machine",
           labelled(onlyMachine(world), volumesLabel)?.directories?.length,
