@@ -33,7 +33,10 @@ export function topology(
 ): { readonly region: string; readonly zone: string } {
   return node.site === "vps"
     ? { region: locationOf(node, sites), zone: locationOf(node, sites) }
-    : { region: homeRegion, zone: isVm(node) ? hostOf(node, sites) : node.name };
+    : isVm(node)
+      ? { region: homeRegion, zone: hostOf(node, sites) }
+      : // A volume on a shared datastore is bound to the region of the VMs alone.
+        { region: "machines", zone: node.name };
 }
 
 /** Kubernetes labels of a node. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { day, dnsLabel, ipv4, proxmoxNode } from "./formats";
-import { machineSchema } from "./machineSchema";
+import { machineSchema } from "./planning/machineSchema";
 import { serverTypes } from "./serverTypes";
 import { spelt, texts } from "./spellings";
 

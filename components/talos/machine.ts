@@ -1,4 +1,4 @@
-import { diskSelector } from "../../config/machineSchema";
+import { diskSelector } from "../../config/planning/machineSchema";
 import { isOwnMachine, isVm, type Vendor, vendorOf } from "../../config/planning/topology";
 import type { NodeSettings, Settings } from "../../config/schema";
 import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";

@@ -1,4 +1,4 @@
-import { diskSelector } from "../../config/machineSchema";
+import { diskSelector } from "../../config/planning/machineSchema";
 import { nodeEncryption } from "../../config/planning/diskEncryption";
 import { ephemeralMiB, systemDiskGiB } from "../../config/planning/systemDisk";
 import { isOwnMachine } from "../../config/planning/topology";

@@ -1,5 +1,5 @@
 import { editFix, placeholder, removalFix, settingFix } from "../fix";
-import { diskName } from "../machineSchema";
+import { diskName } from "../planning/machineSchema";
 import { systemGiB } from "../planning/systemDisk";
 import { topologyOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";

@@ -10,7 +10,7 @@ import {
   textAt,
   valueAt,
 } from "../json";
-import { diskName, type MachineSettings } from "../machineSchema";
+import { diskName, type MachineSettings } from "./machineSchema";
 import { gpuLabelKey } from "../nodeLabels";
 import { resourceType } from "../resourceTypes";
 import type { Role } from "../schema";

@@ -1,5 +1,7 @@
-import type { NodeSettings, Site } from "../schema";
+import { appsIn } from "../apps/resolved";
+import type { NodeSettings, Settings, Site } from "../schema";
 import {
+  hasVendor,
   isUntainted,
   majorityOf,
   type Topology,
@@ -7,7 +9,6 @@ import {
   topologyOf,
   type TopologySettings,
 } from "./topology";
-import { machineOfApp } from "./volumeClasses";
 
 /** Nodes and connections that have failed. */
 export interface Failure {
@@ -93,11 +94,11 @@ function largestGroup(
 
 /** The applications whose volumes are on the disks of these machines. */
 const appsOnMachines = (settings: ImpactSettings, names: readonly string[]): readonly string[] =>
-  (settings.apps ?? []).flatMap((app) => {
-    const { name = "", site = "home", node, volumes = {} } = app ?? {};
-    const machine = Object.keys(volumes).length > 0 && machineOfApp(settings, { site, node });
-    return machine && names.includes(machine) ? name : [];
-  });
+  hasVendor(settings, "nobody") && settings.apps !== undefined
+    ? appsIn(settings as Settings).flatMap(({ name, volumesOn = "" }) =>
+        names.includes(volumesOn) ? name : [],
+      )
+    : [];
 
 /** Calculates which parts of the cluster still run after a failure. */
 export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
@@ -162,7 +163,7 @@ export function describeImpact(stack: Stack, impact: FailureImpact): string {
     ...(homeEntry.length > 0 ? [`LAN ingress ${servedOn(homeIngressOn)}`] : []),
     ...(hasMembers ? [members] : []),
     ...(hasPodsAt("home") ? [`home pods ${impact.homePods}`] : []),
-    ...(impact.boundApps ? [`${impact.boundApps.join(", ")} DOWN with their volumes`] : []),
+    ...(impact.boundApps ? [`DOWN with the volumes on it: ${impact.boundApps.join(", ")}`] : []),
     // At the core site, they share the state of the cluster.
     ...(core === "home" && hasPodsAt("vps") ? [`VPS pods ${impact.vpsPods}`] : []),
   ].join("; ");

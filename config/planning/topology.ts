@@ -1,4 +1,4 @@
-import type { MachineSettings } from "../machineSchema";
+import type { MachineSettings } from "./machineSchema";
 import type { HomeNodeSettings, NodeSettings, Role, Site } from "../schema";
 
 /*
@@ -48,21 +48,12 @@ export const hasAccountAt = (settings: Pick<TopologySettings, "nodes">, site: Si
 
 type Maybe<Keys> = { readonly [Key in keyof Keys]?: Keys[Key] | undefined };
 
-interface TopologyApp {
-  name: string;
-  access: string;
-  hostname: unknown;
-  site: Site;
-  node: string;
-  volumes: object;
-}
-
 export type TopologySettings<Node extends TopologyNode = TopologyNode> = Maybe<{
   nodes: readonly (Node | undefined)[];
   cluster: Maybe<{ name: string; core: Site }>;
   sites: Maybe<{ home: Maybe<{ proxmox: Maybe<{ node: string; ha: boolean }> }> }>;
   gateway: Maybe<{ hostnames: unknown; address: string }>;
-  apps: readonly (Maybe<TopologyApp> | undefined)[];
+  apps: readonly (Maybe<{ name: string; access: string; hostname: unknown }> | undefined)[];
 }>;
 
 /** Where traffic from clients enters the cluster. */

@@ -18,7 +18,7 @@ import {
 } from "../../components/machines/own/installation";
 import { awaitInstallation, prepareMachine } from "../../components/machines/own/ownMachine";
 import { textAt } from "../../config/json";
-import type { MachineSettings } from "../../config/machineSchema";
+import type { MachineSettings } from "../../config/planning/machineSchema";
 import { messageOf } from "../../config/messageOf";
 import { ephemeralMiB, systemDiskGiB } from "../../config/planning/systemDisk";
 import type { MachineNode } from "../../config/planning/topology";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { type DiskSettings, diskSelector } from "../../config/machineSchema";
+import { type DiskSettings, diskSelector } from "../../config/planning/machineSchema";
 import { isOwnMachine } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import type { MachineVendor } from "../machine";

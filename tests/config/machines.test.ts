@@ -115,9 +115,15 @@ describe("a node with 'machine'", () => {
 
   it("binds an application with volumes, and the failure impact names it", () => {
     const impact = failureImpactSummary(
-      settingsOf({ ...mixed, apps: [{ ...wiki, node: "home-0" }] }),
+      settingsOf({
+        ...mixed,
+        apps: [
+          { ...wiki, node: "home-0" },
+          { use: "registry", hostname: "registry.example.org", node: "home-0" },
+        ],
+      }),
     );
-    expect(impact["home-0"]).toContain("wiki DOWN with their volumes");
+    expect(impact["home-0"]).toContain("DOWN with the volumes on it: wiki, registry");
     expect(impact["vm-0"]).not.toContain("wiki");
   });
 

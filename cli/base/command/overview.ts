@@ -14,16 +14,7 @@ const groups: Readonly<Record<string, readonly string[]>> = {
   Start: ["init", "preview", "lab", "import", "map", "node", "secret"],
   Applications: ["app", "outdated"],
   Backups: ["backup", "restore", "sheet", "state"],
-  Cluster: [
-    "doctor",
-    "verify",
-    "upgrade",
-    "node",
-    "replace-node",
-    "recover",
-    "credentials",
-    "destroy",
-  ],
+  Cluster: ["doctor", "verify", "upgrade", "replace-node", "recover", "credentials", "destroy"],
   Scripts: ["render", "plan-guard", "tools", "completion"],
   Features: [],
 };

@@ -1,5 +1,7 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { machineStorageClass } from "../../../config/planning/volumeClasses";
 import type { Claim } from "../../deploy/removal/record";
+import { qualifiedName } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 
@@ -63,3 +65,19 @@ export function claimOfDisk(claims: readonly Claim[], volid: string): Claim | un
       (isGenerated(claim) && claim.volume === volume),
   );
 }
+
+/** The claims of the program on existing machines, each with the volume that it has now. @param live of the cluster */
+export const claimsOnMachines = (
+  inCluster: readonly Resource[],
+  live: readonly Claim[] = [],
+): readonly JsonObject[] =>
+  inCluster
+    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .map(outputsOf)
+    .filter((claim) => textAt(claim, "spec", "storageClassName") === machineStorageClass)
+    .map((claim) => {
+      const { managedFields: _fields, ...metadata } = objectAt(claim, "metadata");
+      const volumes = live.filter(({ name }) => name === qualifiedName(claim));
+      const volumeName = volumes.length === 1 ? volumes[0]?.volume : undefined;
+      return { metadata, spec: { ...objectAt(claim, "spec"), ...(volumeName && { volumeName }) } };
+    });

@@ -44,7 +44,10 @@ export async function resetMachines(
     new Machines(context, resources),
   ];
   const answering = all.filter((one) => !silent.includes(one));
-  for (const machine of answering) await machines.reset(context, machine);
+  for (const machine of answering) {
+    const answer = await machines.reset(context, machine);
+    if ("cause" in answer) throw new Error(`${machine.name} was not reset: ${answer.cause}`);
+  }
   for (const { name, address } of answering) {
     const look = async (): Promise<NotYet | undefined> => {
       const answer = await machines.read(address);

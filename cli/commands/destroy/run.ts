@@ -20,7 +20,7 @@ import { extended } from "../../stack/context";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
 import { fatesOf, referenceOf, resourceNameOf } from "../../stack/state/resources";
 import { logFileOf } from "../../stack/state/runEngine";
-import { claimsInCluster, claimsInState } from "./claims";
+import { claimsInCluster, claimsInState, claimsOnMachines } from "./claims";
 import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } from "./execute";
 import { inventoryOf, requireTokens } from "./inventory";
 import { takeLastBackup } from "./lastBackup";
@@ -94,6 +94,8 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   const machines = started?.machines ?? machinesIn(resources);
   if (skippedSite !== "home")
     warnings.push(...(await silentMachines(invocation, resources, machines)).map(notResetText));
+  const keptClaims =
+    started?.keptClaims ?? (claimsOnMachines(fates.inCluster, live) as Destruction["keptClaims"]);
   const component = resources.find(({ type }) => type === resourceType.hybridCluster);
   const cluster =
     started?.cluster ?? (component ? resourceNameOf(component) : settings.cluster.name);
@@ -106,7 +108,7 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   return {
     accounts,
     plan,
-    destruction: { cluster, claims, ...(machines.length > 0 && { machines }) },
+    destruction: { cluster, claims, ...(machines.length > 0 && { machines, keptClaims }) },
     isContinued: started !== undefined,
     canBackUp: live !== undefined && hasGateway(state) && !isRestoring,
     warnings,

@@ -90,7 +90,11 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     env: {},
     interruption,
   });
-  const found = await askHardware(interview, invocation.readHardware);
+  const found = await askHardware(interview, invocation.readHardware).catch((error: unknown) => {
+    // Here the address is an argument.
+    if (error instanceof Error) error.message = error.message.replace(/^--machine/, "address");
+    throw error;
+  });
   const index = entryIndex(nodes, found.address, options);
   const former =
     nodes[index] ??

@@ -4,6 +4,7 @@ import { type Json, type JsonObject, textAt, valueAt } from "../../../config/jso
 import { homeRegion } from "../../../config/nodeLabels";
 import {
   machineProvisioner,
+  machineStorageClass,
   machineVolumesDirectory,
 } from "../../../config/planning/volumeClasses";
 import type { Site } from "../../../config/schema";
@@ -160,7 +161,11 @@ export function disksOfLiveCluster(
     .flatMap((node) => localVolumes(node, volumes, []))
     .map(({ name }) => name);
   const missing = claims.filter((claim) => {
-    const machine = machineOfClaim(views.machines ?? [], claim);
+    const machine = (views.machines ?? []).find(
+      ({ node }) =>
+        classOf(claim) === machineStorageClass &&
+        localVolumes(node.name, volumes, []).some(({ name }) => name === volumeNameOf(claim)),
+    );
     if (machine !== undefined) return isProvisioned(claim) && !hasVolume(machine, claim);
     if (onLostNodes.includes(volumeNameOf(claim))) return true;
     const volume = volumes.find((candidate) => nameOf(candidate) === volumeNameOf(claim));

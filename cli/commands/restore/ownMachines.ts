@@ -6,7 +6,7 @@ import { isOwnMachine, type MachineNode } from "../../../config/planning/topolog
 import { machineStorageClass, volumesGiBOf } from "../../../config/planning/volumeClasses";
 import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
 import { type MachineAnswer, Machines } from "../../stack/vendors/machines";
 import type { RestoreRun } from "./context";
@@ -88,3 +88,32 @@ export const erasureNotes = (
   findingsOfNew(views, created).flatMap(({ outcome, subject, seen }) =>
     outcome === "warning" ? `${subject}: ${seen}.` : [],
   );
+
+/** What the plan of a new cluster assumes. */
+export function assumptionNotes(
+  views: readonly MachineView[] = [],
+  claims: readonly Json[],
+  existing: readonly string[],
+): readonly string[] {
+  const unplaced = claims
+    .filter(
+      (claim) =>
+        textAt(claim, "spec", "storageClassName") === machineStorageClass &&
+        !machineOfClaim(views, claim),
+    )
+    .map(qualifiedName);
+  const keepers = views.filter(({ volumes }) => volumes.length > 0).map(({ node }) => node.name);
+  return [
+    ...(unplaced.length > 0 && keepers.length > 0
+      ? [
+          `The machine of these volumes is unknown, so they count as lost: ${unplaced.join(", ")}. Their newer files may stay on ${keepers.join(", ")}.`,
+        ]
+      : []),
+    ...views
+      .filter(({ node, answer }) => "cause" in answer && existing.includes(node.name))
+      .map(
+        ({ node: { name } }) =>
+          `${name} does not answer, as a worker without a control plane. If it will never return, answer no, and add --lost ${name}.`,
+      ),
+  ];
+}

@@ -34,7 +34,7 @@ import { formerStorage, liveStorage } from "./data/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
-import { erasureNotes } from "./ownMachines";
+import { assumptionNotes, erasureNotes } from "./ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
 import { refusedEdits, unmetRequirements } from "./requirements";
@@ -229,6 +229,7 @@ async function propose(
     notes: [
       ...notesOf(verdict, lost),
       ...erasureNotes(views.machines, created),
+      ...(isNewCluster ? assumptionNotes(views.machines, data.storage.claims, existing) : []),
       ...(isNewCluster && !isSettled ? [unboundNote] : []),
     ],
     pending: pendingEditsOf(run.settings, resources, recovery),

@@ -25,7 +25,7 @@ import {
   diskIdentifier,
   diskSelector,
   type MachineSettings,
-} from "../../../config/machineSchema";
+} from "../../../config/planning/machineSchema";
 import { systemGiB } from "../../../config/planning/systemDisk";
 import type { MachineNode } from "../../../config/planning/topology";
 import { UsageError } from "../../base/command/exitCodes";

@@ -1,7 +1,7 @@
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import { imageVersion } from "../../../config/apps/version";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
-import { diskName } from "../../../config/machineSchema";
+import { diskName } from "../../../config/planning/machineSchema";
 import { locationOf } from "../../../config/nodeLabels";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";

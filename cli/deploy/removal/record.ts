@@ -17,6 +17,8 @@ export type Claim = z.infer<typeof claimSchema>;
 const recordSchema = z.object({
   cluster: z.string(),
   claims: z.array(claimSchema),
+  /** The claims of the program on existing machines. Only they lead to the directories that stay there. */
+  keptClaims: z.array(z.json()).optional(),
   /** The existing machines, which are reset. */
   machines: z
     .array(z.object({ name: z.string(), address: z.string(), mac: z.string() }))
@@ -33,9 +35,13 @@ export const destructionIn = ({ deployment }: ExportedState): Destruction | unde
 
 /** Replaces the stack outputs. No backup of the resulting state expires one of the destroyed cluster. */
 export function withDestruction(state: ExportedState, destroying?: Destruction): ExportedState {
+  const keptClaims = destroying ? undefined : destructionIn(state)?.keptClaims;
   const resources = state.deployment.resources.map((one) =>
     one.type === resourceType.stack
-      ? { ...one, outputs: { ...(destroying && { destroying }) } }
+      ? {
+          ...one,
+          outputs: { ...(destroying && { destroying }), ...(keptClaims && { keptClaims }) },
+        }
       : one,
   );
   return withNewLine({ ...state, deployment: { ...state.deployment, resources } });

@@ -1,6 +1,14 @@
-import { hasVendor } from "../../../config/planning/topology";
+import { isDeepStrictEqual } from "node:util";
+import { machineKeysOf } from "../../../config/planning/deployedNodes";
+import { isOwnMachine } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
-import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines";
+import type { Resource } from "../../stack/state/resources";
+import {
+  type DeployedMachine,
+  deployedMachines,
+  hasMac,
+  Machines,
+} from "../../stack/vendors/machines";
 import { incompleteResources, readIncomplete } from "../recovery/incomplete";
 import { without } from "../removal/stateEdits";
 import type { UpContext } from "./context";
@@ -18,19 +26,35 @@ export async function refreshIncomplete({ state, pulumi, progress }: UpContext):
   if (problem !== undefined) progress.say(`warning: ${problem}`);
 }
 
-/** After a failed installation, a machine starts in maintenance mode again. The engine would not send its machine config twice. */
+/** The type of the resource that a failed first installation has left in the way. */
+async function obstacleOf(
+  context: UpContext,
+  resources: readonly Resource[],
+  machine: DeployedMachine,
+): Promise<string | undefined> {
+  const { name, address, ...keys } = machine;
+  const node = context.settings.nodes.find((one) => one.name === name);
+  // Without a machine config, the node can still get other hardware.
+  if (address === "")
+    return isOwnMachine(node) && isDeepStrictEqual(machineKeysOf(node.machine), keys)
+      ? undefined
+      : resourceType.ownMachine;
+  if (resources.some(({ type }) => type.endsWith(":Bootstrap"))) return undefined;
+  // It is in maintenance mode again, and the engine would not send its machine config twice.
+  const answer = await new Machines(context, resources).read(address);
+  return hasMac(answer, keys.mac) && !answer.isNode ? resourceType.configurationApply : undefined;
+}
+
+/** Removes from the state what would keep an existing machine from its first installation. */
 export async function forgetUnappliedConfigs(context: UpContext): Promise<void> {
-  const { settings, state, pulumi } = context;
-  if (!hasVendor(settings, "nobody")) return;
+  const { state, pulumi } = context;
   const { resources } = (await state.decrypted()).deployment;
-  if (resources.some(({ type }) => type.endsWith(":Bootstrap"))) return;
-  for (const { name, address, mac } of deployedMachines(resources)) {
-    const answer =
-      address === "" ? undefined : await new Machines(context, resources).read(address);
-    if (answer === undefined || !hasMac(answer, mac) || answer.isNode) continue;
+  for (const machine of deployedMachines(resources)) {
+    const type = await obstacleOf(context, resources, machine);
+    if (type === undefined) continue;
     const current = await pulumi.state();
     const own = current.deployment.resources.filter(({ urn }) =>
-      urn.endsWith(`$${resourceType.configurationApply}::${name}`),
+      urn.endsWith(`${resourceType.talosNode}$${type}::${machine.name}`),
     );
     await pulumi.with({ interrupts: "nobody" }).importState(without(current, own));
   }

@@ -1,4 +1,5 @@
 import {
+  hasTalos,
   linkRefusals,
   planInstallation,
   type Refusal,
@@ -28,6 +29,18 @@ export function installationFindings(node: MachineNode, answer: MachineAnswer): 
   return findings.length > 0 ? findings : [ok(name, "is the machine of the stack file")];
 }
 
+/** Nothing is installed on a machine that has Talos. */
+function otherVersion(
+  { name }: MachineNode,
+  answer: MachineAnswer,
+  wanted: string,
+): readonly Finding[] {
+  if ("cause" in answer || answer.talosVersion === wanted || !answer.disks.some(hasTalos))
+    return [];
+  const seen = `has Talos ${answer.talosVersion} installed, and keeps it in place of ${wanted}`;
+  return [warning(name, seen, "run 'hybrid upgrade' after the deployment")];
+}
+
 async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { stack, settings, state } = context;
   const { resources } = (await state.decrypted()).deployment;
@@ -39,7 +52,11 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
       const isConfigured = deployedMachines(resources).some(
         ({ name, address }) => name === node.name && address !== "",
       );
-      if (!isConfigured || !isBootstrapped) return installationFindings(node, answer);
+      if (!isConfigured || !isBootstrapped)
+        return [
+          ...installationFindings(node, answer),
+          ...otherVersion(node, answer, settings.cluster.talosVersion),
+        ];
       // The check `nodes` reports a node that does not answer.
       if ("cause" in answer) return [];
       if (answer.isNode) return installationFindings(node, answer);

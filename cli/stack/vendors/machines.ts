@@ -71,14 +71,16 @@ export class Machines {
   /**
    * Returns a node to maintenance mode. Talos stays installed, and the volumes of applications stay. It does
    * nothing unless a node of the cluster with this MAC address answers.
+   *
+   * @returns what has answered before the reset
    */
   public async reset(
     { run, prepare }: Pick<StackContext, "run" | "prepare">,
     { address, mac }: Pick<DeployedMachine, "address" | "mac">,
     isGraceful = false,
-  ): Promise<void> {
+  ): Promise<MachineAnswer> {
     const [hardware, credentials] = [await this.read(address), await this.#credentials()];
-    if (!hasMac(hardware, mac) || !hardware.isNode || credentials === undefined) return;
+    if (!hasMac(hardware, mac) || !hardware.isNode || credentials === undefined) return hardware;
     // A lab has its tools, and its own `pulumi` must stay first on PATH.
     if (process.env[insideLabVariable] === undefined) await prepare({ tools: ["talosctl"] });
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
@@ -96,6 +98,7 @@ export class Machines {
       ];
       const { code, output } = await run("talosctl", args, { variables: { TALOSCONFIG: file } });
       if (code !== 0) throw new Error(`'talosctl reset' failed for ${address}: ${output.trim()}`);
+      return hardware;
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }

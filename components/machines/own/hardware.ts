@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { parse } from "protobufjs";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
-import { type DiskSettings, diskSelector } from "../../../config/machineSchema";
+import { type DiskSettings, diskSelector } from "../../../config/planning/machineSchema";
 import { messageOf } from "../../../config/messageOf";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import { toStrings } from "../../../config/values";
@@ -212,7 +212,7 @@ export async function readHardware(
   return /certificate required/i.test(cause)
     ? {
         cause: `Talos at ${address} has a machine config already, and is not in maintenance mode`,
-        fix: "check the address. To take the machine out of another cluster, run 'hybrid destroy' there (docs/machines.md#reset-a-machine)",
+        fix: "check the address. To give a running node other disks: docs/machines.md#other-hardware. To take it out of its cluster: docs/machines.md#reset-a-machine",
       }
     : { cause: `no Talos answers at ${address} (${cause})`, fix: absence };
 }

@@ -1,5 +1,5 @@
 import { unsupportedHardware } from "../../../config/checks/machines";
-import { type DiskSettings, diskName } from "../../../config/machineSchema";
+import { type DiskSettings, diskName } from "../../../config/planning/machineSchema";
 import type { MachineNode } from "../../../config/planning/topology";
 import { machineVolume, volumesGiBOf } from "../../../config/planning/volumeClasses";
 import {
@@ -185,7 +185,18 @@ function strayPartitions(
 
 function volumesRefusals(node: MachineNode, partition: Content | undefined): readonly Refusal[] {
   const [sizeGiB, wanted] = [Math.ceil((partition?.bytes ?? 0) / 2 ** 30), volumesGiBOf(node)];
-  if (partition === undefined || sizeGiB === wanted) return [];
+  if (partition === undefined) return [];
+  if ((partition.format === "luks") !== (node.diskEncryption === true)) {
+    const cause = `the existing partition with volumes is ${partition.format === "luks" ? "encrypted" : "not encrypted"}, and Talos cannot change that`;
+    return [
+      {
+        key: "diskEncryption",
+        cause,
+        fix: "keep the former value. To erase these volumes: docs/machines.md#erase-a-disk",
+      },
+    ];
+  }
+  if (sizeGiB === wanted) return [];
   const cause = `the existing partition with volumes has ${sizeGiB} GiB, got ${wanted}; Talos does not resize it`;
   return [
     {

@@ -66,7 +66,12 @@ describe("a claim on a machine", () => {
 
   it("is lost in a running cluster only if the machine lacks its directory", () => {
     const lostWith = (volumes: MachineView["volumes"]) =>
-      disksOfLiveCluster([claim], [], viewsOf(hardware({ isNode: true }), volumes), []).lostClaims;
+      disksOfLiveCluster(
+        [claim],
+        disksOfNewCluster([claim], viewsOf(hardware(), "all")).volumes,
+        viewsOf(hardware({ isNode: true }), volumes),
+        [],
+      ).lostClaims;
     expect([lostWith([directory]), lostWith("unknown"), lostWith(["other"])]).toEqual([
       [],
       [],

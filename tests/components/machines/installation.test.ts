@@ -93,6 +93,12 @@ describe("the installation on an existing machine", () => {
       { uuid: "03000200-0400-0500-0006-000700080009" },
       /many mainboards/,
     ],
+    [
+      "encryption of existing volumes",
+      { ...node, diskEncryption: true },
+      { disks: [systemDisk(...installed, content("u-volumes", 350))] },
+      /is not encrypted/,
+    ],
     ["ARM", node, { architecture: "arm64" }, /only for x86-64/],
     ["Secure Boot", node, { hasSecureBoot: true }, /Sidero's keys/],
   ])("refuses %s, and wipes nothing", (_, own, found, cause) => {

@@ -118,9 +118,9 @@ const examples: Readonly<
   "inference.volumeGiB": { edits: { "inference.volumeGiB": 50 } },
 };
 
-it("has an example for every refusal but those of applications, which have their own tests", () => {
+it("has an example for every refusal but those of applications and existing machines, which have their own tests", () => {
   const refused = Object.keys(changeRules).filter((key) => changeRules[key]?.refusal);
-  expect(refused.filter((key) => !(key in examples))).toEqual([
+  expect(refused.filter((key) => !(key in examples) && !key.includes(".machine"))).toEqual([
     "apps[].site",
     "apps[].volumes",
     "apps[].datastores",

@@ -2,6 +2,7 @@ import { backupFolder } from "../../../../config/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import type { StateResource } from "../../../../config/pulumi/state";
+import { resourceType } from "../../../../config/resourceTypes";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
 import type { Cluster } from "../../../stack/cluster/cluster";
@@ -49,8 +50,11 @@ export async function liveStorage(cluster: Cluster): Promise<ClusterStorage> {
 /** The program does not wait for their volumes. A driver names a disk by the UID of its claim. */
 const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObject[] =>
   resources
-    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
-    .map(outputsOf)
+    .flatMap((one): readonly Json[] => {
+      // `hybrid destroy` leaves those of existing machines.
+      if (one.type === resourceType.stack) return objectsAt(outputsOf(one), "keptClaims");
+      return one.type === "kubernetes:core/v1:PersistentVolumeClaim" ? [outputsOf(one)] : [];
+    })
     .map((claim) => ({
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",

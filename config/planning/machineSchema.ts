@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { extension } from "./formats";
-import { spelt, texts } from "./spellings";
+import { extension } from "../formats";
+import { spelt, texts } from "../spellings";
 
 const mac = spelt(
   z.string().regex(/^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/, "a MAC address such as '02:00:00:00:00:01'"),
