@@ -24,6 +24,7 @@ import { changeSetting } from "../../../simulation/settings";
 import { packViolations } from "../../features/packViolations";
 import { exampleNames } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";
+import { hardware, systemDisk } from "../../support/hardware";
 import { fakeContext, hetznerAt } from "../../support/runHybrid";
 import { publicAddress, tokens, useWorld } from "./vendors";
 
@@ -55,7 +56,7 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
   const secrets = await askCluster(interview, document, stack, {
     hetzner: hetznerAt(world().hetzner),
     proxmox: fakeContext().proxmox,
-    readHardware: fakeContext().readHardware,
+    readHardware: () => Promise.resolve(hardware()),
   });
   const { directory } = world();
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);
@@ -66,7 +67,14 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
 const script = (shape: string, options: AnswerOptions = {}, rest: Run = {}) =>
   ask(shape, {
     ...rest,
-    options: { proxmox: world().proxmox, email: "me@mine.test", defaults: true, ...options },
+    options: {
+      proxmox: world().proxmox,
+      email: "me@mine.test",
+      defaults: true,
+      machine: "192.168.1.10",
+      disk: systemDisk().wwid,
+      ...options,
+    },
     env: { HCLOUD_TOKEN: tokens.hetzner, PROXMOX_VE_API_TOKEN: tokens.proxmox, ...rest.env },
   });
 

@@ -1,4 +1,6 @@
-import { eraseCode, type Hardware } from "../../../components/machines/own/hardware";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { eraseCode, gibOf, type Hardware } from "../../../components/machines/own/hardware";
 import {
   afterReset,
   planInstallation,
@@ -137,4 +139,17 @@ describe("the installation on an existing machine", () => {
       keepsVolumes: true,
     });
   });
+});
+
+it("refuses each disk with data that real Talos has reported", () => {
+  const real = JSON.parse(
+    readFileSync(path.join(__dirname, "recorded", "hardware.json"), "utf8"),
+  ) as Hardware;
+  const { mac = "", addresses = [] } = real.links.find(({ hasCarrier }) => hasCarrier) ?? {};
+  const verdicts = real.disks.map(({ serial, bytes }) => {
+    const own = machineNode({ mac, disk: { serial, sizeGiB: gibOf(bytes) } });
+    return planInstallation({ ...own, address: addresses[0]?.split("/")[0] ?? "" }, real).refusals;
+  });
+  expect(verdicts.flat().map(({ key }) => key)).toContain("machine.disk.erase");
+  expect(verdicts.filter((_, index) => real.disks[index]?.contents.length)).not.toContainEqual([]);
 });
