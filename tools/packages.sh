@@ -73,6 +73,7 @@ if [[ $group == talos ]]; then
   need squashfs-tools mksquashfs
   need kmod depmod modprobe
   need xz-utils xz
+  need e2fsprogs mkfs.ext4
 fi
 [[ $group != talos-cluster ]] || need iproute2 ip
 ((${#missing[@]} == 0)) && exit 0

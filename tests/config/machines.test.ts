@@ -5,7 +5,7 @@ import { appsIn } from "../../config/apps/resolved";
 import { type DeployedNode, machineKeysOf } from "../../config/planning/deployedNodes";
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import { clusterMtu } from "../../config/planning/mtuChain";
-import type { NodeSettings, Settings } from "../../config/schema";
+import type { Settings } from "../../config/schema";
 import { neededCoreSecrets } from "../../config/secrets";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
@@ -90,7 +90,7 @@ describe("a node with 'machine'", () => {
       nodes: [withMachine({ dataDisk: { serial: "S 1", sizeGiB: 931 } })],
     });
     const text = JSON.stringify(
-      machineDocuments(settings, settings.nodes[0] as NodeSettings, clusterMtu(settings.sites)),
+      settings.nodes.map((node) => machineDocuments(settings, node, clusterMtu(settings.sites))),
     );
     for (const part of [
       '"diskSelector":{"wwid":"eui.0000000000000001"}',

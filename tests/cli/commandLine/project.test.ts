@@ -82,7 +82,10 @@ it("gives the lab a copy of the stack, but its own stack as it is written", () =
 
 it.each([
   ["doctor --jsno", "Did you mean --json?"],
-  ["up --skip-check hosts --skip-check lock", "Fix: use one of hetzner, proxmox, hosts, clock"],
+  [
+    "up --skip-check hosts --skip-check lock",
+    "Fix: use one of hetzner, proxmox, hosts, machines, clock",
+  ],
   ["secret list --stack mien", "Pulumi.mien.yaml does not exist"],
   ["plan-guard missing.json", "missing.json: cannot be read"],
   ["state backups", "backup.yaml: remote"],

@@ -187,7 +187,8 @@ const storageClass = (fields: object) =>
     volumeBindingMode: "WaitForFirstConsumer",
     ...fields,
   });
-const provisioners = "csi.hetzner.cloud, csi.proxmox.sinextra.dev, rancher.io/local-path";
+const provisioners =
+  "csi.hetzner.cloud, csi.proxmox.sinextra.dev, hybrid.cluster/machine-volumes, rancher.io/local-path";
 
 describeRule(storageStaysOnOneSite, {
   accepts: [
