@@ -188,6 +188,7 @@ export function destructionText(
     hasBackups
       ? "All data on the nodes and the deleted volumes is lost, unless it has a backup. 'hybrid doctor' shows which has none."
       : "All data on the nodes and the deleted volumes is lost: the stack file configures no backups.",
+    ...(machines.length > 0 ? ["That does not hold for the volumes that are listed as kept."] : []),
     ...(plan.servers.length === 0
       ? []
       : [

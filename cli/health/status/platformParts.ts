@@ -1,4 +1,5 @@
 import { charts } from "../../../catalog";
+import { machineVolumes } from "../../../catalog/localPath";
 import { apiName, dnsNamespace, galeraName } from "../../../components/dns/names";
 import { proxyName, resolverName } from "../../../components/home/names";
 import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
@@ -131,7 +132,8 @@ export function platformParts(settings: Settings): readonly Part[] {
     .filter(({ section }) => section === undefined)
     .flatMap(({ releases }) => releases)
     .map((release): Part => ({
-      name: release.chart.name,
+      // It has the chart of local-path.
+      name: release.chart === machineVolumes ? machineVolumes.release : release.chart.name,
       namespaces: [release.chart.namespace],
       expected: ofRelease(release, settings),
       hostnames: [],

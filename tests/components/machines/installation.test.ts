@@ -146,8 +146,8 @@ it("refuses each disk with data that real Talos has reported", () => {
     readFileSync(path.join(__dirname, "recorded", "hardware.json"), "utf8"),
   ) as Hardware;
   const { mac = "", addresses = [] } = real.links.find(({ hasCarrier }) => hasCarrier) ?? {};
-  const verdicts = real.disks.map(({ serial, bytes }) => {
-    const own = machineNode({ mac, disk: { serial, sizeGiB: gibOf(bytes) } });
+  const verdicts = real.disks.map(({ wwid, bytes }) => {
+    const own = machineNode({ mac, disk: { wwid, sizeGiB: gibOf(bytes) } });
     return planInstallation({ ...own, address: addresses[0]?.split("/")[0] ?? "" }, real).refusals;
   });
   expect(verdicts.flat().map(({ key }) => key)).toContain("machine.disk.erase");
