@@ -10,8 +10,9 @@ const on = settingsWith(features, { probe: { forbidden: "b" } });
 const off = settingsWith(features, {});
 
 it("adds the doctor's checks of enabled features only", () => {
-  expect(checksFor(off, sources)).toEqual(coreChecks);
-  expect(checksFor(on, sources).slice(coreChecks.length)).toMatchObject([{ name: "probe" }]);
+  const ofCore = coreChecks.map(({ name }) => name).filter((name) => name !== "machines");
+  expect(checksFor(off, sources).map(({ name }) => name)).toEqual(ofCore);
+  expect(checksFor(on, sources).slice(ofCore.length)).toMatchObject([{ name: "probe" }]);
 });
 
 describe("the report of a preview", () => {

@@ -6,6 +6,8 @@ export interface OptionDefinition {
   readonly value?: string;
   readonly short?: string;
   readonly choices?: readonly string[];
+  /** The command also takes other values than `choices`, and checks them itself. */
+  readonly isOpen?: true;
   readonly isRequired?: true;
   /** It may be given several times, and its value is a list. */
   readonly repeats?: true;

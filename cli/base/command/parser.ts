@@ -35,7 +35,7 @@ function toOption(name: string, definition: OptionDefinition): Option {
   return option.argParser((word, earlier: string | readonly string[] | undefined) => {
     // An unset variable of the shell must not select a default, or use the next option as the value.
     if (word === "" || /^--\w/.test(word)) throw new InvalidArgumentError(`Fix: give the ${value}`);
-    if (choices?.includes(word) === false) {
+    if (!definition.isOpen && choices?.includes(word) === false) {
       throw new InvalidArgumentError(`Fix: use one of ${choices.join(", ")}`);
     }
     if (repeats) return [earlier ?? [], word].flat();

@@ -23,8 +23,10 @@ export const restoreCommand = defineCommand({
     lost: {
       value: "site",
       repeats: true,
+      choices: ["home", "vps"],
+      isOpen: true,
       description:
-        "home, vps or a machine of your own will never return, and no vendor can confirm that",
+        "a machine of your own by its name, or a site, will never return, and no vendor can confirm that",
     },
     lostExport: {
       description:

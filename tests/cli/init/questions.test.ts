@@ -56,7 +56,8 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
   const secrets = await askCluster(interview, document, stack, {
     hetzner: hetznerAt(world().hetzner),
     proxmox: fakeContext().proxmox,
-    readHardware: () => Promise.resolve(hardware()),
+    readHardware: () =>
+      Promise.resolve(hardware({ gateway: "127.2.0.1", nameservers: ["127.2.0.1"] }, "127.2.0.10")),
   });
   const { directory } = world();
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);
@@ -71,7 +72,7 @@ const script = (shape: string, options: AnswerOptions = {}, rest: Run = {}) =>
       proxmox: world().proxmox,
       email: "me@mine.test",
       defaults: true,
-      machine: "192.168.1.10",
+      machine: "127.2.0.10",
       disk: systemDisk().wwid,
       ...options,
     },

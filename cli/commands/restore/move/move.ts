@@ -119,7 +119,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
   const edits = carriedSettings(from, await keysOf(opened));
   const run = withPending(opened, edits.secrets);
   const created = settings.nodes.map(({ name }) => name);
-  const erasures = await progress.phase("asking the vendors", async () => {
+  const { machines } = await progress.phase("asking the vendors", async () => {
     const views = await askVendors(run, []);
     refuseRestore(
       [
@@ -127,7 +127,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
         ...addressProblems(old.settings, settings, views),
       ].map(inFile),
     );
-    return erasureNotes(views.machines, created);
+    return views;
   });
   const recovery = await progress.phase("looking for backups", async () => {
     const [bucket, at] = [bucketContextOf(old, resources), timeLimitOf(old)];
@@ -156,7 +156,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     created,
     pending: pendingEditsOf(settings, resources, recovery),
     notes: [
-      ...erasures,
+      ...erasureNotes(machines, created),
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
       `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,
       ...(left.length > 0
