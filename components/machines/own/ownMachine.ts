@@ -26,7 +26,7 @@ export function ownMachine(
     { byteLength: 8, keepers },
     { parent, dependsOn, protect: true },
   );
-  return { resource, address: pulumi.output(node.address), identity: resource.hex };
+  return { resource, address: pulumi.output(node.address), identity: resource.id };
 }
 
 /**
