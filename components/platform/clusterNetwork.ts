@@ -30,6 +30,8 @@ export interface ClusterNetworkArgs extends Dependencies {
   readonly placement?: ClusterPlacement;
   /** How clients reach the Gateway. Default: directly, at the addresses of the nodes. */
   readonly gateway?: Pick<Settings["gateway"], "address" | "proxy">;
+  /** Whether a node is an existing machine, whose links have other names than that of a VM. */
+  readonly hasOwnMachines?: boolean;
   /** Values of Cilium that features add. */
   readonly featureValues?: ChartValues;
   /** Values of Cilium in the stack file, which a transformation applies. */
@@ -83,7 +85,9 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     this.podNetwork = [cilium, metadataPolicy];
     const address = args.gateway?.address;
     const addressObjects =
-      address === undefined ? [] : Object.entries(gatewayAddressObjects(address));
+      address === undefined
+        ? []
+        : Object.entries(gatewayAddressObjects(address, args.hasOwnMachines));
     for (const [noun, object] of addressObjects) {
       new k8s.apiextensions.CustomResource(`${name}-${noun}`, object, {
         parent: this,

@@ -11,7 +11,7 @@ const everyday = [
 
 /** The other commands by their first word. One that is not named here belongs to a feature. */
 const groups: Readonly<Record<string, readonly string[]>> = {
-  Start: ["init", "preview", "lab", "import", "map", "secret"],
+  Start: ["init", "preview", "lab", "import", "map", "node", "secret"],
   Applications: ["app", "outdated"],
   Backups: ["backup", "restore", "sheet", "state"],
   Cluster: ["doctor", "verify", "upgrade", "replace-node", "recover", "credentials", "destroy"],
@@ -41,7 +41,7 @@ export function overview(names: readonly string[]): string {
   });
   return [
     "Usage: hybrid <command> [options]",
-    "Runs one Talos Kubernetes cluster on Hetzner, on Proxmox, or on both.",
+    "Runs one Talos Kubernetes cluster on Hetzner, at home, or on both.",
     "",
     "Every day",
     table(everyday),

@@ -24,7 +24,9 @@ export const restoreCommand = defineCommand({
       value: "site",
       repeats: true,
       choices: ["home", "vps"],
-      description: "this site will never return, and its vendor cannot confirm that",
+      isOpen: true,
+      description:
+        "a machine of your own by its name, or a site, will never return, and no vendor can confirm that",
     },
     lostExport: {
       description:

@@ -24,6 +24,7 @@ import { changeSetting } from "../../../simulation/settings";
 import { packViolations } from "../../features/packViolations";
 import { exampleNames } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";
+import { hardware, systemDisk } from "../../support/hardware";
 import { fakeContext, hetznerAt } from "../../support/runHybrid";
 import { publicAddress, tokens, useWorld } from "./vendors";
 
@@ -55,6 +56,8 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
   const secrets = await askCluster(interview, document, stack, {
     hetzner: hetznerAt(world().hetzner),
     proxmox: fakeContext().proxmox,
+    readHardware: () =>
+      Promise.resolve(hardware({ gateway: "127.2.0.1", nameservers: ["127.2.0.1"] }, "127.2.0.10")),
   });
   const { directory } = world();
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);
@@ -65,7 +68,14 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
 const script = (shape: string, options: AnswerOptions = {}, rest: Run = {}) =>
   ask(shape, {
     ...rest,
-    options: { proxmox: world().proxmox, email: "me@mine.test", defaults: true, ...options },
+    options: {
+      proxmox: world().proxmox,
+      email: "me@mine.test",
+      defaults: true,
+      machine: "127.2.0.10",
+      disk: systemDisk().wwid,
+      ...options,
+    },
     env: { HCLOUD_TOKEN: tokens.hetzner, PROXMOX_VE_API_TOKEN: tokens.proxmox, ...rest.env },
   });
 

@@ -58,7 +58,10 @@ const newVps = { name: "new", site: "vps", role: "controlplane", serverType: "cp
 
 /** A refused change for each rule. `before` changes what the state says. */
 const examples: Readonly<
-  Record<Exclude<RefusedKey, `apps${string}`>, { edits: Edits; before?: Edits }>
+  Record<
+    Exclude<RefusedKey, `apps${string}` | `nodes[].machine${string}`>,
+    { edits: Edits; before?: Edits }
+  >
 > = {
   "cluster.name": { edits: { "cluster.name": "other" } },
   "cluster.core": { edits: { "nodes[0]": newVps, "nodes[1]": { ...newVps, name: "other" } } },
@@ -115,9 +118,9 @@ const examples: Readonly<
   "inference.volumeGiB": { edits: { "inference.volumeGiB": 50 } },
 };
 
-it("has an example for every refusal but those of applications, which have their own tests", () => {
+it("has an example for every refusal but those of applications and existing machines, which have their own tests", () => {
   const refused = Object.keys(changeRules).filter((key) => changeRules[key]?.refusal);
-  expect(refused.filter((key) => !(key in examples))).toEqual([
+  expect(refused.filter((key) => !(key in examples) && !key.includes(".machine"))).toEqual([
     "apps[].site",
     "apps[].volumes",
     "apps[].datastores",
