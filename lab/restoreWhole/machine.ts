@@ -122,12 +122,13 @@ export const machineDrills = (shared: Ground): readonly Drill[] => [
   {
     name: "one machine",
     description:
-      "a new disk gets the files of the backup, and a disk that is kept keeps its newer files",
+      "a new disk gets the files of the backup, and a disk that is kept keeps its newer files, also after 'hybrid destroy'",
     run: async (context) => {
       const ground = { ...shared, context };
       const { node, sheet } = ground;
       const { world } = context.stage.lab;
-      const owner = ground.newLaptop();
+      const [owner, laptop] = [ground.newLaptop(), ground.newLaptop()];
+      const configured = (): number => recordsOf(world).machines.entries().length;
       const saved = await context.step("'hybrid init', 'up' and 'backup'", async () => {
         await initOnMachine(ground, owner, stack);
         return deployAndBackUp(ground, owner);
@@ -152,9 +153,28 @@ export const machineDrills = (shared: Ground): readonly Drill[] => [
           });
           await isGone(ground);
           rmSync(localRemote(owner.project), { recursive: true });
-          await restore(ground, ground.newLaptop(), [sheet], files);
+          await restore(ground, laptop, [sheet], files);
           context.check("the directory of the volume", await node.disk(name, claim), directory);
           context.check("the partition", labelled(onlyMachine(world), volumesLabel), volumes);
+        },
+      );
+      await context.step(
+        "'hybrid destroy' while the machine is off, and again when it runs",
+        async () => {
+          const directory = await node.disk(name, claim);
+          writeFileSync(`${directory}/newest`, "from the day of the destruction\n");
+          const [files, own] = [filesIn(directory), onlyMachine(world)];
+          const destroy = () => laptop.hybrid(["destroy", "--confirm", stack]);
+          // At another address, it does not answer.
+          putOwnMachine(world, { ...own, address: own.gateway });
+          requireEnd(context, await destroy(), 3, "is not reset");
+          putOwnMachine(world, own);
+          context.check("nodes with a machine config", configured(), 1);
+          requireEnd(context, await destroy(), 0, "keeps Talos and the volumes");
+          context.check("nodes with a machine config", configured(), 0);
+          await isGone(ground);
+          await restore(ground, laptop, [], files);
+          context.check("the directory of the volume", await node.disk(name, claim), directory);
         },
       );
     },

@@ -1,3 +1,4 @@
+import { isOwnMachine } from "../../../config/planning/topology";
 import { NotYet } from "../../base/wait";
 import type { Destruction } from "../../deploy/removal/record";
 import type { StackContext } from "../../stack/context";
@@ -8,10 +9,22 @@ import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines
 
 export type OwnMachines = NonNullable<Destruction["machines"]>;
 
-export const machinesIn = (resources: readonly Resource[]): OwnMachines =>
-  deployedMachines(resources)
+/** Those of the state. One that was off during an earlier destruction is only in the stack file, and still has the cluster's keys. */
+export async function machinesToReset(
+  context: Pick<StackContext, "readHardware" | "settings">,
+  resources: readonly Resource[],
+): Promise<OwnMachines> {
+  const found: OwnMachines = deployedMachines(resources)
     .filter(({ address }) => address !== "")
     .map(({ name, address, mac }) => ({ name, address, mac }));
+  for (const { name, address, machine } of context.settings.nodes.filter(isOwnMachine)) {
+    if (found.some(({ mac }) => mac === machine.mac)) continue;
+    const answer = await new Machines(context, resources).read(address);
+    if (hasMac(answer, machine.mac) && answer.isNode)
+      found.push({ name, address, mac: machine.mac });
+  }
+  return found;
+}
 
 export async function silentMachines(
   context: Pick<StackContext, "readHardware">,
@@ -27,7 +40,7 @@ export async function silentMachines(
 }
 
 export const notResetText = ({ name, address }: OwnMachines[number]): string =>
-  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. If it can still start: docs/machines.md#reset-a-machine`;
+  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. When it runs again, run 'hybrid destroy' again`;
 
 /**
  * Resets all machines first, and then waits: without a control plane, the API of a worker does not last.

@@ -12,7 +12,12 @@ import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { addressNote } from "../../deploy/adminAddress/note";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
-import { type Destruction, destructionIn, withDestruction } from "../../deploy/removal/record";
+import {
+  type Destruction,
+  destructionIn,
+  keptClaimsIn,
+  withDestruction,
+} from "../../deploy/removal/record";
 import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
 import { hasGateway } from "../../deploy/up/verification";
 import type { Invocation } from "../../stack/command";
@@ -25,7 +30,7 @@ import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } 
 import { inventoryOf, requireTokens } from "./inventory";
 import { takeLastBackup } from "./lastBackup";
 import {
-  machinesIn,
+  machinesToReset,
   notResetText,
   type OwnMachines,
   resetMachines,
@@ -91,11 +96,13 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
     );
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
-  const machines = started?.machines ?? machinesIn(resources);
+  const machines = started?.machines ?? (await machinesToReset(invocation, resources));
   if (skippedSite !== "home")
     warnings.push(...(await silentMachines(invocation, resources, machines)).map(notResetText));
-  const keptClaims =
-    started?.keptClaims ?? (claimsOnMachines(fates.inCluster, live) as Destruction["keptClaims"]);
+  const keptClaims = (started?.keptClaims ?? [
+    ...keptClaimsIn(resources),
+    ...claimsOnMachines(fates.inCluster, live),
+  ]) as Destruction["keptClaims"];
   const component = resources.find(({ type }) => type === resourceType.hybridCluster);
   const cluster =
     started?.cluster ?? (component ? resourceNameOf(component) : settings.cluster.name);
@@ -195,25 +202,25 @@ async function begin(
   await pulumi.importState(withDestruction(withHosts(reduced, plan.hosts), destruction));
 }
 
+/** @returns the machines that are not reset */
 async function destroy(
   context: DestroySteps & Parameters<typeof resetMachines>[0],
   plan: DestroyPlan,
   machines: OwnMachines,
   isWhole: boolean,
-): Promise<void> {
+): Promise<OwnMachines> {
   const { stack, pulumi, progress, interruption } = context;
   try {
-    if (machines.length > 0) {
-      const silent = await progress.phase("resetting the machines", () =>
-        resetMachines(context, machines),
-      );
-      for (const one of silent) progress.say(`warning: ${notResetText(one)}`);
-    }
+    const silent =
+      machines.length === 0
+        ? []
+        : await progress.phase("resetting the machines", () => resetMachines(context, machines));
     await progress.phase("removing the protections", () => removeProtections(context, plan));
     await progress.phase("deleting", () => deleteResources(context, plan));
     await progress.phase("deleting the volumes", () => deleteVolumes(context, plan));
     if (isWhole)
       await pulumi.importState(withDestruction(withoutUnusedProviders(await pulumi.state())));
+    return silent;
   } catch (error) {
     const cause = interruption.aborted ? "interrupted" : messageOf(error);
     throw new Error(
@@ -230,6 +237,7 @@ async function report(
   context: DestroySteps,
   { plan, destruction }: Survey,
   stored: readonly StoredData[],
+  silent: OwnMachines,
   skippedSite?: string,
 ): Promise<number> {
   const { stack, accounts, progress } = context;
@@ -257,15 +265,18 @@ async function report(
     lines.length === 0
       ? "The vendors report nothing that is left."
       : "Others may use some of this. Delete what nobody needs in the vendor's console.";
-  const onMachines = (destruction.machines ?? []).map(
-    ({ name }) =>
-      `${name} keeps Talos and the volumes of its applications. To erase them: docs/machines.md#erase-a-disk`,
+  const onMachines = (destruction.machines ?? []).map((one) =>
+    silent.includes(one)
+      ? `warning: ${notResetText(one)}`
+      : `${one.name} keeps Talos and the volumes of its applications. To erase them: docs/machines.md#erase-a-disk`,
   );
   const hasVendors =
     accounts.vps !== undefined || accounts.home !== undefined || onMachines.length === 0;
   progress.say(["", ...lines, ...(hasVendors ? [advice] : []), ...onMachines, ending()].join("\n"));
   if (survivors.length > 0) return exitCodes.failure;
-  return skippedSite === undefined ? exitCodes.success : exitCodes.incomplete;
+  return skippedSite === undefined && silent.length === 0
+    ? exitCodes.success
+    : exitCodes.incomplete;
 }
 
 export async function run(invocation: DestroyInvocation): Promise<number> {
@@ -280,7 +291,8 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     .phase("asking the cluster and the vendors", () => survey(invocation))
     .catch(beforeStart);
   const { accounts, plan, destruction, isContinued, warnings } = found;
-  if (isEmptyPlan(plan) && !isContinued) {
+  const machines = options.skipSite === "home" ? [] : (destruction.machines ?? []);
+  if (isEmptyPlan(plan) && !isContinued && machines.length === 0) {
     const site = options.skipSite === undefined ? "" : ` outside the site ${options.skipSite}`;
     progress.say(
       [
@@ -298,13 +310,12 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     logFile: logFileOf(invocation, "destroy"),
   });
   if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
-  const machines = options.skipSite === "home" ? [] : (destruction.machines ?? []);
   progress.say(destructionText(destruction.cluster, plan, settings, warnings, machines));
   const stored = await reviewBackups(invocation, found.canBackUp).catch(beforeStart);
   await requireName(invocation, destruction.cluster)
     .then(() => begin(invocation, context, found))
     .catch(beforeStart);
   removeJournal(invocation);
-  await destroy(context, plan, machines, options.skipSite === undefined);
-  return report(context, found, stored, options.skipSite);
+  const silent = await destroy(context, plan, machines, options.skipSite === undefined);
+  return report(context, found, stored, silent, options.skipSite);
 }

@@ -1,5 +1,6 @@
 import { z } from "zod";
-import type { ExportedState } from "../../../config/pulumi/state";
+import { type Json, type JsonObject, objectsAt } from "../../../config/json";
+import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { withNewLine } from "../../stack/state/generation";
 
@@ -32,6 +33,13 @@ export const destructionIn = ({ deployment }: ExportedState): Destruction | unde
   recordSchema.safeParse(
     deployment.resources.find(({ type }) => type === resourceType.stack)?.outputs?.["destroying"],
   ).data;
+
+/** The claims that a finished destruction has left in the stack outputs. */
+export const keptClaimsIn = (resources: readonly StateResource[]): readonly JsonObject[] =>
+  objectsAt(
+    resources.find(({ type }) => type === resourceType.stack)?.outputs as Json,
+    "keptClaims",
+  );
 
 /** Replaces the stack outputs. No backup of the resulting state expires one of the destroyed cluster. */
 export function withDestruction(state: ExportedState, destroying?: Destruction): ExportedState {

@@ -2,9 +2,9 @@ import { backupFolder } from "../../../../config/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import type { StateResource } from "../../../../config/pulumi/state";
-import { resourceType } from "../../../../config/resourceTypes";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
+import { keptClaimsIn } from "../../../deploy/removal/record";
 import type { Cluster } from "../../../stack/cluster/cluster";
 import { qualifiedName } from "../../../stack/cluster/objects";
 import { outputsOf } from "../../../stack/state/resources";
@@ -49,19 +49,18 @@ export async function liveStorage(cluster: Cluster): Promise<ClusterStorage> {
 
 /** The program does not wait for their volumes. A driver names a disk by the UID of its claim. */
 const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObject[] =>
-  resources
-    .flatMap((one): readonly Json[] => {
-      // `hybrid destroy` leaves those of existing machines.
-      if (one.type === resourceType.stack) return objectsAt(outputsOf(one), "keptClaims");
-      return one.type === "kubernetes:core/v1:PersistentVolumeClaim" ? [outputsOf(one)] : [];
-    })
-    .map((claim) => ({
-      apiVersion: "v1",
-      kind: "PersistentVolumeClaim",
-      metadata: objectAt(claim, "metadata"),
-      spec: { volumeName: `pvc-${textAt(claim, "metadata", "uid")}`, ...objectAt(claim, "spec") },
-      status: { phase: "Bound" },
-    }));
+  [
+    ...keptClaimsIn(resources),
+    ...resources
+      .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+      .map(outputsOf),
+  ].map((claim) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: objectAt(claim, "metadata"),
+    spec: { volumeName: `pvc-${textAt(claim, "metadata", "uid")}`, ...objectAt(claim, "spec") },
+    status: { phase: "Bound" },
+  }));
 
 /** The storage of a lost cluster, by the last backup of its objects and by its state. */
 export async function formerStorage(
