@@ -1,9 +1,12 @@
 import { machineAnnotation } from "../../../components/apps/claims";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { planInstallation } from "../../../components/machines/own/installation";
-import { type Json, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
 import { machineStorageClass, volumesGiBOf } from "../../../config/planning/volumeClasses";
+import { toStrings } from "../../../config/values";
+import type { DataContext } from "../../backups/loss/loss";
+import { manifestOf, patch } from "../../backups/loss/manifest";
 import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
 import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
@@ -55,6 +58,22 @@ export function machineOfClaim(
     name === "" ? volumesGiBOf(node) > 0 : node.name === name,
   );
   return candidates.length === 1 ? candidates[0] : undefined;
+}
+
+/** The scheduler names no node on a claim that was bound to its old directory. The next restore needs that name. */
+export async function nameMachines(
+  context: DataContext,
+  volumes: readonly JsonObject[],
+): Promise<void> {
+  for (const volume of volumes) {
+    if (textAt(volume, "spec", "storageClassName") !== machineStorageClass) continue;
+    const [term] = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
+    const [node = ""] = toStrings(objectsAt(term, "matchExpressions")[0]?.["values"]);
+    const claim = { apiVersion: "v1", metadata: objectAt(volume, "spec", "claimRef") };
+    await patch(context, manifestOf(claim, "persistentvolumeclaims").path, {
+      metadata: { annotations: { [nodeAnnotation]: node } },
+    });
+  }
 }
 
 /** Silence is no loss. A pod does not start without its directory, and the next restore then finds that loss. */

@@ -125,7 +125,7 @@ function refusalsOf(
   const left = members.filter(({ fate }) => fate !== "lost");
   return [
     existing.length > 0 &&
-      `--lost: the vendor still has ${namesOf(existing)}, and this command deletes no machine. Fix: remove the option. For a broken machine: ${lossRunbook}#a-machine-is-broken`,
+      `--lost: ${namesOf(existing)} still ${existing.length > 1 ? "exist" : "exists"}, and this command deletes no machine. Fix: remove the option. For a broken machine: ${lossRunbook}#a-machine-is-broken`,
     running.length > 0 &&
       `${namesOf(running)}: Talos still responds. Fix: correct the token and the endpoint of the site, and remove --lost. If the state is outdated: docs/runbooks/lost-state.md`,
     left.length > 0 &&

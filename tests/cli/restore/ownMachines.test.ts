@@ -1,7 +1,13 @@
+import type { DataContext } from "../../../cli/backups/loss/loss";
 import { disksOfLiveCluster, disksOfNewCluster } from "../../../cli/commands/restore/disks";
-import type { MachineView } from "../../../cli/commands/restore/ownMachines";
+import {
+  machineOfClaim,
+  type MachineView,
+  nameMachines,
+} from "../../../cli/commands/restore/ownMachines";
 import { verdictOf } from "../../../cli/commands/restore/verdict";
 import { fatesOf, type Resource } from "../../../cli/stack/state/resources";
+import { type Json, mergeJson } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import { hardware, machineNode } from "../../support/hardware";
 
@@ -62,6 +68,21 @@ describe("a claim on a machine", () => {
       lostClaims: ["wiki/data"],
       volumes: [],
     });
+  });
+
+  it("gets the name of its machine, so that the next restore finds it among several", async () => {
+    const patch = jest.fn((_path: string, _body: Json) => Promise.resolve());
+    const { volumes } = disksOfNewCluster([claim], viewsOf(hardware(), "all"));
+    await nameMachines({ cluster: { patch } } as unknown as DataContext, volumes);
+    const [[path, body] = []] = patch.mock.calls;
+    const views = ["other", node.name].map((name): MachineView => ({
+      node: { ...node, name },
+      answer: hardware(),
+      volumes: "all",
+    }));
+    expect(path).toBe("/api/v1/namespaces/wiki/persistentvolumeclaims/data");
+    expect(machineOfClaim(views, claim)).toBeUndefined();
+    expect(machineOfClaim(views, mergeJson(claim, body ?? {}))).toBe(views[1]);
   });
 
   it("is lost in a running cluster only if the machine lacks its directory", () => {

@@ -18,6 +18,7 @@ import {
 import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
+import { nameMachines } from "../ownMachines";
 import type { Deployer } from "./deployer";
 import { endBucketJobs, endJobs, wakeControllers } from "./hold";
 import { NamespaceRestore } from "./namespace";
@@ -73,6 +74,7 @@ class DataRestore {
     await this.#start();
     if (record.isDataBack && [...this.#failures.keys()].every((name) => name === "")) {
       await keepOptIns(context, record.recovery);
+      await nameMachines(context, record.recovery.volumes);
       await record.finish(steps.end);
       await this.#saveObjects();
     }
