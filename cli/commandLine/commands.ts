@@ -1,20 +1,6 @@
 import type { GroupDefinition } from "../base/command/definition";
-import {
-  appBackupCommand,
-  appBackupsCommand,
-  appGroup,
-  appRestoreCommand,
-} from "../commands/app/backup/definition";
-import { appCopyCommand } from "../commands/app/copy/definition";
-import {
-  appLogsCommand,
-  appPasswordCommand,
-  appRestartCommand,
-  appShellCommand,
-} from "../commands/app/definition";
-import { appPurgeCommand } from "../commands/app/purge/definition";
-import { appUpdateCommand } from "../commands/app/update/definition";
-import { backupCommand, backupsCommand } from "../commands/backup/definition";
+import { appCommands } from "../commands/app/definition";
+import { backupCommands } from "../commands/backup/definition";
 import { completionCommand } from "../commands/completion/definition";
 import { credentialsCommand } from "../commands/credentials/definition";
 import { destroyCommand } from "../commands/destroy/definition";
@@ -23,7 +9,7 @@ import { featureCommand } from "../commands/feature/definition";
 import { featureCommands } from "../commands/feature/shortNames";
 import { importCommand } from "../commands/import/definition";
 import { initCommand } from "../commands/init/definition";
-import { labCommand, labDownCommand } from "../commands/lab/definition";
+import { labCommands } from "../commands/lab/definition";
 import { mapCommand } from "../commands/map/definition";
 import { nodeAddCommand, nodeGroup } from "../commands/node/definition";
 import { outdatedCommand } from "../commands/outdated/definition";
@@ -33,21 +19,9 @@ import { recoverCommand } from "../commands/recover/definition";
 import { renderCommand } from "../commands/render/definition";
 import { replaceNodeCommand } from "../commands/replace-node/definition";
 import { restoreCommand } from "../commands/restore/definition";
-import {
-  secretGenerateCommand,
-  secretGroup,
-  secretListCommand,
-  secretSetCommand,
-} from "../commands/secret/definition";
+import { secretCommands } from "../commands/secret/definition";
 import { sheetCommand } from "../commands/sheet/definition";
-import {
-  stateBackupCommand,
-  stateBackupsCommand,
-  stateFetchCommand,
-  stateForgetHomeCommand,
-  stateGroup,
-  stateRestoreCommand,
-} from "../commands/state/definition";
+import { stateCommands } from "../commands/state/definition";
 import { statusCommand } from "../commands/status/definition";
 import { toolsCommand } from "../commands/tools/definition";
 import { upCommand } from "../commands/up/definition";
@@ -64,17 +38,12 @@ export const commands: readonly (Command | GroupDefinition)[] = [
   // Operation.
   statusCommand,
   previewCommand,
-  labCommand,
-  labDownCommand,
+  ...labCommands,
   mapCommand,
   doctorCommand,
   verifyCommand,
-  backupCommand,
-  backupsCommand,
-  secretGroup,
-  secretListCommand,
-  secretSetCommand,
-  secretGenerateCommand,
+  ...backupCommands,
+  ...secretCommands,
   credentialsCommand,
   outdatedCommand,
   upgradeCommand,
@@ -87,24 +56,9 @@ export const commands: readonly (Command | GroupDefinition)[] = [
   importCommand,
   renderCommand,
   planGuardCommand,
-  stateGroup,
-  stateBackupCommand,
-  stateBackupsCommand,
-  stateFetchCommand,
-  stateRestoreCommand,
-  stateForgetHomeCommand,
+  ...stateCommands,
   sheetCommand,
-  appGroup,
-  appLogsCommand,
-  appShellCommand,
-  appRestartCommand,
-  appUpdateCommand,
-  appPasswordCommand,
-  appBackupCommand,
-  appBackupsCommand,
-  appRestoreCommand,
-  appCopyCommand,
-  appPurgeCommand,
+  ...appCommands,
   ...featureCommands,
   featureCommand,
   toolsCommand,

@@ -1,75 +1,88 @@
 import { jsonOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
-
-export const appPasswordCommand = defineCommand({
-  name: "app password",
-  summary: "print the address and the first password of a ready-made application",
-  details: "It does not know a password that you changed in the application.",
-  arguments: [{ name: "<app>", description: "its name in hybrid:apps, harbor or monitoring" }],
-  options: { json: jsonOption },
-  stack: true,
-  needs: () => ({ tools: [], passphrase: "stored" }),
-  stopsAtOnce: true,
-  examples: ["hybrid app password gitea", "hybrid app password gitea --json"],
-  load: () => import("./password"),
-});
+import { appBackupCommands } from "./backup/definition";
+import { appCopyCommand } from "./copy/definition";
+import { appPurgeCommand } from "./purge/definition";
+import { appUpdateCommand } from "./update/definition";
 
 const app = { name: "<app>", description: "its name in hybrid:apps" };
 
-export const appLogsCommand = defineCommand({
-  name: "app logs",
-  summary: "print the logs of an application",
-  details: "It merges all containers and setup steps, each with the run before its last crash.",
-  arguments: [app],
-  options: {
-    follow: { short: "f", description: "keep printing new lines, also those of new pods" },
-    since: { value: "time", description: "only later lines: 10m, 1h30m, 2d or 2026-11-21T14:30" },
-    tail: { short: "n", value: "lines", description: "only the last lines; by default all" },
-    timestamps: { short: "t", description: "print the time of each line, in UTC" },
-    container: { short: "c", value: "name", description: "only this container or setup step" },
-    previous: { short: "p", description: "only the last run that has crashed" },
+export const appCommands = [
+  {
+    name: "app",
+    summary: "the logs, the shell, the first password and the backups of an application",
   },
-  stack: "optional",
-  printsReport: true,
-  stopsAtOnce: true,
-  examples: [
-    "hybrid app logs wiki -f --tail 50",
-    "hybrid app logs wiki --since 1h --container migrate",
-  ],
-  load: () => import("./logs"),
-});
-
-export const appShellCommand = defineCommand({
-  name: "app shell",
-  summary: "open a shell in an application, or run a command there",
-  details: "It passes standard input, and returns the exit code of the command.",
-  arguments: [
-    app,
-    { name: "[command...]", description: "follows --; by default bash, or else sh" },
-  ],
-  options: {
-    container: { short: "c", value: "name", description: "by default the main container" },
-    database: { description: "open psql as the application's role; the words after -- go to psql" },
-    interactive: { short: "i", description: "accepted as in Docker; it is always on" },
-    tty: { short: "t", description: "accepted as in Docker; it is on in a terminal" },
-  },
-  stack: "optional",
-  printsReport: true,
-  needs: () => ({ tools: ["kubectl"] }),
-  examples: [
-    "hybrid app shell wiki",
-    "hybrid app shell wiki -c worker -- ls -l /data",
-    "hybrid app shell wiki --database",
-  ],
-  load: () => import("./shell"),
-});
-
-export const appRestartCommand = defineCommand({
-  name: "app restart",
-  summary: "replace the pods of an application, and wait until the new ones are ready",
-  details: "It also starts an application that kubectl has scaled to 0.",
-  arguments: [app],
-  stack: "optional",
-  examples: ["hybrid app restart wiki"],
-  load: () => import("./restart"),
-});
+  defineCommand({
+    name: "app logs",
+    summary: "print the logs of an application",
+    details: "It merges all containers and setup steps, each with the run before its last crash.",
+    arguments: [app],
+    options: {
+      follow: { short: "f", description: "keep printing new lines, also those of new pods" },
+      since: { value: "time", description: "only later lines: 10m, 1h30m, 2d or 2026-11-21T14:30" },
+      tail: { short: "n", value: "lines", description: "only the last lines; by default all" },
+      timestamps: { short: "t", description: "print the time of each line, in UTC" },
+      container: { short: "c", value: "name", description: "only this container or setup step" },
+      previous: { short: "p", description: "only the last run that has crashed" },
+    },
+    stack: "optional",
+    printsReport: true,
+    stopsAtOnce: true,
+    examples: [
+      "hybrid app logs wiki -f --tail 50",
+      "hybrid app logs wiki --since 1h --container migrate",
+    ],
+    load: () => import("./logs"),
+  }),
+  defineCommand({
+    name: "app shell",
+    summary: "open a shell in an application, or run a command there",
+    details: "It passes standard input, and returns the exit code of the command.",
+    arguments: [
+      app,
+      { name: "[command...]", description: "follows --; by default bash, or else sh" },
+    ],
+    options: {
+      container: { short: "c", value: "name", description: "by default the main container" },
+      database: {
+        description: "open psql as the application's role; the words after -- go to psql",
+      },
+      interactive: { short: "i", description: "accepted as in Docker; it is always on" },
+      tty: { short: "t", description: "accepted as in Docker; it is on in a terminal" },
+    },
+    stack: "optional",
+    printsReport: true,
+    needs: () => ({ tools: ["kubectl"] }),
+    examples: [
+      "hybrid app shell wiki",
+      "hybrid app shell wiki -c worker -- ls -l /data",
+      "hybrid app shell wiki --database",
+    ],
+    load: () => import("./shell"),
+  }),
+  defineCommand({
+    name: "app restart",
+    summary: "replace the pods of an application, and wait until the new ones are ready",
+    details: "It also starts an application that kubectl has scaled to 0.",
+    arguments: [app],
+    stack: "optional",
+    examples: ["hybrid app restart wiki"],
+    load: () => import("./restart"),
+  }),
+  appUpdateCommand,
+  defineCommand({
+    name: "app password",
+    summary: "print the address and the first password of a ready-made application",
+    details: "It does not know a password that you changed in the application.",
+    arguments: [{ name: "<app>", description: "its name in hybrid:apps, harbor or monitoring" }],
+    options: { json: jsonOption },
+    stack: true,
+    needs: () => ({ tools: [], passphrase: "stored" }),
+    stopsAtOnce: true,
+    examples: ["hybrid app password gitea", "hybrid app password gitea --json"],
+    load: () => import("./password"),
+  }),
+  ...appBackupCommands,
+  appCopyCommand,
+  appPurgeCommand,
+];

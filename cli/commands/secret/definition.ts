@@ -1,43 +1,40 @@
-import type { GroupDefinition } from "../../base/command/definition";
 import { jsonOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
-export const secretGroup: GroupDefinition = {
-  name: "secret",
-  summary: "list, set and generate the encrypted secrets of the stack file",
-};
-
-export const secretListCommand = defineCommand({
-  name: "secret list",
-  summary: "list the secrets that the stack needs, and which are set",
-  details: "It decrypts nothing, and prints no value.",
-  stack: true,
-  options: { json: jsonOption },
-  stopsAtOnce: true,
-  examples: ["hybrid secret list"],
-  load: () => import("./list"),
-});
-
-export const secretSetCommand = defineCommand({
-  name: "secret set",
-  summary: "set a secret from a hidden prompt, standard input or a file",
-  details: "The value is never an argument, so no process list and no shell history shows it.",
-  stack: true,
-  arguments: [{ name: "<key>", description: "such as hcloudToken, or apps:smtpPassword" }],
-  options: { fromFile: { value: "file", isPath: true, description: "read the value from a file" } },
-  needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
-  examples: [
-    "hybrid secret set hcloudToken",
-    "hybrid secret set vaultGcpCredentials --from-file account.json",
-  ],
-  load: () => import("./set"),
-});
-
-export const secretGenerateCommand = defineCommand({
-  name: "secret generate",
-  summary: "generate the certificate and the key of Sealed Secrets, unless they are set",
-  stack: true,
-  needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
-  examples: ["hybrid secret generate"],
-  load: () => import("./generate"),
-});
+export const secretCommands = [
+  { name: "secret", summary: "list, set and generate the encrypted secrets of the stack file" },
+  defineCommand({
+    name: "secret list",
+    summary: "list the secrets that the stack needs, and which are set",
+    details: "It decrypts nothing, and prints no value.",
+    stack: true,
+    options: { json: jsonOption },
+    stopsAtOnce: true,
+    examples: ["hybrid secret list"],
+    load: () => import("./list"),
+  }),
+  defineCommand({
+    name: "secret set",
+    summary: "set a secret from a hidden prompt, standard input or a file",
+    details: "The value is never an argument, so no process list and no shell history shows it.",
+    stack: true,
+    arguments: [{ name: "<key>", description: "such as hcloudToken, or apps:smtpPassword" }],
+    options: {
+      fromFile: { value: "file", isPath: true, description: "read the value from a file" },
+    },
+    needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+    examples: [
+      "hybrid secret set hcloudToken",
+      "hybrid secret set vaultGcpCredentials --from-file account.json",
+    ],
+    load: () => import("./set"),
+  }),
+  defineCommand({
+    name: "secret generate",
+    summary: "generate the certificate and the key of Sealed Secrets, unless they are set",
+    stack: true,
+    needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+    examples: ["hybrid secret generate"],
+    load: () => import("./generate"),
+  }),
+];

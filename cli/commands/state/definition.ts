@@ -1,4 +1,3 @@
-import type { GroupDefinition } from "../../base/command/definition";
 import { jsonOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
@@ -7,95 +6,94 @@ const remote = {
   description: "an rclone remote, in place of that in backup.yaml and of the bucket",
 } as const;
 
-export const stateGroup: GroupDefinition = {
-  name: "state",
-  summary: "back up and restore the state and the project",
-};
+const at = {
+  value: "time",
+  description: "use the last backup before this day's end or this time",
+} as const;
 
-export const stateBackupCommand = defineCommand({
-  name: "state backup",
-  summary: "back up the state and the project, encrypted",
-  stack: "orAll",
-  options: {
-    all: { description: "back up every stack of the backend" },
-    remote,
-    supersede: {
-      description: "make an outdated state the newest; the backup that was ahead of it stays",
+export const stateCommands = [
+  { name: "state", summary: "back up and restore the state and the project" },
+  defineCommand({
+    name: "state backup",
+    summary: "back up the state and the project, encrypted",
+    stack: "orAll",
+    options: {
+      all: { description: "back up every stack of the backend" },
+      remote,
+      supersede: {
+        description: "make an outdated state the newest; the backup that was ahead of it stays",
+      },
     },
-  },
-  needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
-  stopsAtOnce: true,
-  examples: ["hybrid state backup", "hybrid state backup --all"],
-  load: () => import("./backup"),
-});
-
-export const stateBackupsCommand = defineCommand({
-  name: "state backups",
-  summary: "list the backups of all stacks",
-  options: { remote, json: jsonOption },
-  needs: () => ({ tools: ["rclone"] }),
-  stopsAtOnce: true,
-  examples: ["hybrid state backups"],
-  load: () => import("./backups"),
-});
-
-export const stateFetchCommand = defineCommand({
-  name: "state fetch",
-  summary: "restore the project into an empty folder, with the sheet",
-  details:
-    "It authenticates the backup before it writes a file, and runs nothing of it. `hybrid state restore` then restores the state.",
-  project: false,
-  arguments: [
-    {
-      name: "[sheet]",
-      description:
-        "a file with the text of `hybrid sheet`; by default questions, or standard input",
-      isPath: true,
+    needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "stored" }),
+    stopsAtOnce: true,
+    examples: ["hybrid state backup", "hybrid state backup --all"],
+    load: () => import("./backup"),
+  }),
+  defineCommand({
+    name: "state backups",
+    summary: "list the backups of all stacks",
+    options: { remote, json: jsonOption },
+    needs: () => ({ tools: ["rclone"] }),
+    stopsAtOnce: true,
+    examples: ["hybrid state backups"],
+    load: () => import("./backups"),
+  }),
+  defineCommand({
+    name: "state fetch",
+    summary: "restore the project into an empty folder, with the sheet",
+    details:
+      "It authenticates the backup before it writes a file, and runs nothing of it. `hybrid state restore` then restores the state.",
+    project: false,
+    arguments: [
+      {
+        name: "[sheet]",
+        description:
+          "a file with the text of `hybrid sheet`; by default questions, or standard input",
+        isPath: true,
+      },
+    ],
+    options: {
+      at,
+      replace: { description: "overwrite files that differ from the backup" },
     },
-  ],
-  options: {
-    at: { value: "time", description: "use the last backup before this day's end or this time" },
-    replace: { description: "overwrite files that differ from the backup" },
-  },
-  needs: () => ({ tools: ["rclone"] }),
-  stopsAtOnce: true,
-  examples: ["hybrid state fetch", "hybrid state fetch ~/sheet.txt --at 2026-11-21"],
-  load: () => import("./fetch"),
-});
-
-export const stateRestoreCommand = defineCommand({
-  name: "state restore",
-  summary: "restore the state and the stack file from a backup, and run a preview",
-  stack: true,
-  options: {
-    identity: {
-      value: "file",
-      isPath: true,
-      description: "the age identity of a recipient; by default keys/age-identity.txt",
+    needs: () => ({ tools: ["rclone"] }),
+    stopsAtOnce: true,
+    examples: ["hybrid state fetch", "hybrid state fetch ~/sheet.txt --at 2026-11-21"],
+    load: () => import("./fetch"),
+  }),
+  defineCommand({
+    name: "state restore",
+    summary: "restore the state and the stack file from a backup, and run a preview",
+    stack: true,
+    options: {
+      identity: {
+        value: "file",
+        isPath: true,
+        description: "the age identity of a recipient; by default keys/age-identity.txt",
+      },
+      at,
+      remote,
+      replace: {
+        description: "overwrite a stack that is not empty, after saving it in keys/replaced/",
+      },
+      withProject: { description: "also overwrite the files of the project, after saving them" },
+      forgetPending: { description: "drop the pending operations of a killed run" },
     },
-    at: { value: "time", description: "use the last backup before this day's end or this time" },
-    remote,
-    replace: {
-      description: "overwrite a stack that is not empty, after saving it in keys/replaced/",
-    },
-    withProject: { description: "also overwrite the files of the project, after saving them" },
-    forgetPending: { description: "drop the pending operations of a killed run" },
-  },
-  needs: () => ({ tools: ["pulumi", "gateway-api", "rclone"], passphrase: "optional" }),
-  stopsAtOnce: true,
-  examples: [
-    "hybrid state restore --stack main --identity identity.txt",
-    "hybrid state restore --stack main --at 2026-11-21T22:45:00Z --replace",
-  ],
-  load: () => import("./restore"),
-});
-
-export const stateForgetHomeCommand = defineCommand({
-  name: "state forget-home",
-  summary: "let the next deployment drop an unreachable home, without a call to Proxmox",
-  stack: true,
-  needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
-  rewritesStackFile: true,
-  examples: ["hybrid state forget-home"],
-  load: () => import("./forget"),
-});
+    needs: () => ({ tools: ["pulumi", "gateway-api", "rclone"], passphrase: "optional" }),
+    stopsAtOnce: true,
+    examples: [
+      "hybrid state restore --stack main --identity identity.txt",
+      "hybrid state restore --stack main --at 2026-11-21T22:45:00Z --replace",
+    ],
+    load: () => import("./restore"),
+  }),
+  defineCommand({
+    name: "state forget-home",
+    summary: "let the next deployment drop an unreachable home, without a call to Proxmox",
+    stack: true,
+    needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+    rewritesStackFile: true,
+    examples: ["hybrid state forget-home"],
+    load: () => import("./forget"),
+  }),
+];
