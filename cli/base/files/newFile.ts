@@ -1,4 +1,13 @@
-import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 
 /** Also true for a link without a target. */
@@ -19,4 +28,13 @@ export function createFile(file: string, text: string, mode?: number): boolean {
   if (isTaken(file)) return false;
   replaceFile(file, text, mode);
   return true;
+}
+
+/** Replaces the content of a file of the owner. It keeps its permissions, and a link to it stays a link. */
+export function rewriteFile(file: string, text: string | Buffer): void {
+  const target = realpathSync(file);
+  const mode = statSync(target).mode & 0o777;
+  replaceFile(target, text, mode);
+  // The umask has applied to the new file.
+  chmodSync(target, mode);
 }

@@ -1,4 +1,4 @@
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { marksIn } from "../../../config/checks/markedValues";
 import { projectDirectory } from "../../../config/root";
@@ -7,7 +7,7 @@ import { type ParsedStackFile, parseStackFile } from "../../../config/stackText"
 import { textOrEmpty, valueAt } from "../../../config/values";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
-import { writeAtomically } from "../../base/files/atomicFile";
+import { rewriteFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { withAdditions } from "../../stack/project/stackEdit";
 import { selectStack } from "../../stack/selectStack";
@@ -86,8 +86,7 @@ export class TargetStack {
     if (readStackFile(directory, stack) !== file.text) {
       throw refusal("the file has changed meanwhile", "repeat the command");
     }
-    const target = realpathSync(path.join(directory, name));
-    writeAtomically(target, text, statSync(target).mode & 0o777);
+    rewriteFile(path.join(directory, name), text);
 
     const marks = marksIn(entries, []).length;
     const given = new Set(

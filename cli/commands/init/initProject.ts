@@ -1,10 +1,10 @@
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { settingsSchema } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
-import { createFile, isTaken, replaceFile } from "../../base/files/newFile";
+import { createFile, isTaken, rewriteFile } from "../../base/files/newFile";
 import { InvalidAnswer, parseAnswer } from "../../deploy/interview/answers";
 import { askBackend, Stacks } from "../../deploy/interview/backend";
 import { Interview, type Setting } from "../../deploy/interview/interview";
@@ -288,11 +288,7 @@ async function adopt(request: InitRequest, stack: string): Promise<void> {
   if (textOfFile(file) !== text)
     throw new Error(`${stackFileOf(stack)}: changed during this run. Fix: run the command again`);
   const lineEnd = text.includes("\r\n") ? "\r\n" : "\n";
-  replaceFile(
-    realpathSync(file),
-    complete.replaceAll(/\r?\n/g, lineEnd),
-    statSync(file).mode & 0o777,
-  );
+  rewriteFile(file, complete.replaceAll(/\r?\n/g, lineEnd));
   return createStack(request, project, draft);
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { imagesIn } from "../../../../config/apps/deployedImages";
 import { imageVersion } from "../../../../config/apps/version";
@@ -6,7 +6,7 @@ import { messageOf } from "../../../../config/messageOf";
 import { readStackFile } from "../../../../config/stackFile";
 import { valueAt } from "../../../../config/values";
 import { exitCodes, UsageError } from "../../../base/command/exitCodes";
-import { writeAtomically } from "../../../base/files/atomicFile";
+import { rewriteFile } from "../../../base/files/newFile";
 import { titledTable } from "../../../base/terminal/table";
 import { run as deploy, type UpInvocation } from "../../../deploy/up/run";
 import { findVersions } from "../../../deploy/versions/findVersions";
@@ -50,9 +50,9 @@ function write(
       `${name}: expected plain entries in hybrid:apps, got an anchor that others share, or JSON in a text. Nothing was changed. Fix: set ${edits}, and run 'hybrid up'`,
     );
   }
-  const file = realpathSync(path.join(directory, name));
-  const [before, { mode }] = [readFileSync(file), statSync(file)];
-  writeAtomically(file, edited, mode);
+  const file = path.join(directory, name);
+  const before = readFileSync(file);
+  rewriteFile(file, edited);
   return (cause: unknown): void => {
     // The same run can add an address to the file.
     const now = readFileSync(file, "utf8");
@@ -64,7 +64,7 @@ function write(
       progress.say(`warning: ${name} has changed meanwhile, and keeps the new versions`);
       return;
     }
-    writeAtomically(file, undone, mode);
+    rewriteFile(file, undone);
     const instead = messageOf(cause).includes("hybrid up")
       ? `. In place of 'hybrid up' below, run '${["hybrid app update", ...args].join(" ")}'`
       : "";
