@@ -4,7 +4,7 @@ import path from "node:path";
 import { interruptSignals } from "../../config/processes";
 import { projectDirectory } from "../../config/root";
 import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
-import { UsageError } from "../base/command/exitCodes";
+import { refuseSeveral, UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
 import { startLabProgram } from "../base/lab/labProgram";
 import { requireLinux } from "../base/lab/linux";
@@ -48,8 +48,8 @@ function stackOf({ definition, options }: ParsedCommand, directory: string): str
   if (definition.stack === "optional" && given === undefined)
     return defaultStack(directory, stacksWithCluster(directory));
   if (definition.stack !== "orAll" || options["all"] !== true) return selectStack(directory, given);
-  if (given === undefined) return "";
-  throw new UsageError(`--all: excludes --stack, got "${given}". Fix: give one of them`);
+  refuseSeveral({ all: true, stack: given });
+  return "";
 }
 
 /** Changes into the project, and selects the stack. Paths still lead to the files that the user meant. */

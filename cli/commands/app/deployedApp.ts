@@ -35,10 +35,8 @@ function unknownApp({ args: [name = ""], directory, stack }: Invocation): Error 
 
 /** The application that the first argument names. */
 export async function findApp(invocation: Invocation): Promise<DeployedApp> {
-  const {
-    cluster,
-    args: [name = ""],
-  } = invocation;
+  const { cluster } = invocation;
+  const [name = ""] = invocation.args;
   if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw unknownApp(invocation);
   // A role for reading logs may lack Secrets and Knative.
   const ifPermitted = (path: string) =>

@@ -14,12 +14,7 @@ import {
   runsOf,
   logTimeOf,
 } from "./containerLog";
-import {
-  containersIn,
-  type containersNamed,
-  containerObstacle,
-  type PodContainer,
-} from "./containers";
+import { containersIn, containersNamed, containerObstacle, type PodContainer } from "./containers";
 import { type DeployedApp, podsOfApp } from "./deployedApp";
 
 /** A line of a container, or with `isNote` one about it. */
@@ -58,13 +53,14 @@ export class LogReader {
     private readonly selection: LogSelection,
   ) {}
 
-  /** @param named selects the container of `--container` */
-  public async containers(
-    named: typeof containersNamed = (all, name) => all.filter((one) => one.name === name),
-  ): Promise<readonly PodContainer[]> {
+  /** @throws UsageError with `mustExist`, if no pod has the container of `--container` */
+  public async containers({ mustExist = false } = {}): Promise<readonly PodContainer[]> {
     const all = (await podsOfApp(this.app)).flatMap(containersIn);
     const { container } = this.selection;
-    if (container !== undefined) return named(all, container);
+    if (container !== undefined)
+      return mustExist
+        ? containersNamed(all, container)
+        : all.filter(({ name }) => name === container);
     return all.filter(({ name }) => this.app.kind !== "knative" || name !== queueProxy.name);
   }
 

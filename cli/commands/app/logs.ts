@@ -1,9 +1,9 @@
-import { exitCodes, UsageError } from "../../base/command/exitCodes";
+import { exitCodes, refuseSeveral } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import type { Terminal } from "../../base/terminal/terminal";
 import { nameOf } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
-import { containersNamed, type PodContainer } from "./containers";
+import type { PodContainer } from "./containers";
 import { findApp, withoutPod } from "./deployedApp";
 import { sinceOf, tailOf } from "./logOptions";
 import { type LogEntry, LogReader } from "./logReader";
@@ -52,9 +52,7 @@ function printer(
 export async function run(invocation: Invocation<Options>): Promise<number> {
   const { options, terminal } = invocation;
   const { follow, previous } = options;
-  if (follow && previous) {
-    throw new UsageError("--previous: excludes --follow. Fix: give one of them");
-  }
+  refuseSeveral({ previous, follow });
   const selection = { ...options, since: sinceOf(options.since), tail: tailOf(options.tail) };
   // The reader of a pipe, such as head, has enough.
   terminal.streams.stdout.on("error", (error: NodeJS.ErrnoException) =>
@@ -62,7 +60,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   );
   const app = await findApp(invocation);
   const reader = new LogReader(app, selection);
-  const containers = await reader.containers(containersNamed);
+  const containers = await reader.containers({ mustExist: true });
   if (containers.length === 0 && !follow) throw new Error(withoutPod(app));
   if (containers.length === 0) terminal.note(`${withoutPod(app)}\nwaiting for a pod …`);
   const print = printer(terminal, containers, options.timestamps);

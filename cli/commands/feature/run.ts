@@ -9,11 +9,8 @@ import { featureCommands } from "./shortNames";
 
 /** The command of an enabled feature that its words name. @throws Error if there is none */
 function commandOf(invocation: Invocation): Command {
-  const {
-    stack,
-    settings,
-    args: [key = "", ...words],
-  } = invocation;
+  const { stack, settings } = invocation;
+  const [key = "", ...words] = invocation.args;
   if (!Object.hasOwn(features, key)) {
     const enabled = settings.features?.map((one) => one.key).join(", ") ?? "";
     throw new Error(

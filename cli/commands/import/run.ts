@@ -125,11 +125,8 @@ const overridesOf = ({ file }: ComposeFile): readonly string[] =>
     );
 
 export async function run(invocation: Import): Promise<number> {
-  const {
-    args: [target = ""],
-    options,
-    terminal,
-  } = invocation;
+  const { options, terminal } = invocation;
+  const [target = ""] = invocation.args;
   const domain = options.domain === undefined ? undefined : domainOf(options.domain);
   const stack = options.write
     ? new (await import("./write")).TargetStack(invocation, options.stack)

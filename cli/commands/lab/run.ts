@@ -1,5 +1,5 @@
 import { readStackFile } from "../../../config/stackFile";
-import { UsageError } from "../../base/command/exitCodes";
+import { refuseSeveral } from "../../base/command/exitCodes";
 import { startLabProgram } from "../../base/lab/labProgram";
 import { requireLinux } from "../../base/lab/linux";
 import type { Invocation } from "../../stack/command";
@@ -13,10 +13,8 @@ interface Options {
 
 /** The stack file that the lab copies. None for `Pulumi.lab.yaml`, which it deploys as it is written. */
 export function labFile(directory: string, options: Omit<Options, "verbose">): string | undefined {
-  if (options.file !== undefined) {
-    if (options.stack === undefined) return options.file;
-    throw new UsageError(`--file: excludes --stack, got "${options.stack}". Fix: give one of them`);
-  }
+  refuseSeveral({ file: options.file, stack: options.stack });
+  if (options.file !== undefined) return options.file;
   const stack = selectStack(directory, options.stack);
   readStackFile(directory, stack);
   return stack === labStack ? undefined : `Pulumi.${stack}.yaml`;
@@ -26,11 +24,8 @@ export function run(invocation: Invocation<Options>): Promise<number> {
   const { directory, options } = invocation;
   requireLinux();
   const file = labFile(directory, options);
-  const verbose = options.verbose ? ["--verbose"] : [];
-  return startLabProgram(
-    invocation,
-    "lab/makeLab.ts",
-    ...verbose,
-    ...(file === undefined ? [] : [file]),
+  const words = [options.verbose ? "--verbose" : undefined, file].filter(
+    (one) => one !== undefined,
   );
+  return startLabProgram(invocation, "lab/makeLab.ts", ...words);
 }

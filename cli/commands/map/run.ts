@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
 import { readStackFile } from "../../../config/stackFile";
-import { UsageError } from "../../base/command/exitCodes";
+import { refuseSeveral, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import type { StackContext } from "../../stack/context";
 import { mayBeDeployed } from "../../stack/selectStack";
@@ -46,8 +46,7 @@ async function mapOf(context: Invocation<Options>): Promise<ClusterMap> {
 
 export async function run(invocation: Invocation<Options>): Promise<number> {
   const { directory, stack, options } = invocation;
-  if (options.offline && options.kubeconfig !== undefined)
-    throw new UsageError("--offline: excludes --kubeconfig. Fix: give one of them");
+  refuseSeveral({ offline: options.offline, kubeconfig: options.kubeconfig });
   const file = path.resolve(directory, options.output ?? path.join("dist", "map", `${stack}.html`));
   if (!/\.html?$/i.test(file)) {
     throw new UsageError(
@@ -62,9 +61,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     const reason = (error as NodeJS.ErrnoException).code ?? messageOf(error);
     throw new Error(
       `${file}: cannot be written (${reason}). Fix: name another file with --output`,
-      {
-        cause: error,
-      },
+      { cause: error },
     );
   }
   invocation.terminal.print(file);

@@ -77,7 +77,9 @@ it("uses the stack of --stack, else the selected one, else the only one besides 
 it("gives the lab a copy of the stack, but its own stack as it is written", () => {
   expect(labFile(project, { stack: "mine", file: undefined })).toBe("Pulumi.mine.yaml");
   expect(labFile(project, { stack: "lab", file: undefined })).toBeUndefined();
-  expect(() => labFile(project, { stack: "mine", file: "a.yaml" })).toThrow("excludes --stack");
+  expect(() => labFile(project, { stack: "mine", file: "a.yaml" })).toThrow(
+    "--file, --stack: exclude each other",
+  );
 });
 
 it.each([
@@ -89,7 +91,7 @@ it.each([
   ["secret list --stack mien", "Pulumi.mien.yaml does not exist"],
   ["plan-guard missing.json", "missing.json: cannot be read"],
   ["state backups", "backup.yaml: remote"],
-  ["state backup --all --stack mine", "--all: excludes --stack"],
+  ["state backup --all --stack mine", "--all, --stack: exclude each other"],
 ])("exits with 2 and without a stack trace: hybrid %s", (line, message) => {
   const { status, stderr } = hybrid(line);
   expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);

@@ -61,7 +61,7 @@ it.each([
   ["--offline --output Pulumi.main.yaml/a.html", "cannot be written"],
   ["--kubeconfig /no/such/kubeconfig", "no such file"],
   ["--kubeconfig other", "got that of the stack larger"],
-  ["--kubeconfig a --offline", "--offline: excludes --kubeconfig"],
+  ["--kubeconfig a --offline", "--offline, --kubeconfig: exclude each other"],
 ])("refuses %s", async (words, message) => {
   const { code, stderr } = await map(words);
   expect(stderr).toContain(message);

@@ -109,12 +109,8 @@ async function restore(
   invocation: Invocation<AppRestoreOptions>,
   findOthers: FindOthers,
 ): Promise<number> {
-  const {
-    args: [name = ""],
-    options,
-    terminal,
-    interruption,
-  } = invocation;
+  const { options, terminal, interruption } = invocation;
+  const [name = ""] = invocation.args;
   const log = terminal.print;
   const app = new Application(invocation, name, log);
   const { all } = options;

@@ -11,11 +11,8 @@ import { extended } from "../../../stack/context";
 export async function runAppBackups(
   invocation: Invocation<{ readonly json: boolean }>,
 ): Promise<number> {
-  const {
-    args: [name = ""],
-    options,
-    terminal,
-  } = invocation;
+  const { options, terminal } = invocation;
+  const [name = ""] = invocation.args;
   const listing = extended(invocation, { cluster: invocation.cluster.forListing });
   const app = new Application(listing, name, options.json ? terminal.note : terminal.print);
   const snapshots = await listSnapshots(app);
@@ -36,11 +33,8 @@ export async function runAppBackups(
 export async function runAppBackup(
   invocation: Invocation<{ readonly repair: boolean; readonly yes: boolean }>,
 ): Promise<number> {
-  const {
-    args: [name = ""],
-    options,
-    terminal,
-  } = invocation;
+  const { options, terminal } = invocation;
+  const [name = ""] = invocation.args;
   const app = new Application(invocation, name, terminal.print);
   const unfinished = await unfinishedJobOf(app);
   // Damage can be what has stopped a restore.

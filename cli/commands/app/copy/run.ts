@@ -1,5 +1,5 @@
 import { formatValue } from "../../../../config/problem";
-import { UsageError } from "../../../base/command/exitCodes";
+import { refuseSeveral, UsageError } from "../../../base/command/exitCodes";
 import type { Invocation } from "../../../stack/command";
 import { type DeployedApp, findApp, hasStoppedEntry } from "../deployedApp";
 import { dumpOf, loadDump } from "./database";
@@ -25,15 +25,11 @@ function ownerOf(written: string): number {
 
 /** Checks the arguments before anything is stopped. @throws UsageError */
 function workOf(invocation: Invocation<Options>): (app: DeployedApp) => Promise<void> {
-  const {
-    args: [, source = ""],
-    options,
-  } = invocation;
-  const { database } = options;
+  const { options } = invocation;
+  const [, source = ""] = invocation.args;
+  const { database, volume, replace } = options;
   if (database) {
-    const other = (["volume", "owner", "replace"] as const).find((key) => Boolean(options[key]));
-    if (other !== undefined)
-      throw new UsageError(`--database: excludes --${other}. Fix: omit one of them`);
+    refuseSeveral({ database, volume, owner: options.owner, replace });
     const dump = dumpOf(invocation, source);
     return (app) => loadDump(invocation, app, dump);
   }

@@ -11,14 +11,8 @@ import {
 export async function run(
   invocation: Invocation<{ readonly keepBackups: boolean }>,
 ): Promise<number> {
-  const {
-    directory,
-    stack,
-    settings,
-    state,
-    args: [name = ""],
-    options,
-  } = invocation;
+  const { directory, stack, settings, state, options } = invocation;
+  const [name = ""] = invocation.args;
   requireAbsentFromStackFile(name, settings, stack);
   if (!options.keepBackups) requireOwnBackups(name, directory, stack);
   requireAbsentFromState(name, await state.decrypted(), stack);

@@ -147,11 +147,8 @@ export async function readFiles(
   invocation: FileInvocation,
   findOthers: (invocation: FileInvocation) => Promise<FoundHolders>,
 ): Promise<number> {
-  const {
-    args: [name = ""],
-    options,
-    terminal,
-  } = invocation;
+  const { options, terminal } = invocation;
+  const [name = ""] = invocation.args;
   refuseOtherOptions(options);
   const wanted = posix.resolve("/", options.list ?? options.download ?? "");
   const target =
