@@ -11,3 +11,6 @@ export function sizeText(bytes: number | undefined): string {
   const power = Math.max(1, units.findLastIndex((_, index) => bytes >= 1_024 ** (index + 1)) + 1);
   return `${(bytes / 1_024 ** power).toFixed(1)} ${units[power - 1] ?? ""}`;
 }
+
+export const plural = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -123,7 +123,7 @@ export class Terminal {
   }
 
   /** Standard input, until Ctrl-C. */
-  public input(): AsyncIterable<Uint8Array> {
+  public input(): AsyncIterable<Buffer> {
     return addAbortSignal(this.interruption, this.streams.stdin);
   }
 

@@ -5,7 +5,7 @@ import { formatValue } from "../../../config/problem";
 import { inPrimary } from "../../../features/postgres/backups";
 import { cnpgApi, namespace } from "../../../features/postgres/databases";
 import { Session } from "../../../features/postgres/session";
-import { type DeployedApp, pathOf } from "./deployedApp";
+import { type DeployedApp, pathOf, secretText } from "./deployedApp";
 
 /** The deployed database of an application. Its role has the same name. */
 export async function findDatabase(app: DeployedApp) {
@@ -24,7 +24,7 @@ export async function findDatabase(app: DeployedApp) {
   return {
     name,
     cluster: textAt(database, "spec", "cluster", "name"),
-    password: Buffer.from(textAt(secret, "data", "password"), "base64").toString(),
+    password: secretText(secret, "password"),
   };
 }
 

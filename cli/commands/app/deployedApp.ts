@@ -1,8 +1,16 @@
 import { ApiError } from "../../../components/kubernetes/connection";
 import { variablesSecret } from "../../../config/apps/external";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
-import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../config/json";
 import { nearest } from "../../../config/nearest";
+import { volumeName } from "../../../config/planning/appNames";
 import { knativeServiceName, servingApi } from "../../../config/planning/scaleToZero";
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
@@ -22,6 +30,21 @@ export interface DeployedApp {
 
 export const pathOf = (api: string, app: string, resource: string): string =>
   `/${api === "v1" ? "api" : "apis"}/${api}/namespaces/${app}/${resource}`;
+
+/** The spec of the pods of a Deployment, a CronJob or a Knative Service. */
+export const podSpecOf = (workload: Json | undefined): JsonObject =>
+  objectAt(valueAt(workload, "spec", "jobTemplate") ?? workload, "spec", "template", "spec");
+
+/** The path of a claim in `volumes`; its name if no container mounts it there. */
+export const mountPathOf = (podSpec: Json, claim: string): string =>
+  ["containers", "initContainers"]
+    .flatMap((key) => objectsAt(podSpec, key))
+    .flatMap((container) => objectsAt(container, "volumeMounts"))
+    .map((mount) => textAt(mount, "mountPath"))
+    .find((at) => volumeName(at) === claim) ?? claim;
+
+export const secretText = (secret: Json | undefined, key: string): string =>
+  Buffer.from(textAt(secret, "data", key), "base64").toString();
 
 function unknownApp({ args: [name = ""], directory, stack }: Invocation): Error {
   const names = namesIn(directory, "apps", stack || undefined);

@@ -4,12 +4,15 @@ import { resolvedAppsOf } from "../../../config/apps/resolved";
 import type { PlannedAccount } from "../../../config/features/plan";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
-import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
+import { knativeServiceName, scalesToZero, servingApi } from "../../../config/planning/scaleToZero";
 import { formatValue } from "../../../config/problem";
 import type { Settings } from "../../../config/schema";
 import { table } from "../../base/terminal/table";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Invocation } from "../../stack/command";
+import { pathOf, podSpecOf, secretText } from "./deployedApp";
+
+type Reader = Pick<Cluster, "find">;
 
 /** How the owner gets into an application. */
 export interface FirstLogin {
@@ -20,39 +23,35 @@ export interface FirstLogin {
 }
 
 async function deployed(
-  cluster: Pick<Cluster, "find">,
+  cluster: Reader,
   api: string,
   namespace: string,
   object: string,
 ): Promise<Json> {
-  const found = await cluster.find(`/${api}/v1/namespaces/${namespace}/${object}`);
+  const found = await cluster.find(pathOf(api, namespace, object));
   if (found !== undefined) return found;
   throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
 }
 
 async function secretValue(
-  cluster: Pick<Cluster, "find">,
+  cluster: Reader,
   { namespace, name, key }: PlannedAccount["secret"],
 ): Promise<string> {
-  const secret = await deployed(cluster, "api", namespace, `secrets/${name}`);
-  return Buffer.from(textAt(secret, "data", key), "base64").toString();
+  return secretText(await deployed(cluster, "v1", namespace, `secrets/${name}`), key);
 }
 
 /** The value of a variable in the main container; undefined if it has none. */
 async function deployedValue(
-  cluster: Pick<Cluster, "find">,
+  cluster: Reader,
   entry: Settings["apps"][number],
   variable: string,
 ): Promise<string | undefined> {
   const app = entry.name;
   const deployment = await (scalesToZero(entry)
-    ? deployed(cluster, "apis/serving.knative.dev", app, `services/${knativeServiceName(app)}`)
-    : deployed(cluster, "apis/apps", app, `deployments/${app}`));
-  const containers = objectsAt(deployment, "spec", "template", "spec", "containers");
-  const found = objectsAt(
-    containers.find(({ name }) => name === app),
-    "env",
-  ).find(({ name }) => name === variable);
+    ? deployed(cluster, servingApi, app, `services/${knativeServiceName(app)}`)
+    : deployed(cluster, "apps/v1", app, `deployments/${app}`));
+  const main = objectsAt(podSpecOf(deployment), "containers").find(({ name }) => name === app);
+  const found = objectsAt(main, "env").find(({ name }) => name === variable);
   if (found === undefined) return undefined;
   const reference = (key: string): string => textAt(found, "valueFrom", "secretKeyRef", key);
   if (reference("name") === "") return textAt(found, "value");
@@ -75,13 +74,10 @@ function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAcc
 async function firstLoginOfApp(
   settings: Settings,
   { entry, app }: ResolvedApp,
-  cluster: Pick<Cluster, "find">,
+  cluster: Reader,
 ): Promise<FirstLogin> {
-  const {
-    name,
-    hostnames: [hostname],
-    port,
-  } = app;
+  const { name, port } = app;
+  const [hostname] = app.hostnames;
   const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
   const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
   const password =
@@ -113,7 +109,7 @@ async function firstLoginOfApp(
 export async function firstLoginOf(
   settings: Settings,
   name: string,
-  cluster: Pick<Cluster, "find">,
+  cluster: Reader,
 ): Promise<FirstLogin> {
   const target = targetNamed(settings, name);
   if (!("secret" in target)) return firstLoginOfApp(settings, target, cluster);

@@ -42,9 +42,7 @@ interface Replacement {
 /** Knative would keep a changed template as a new revision, so its pods are deleted. */
 async function deletePods(app: DeployedApp, pods: readonly JsonObject[]): Promise<Replacement> {
   const old = pods.map(nameOf);
-  for (const name of old) {
-    await app.cluster.ask({ method: "DELETE", path: pathOf("v1", app.name, `pods/${name}`) });
-  }
+  for (const name of old) await app.cluster.remove(pathOf("v1", app.name, `pods/${name}`));
   // The application may fall asleep meanwhile.
   return { isNew: (pod) => !old.includes(nameOf(pod)), count: 0 };
 }

@@ -4,7 +4,8 @@ import { sum } from "../../../config/planning/sum";
 import { hostOf, isVm, topologyOf, vendorOf } from "../../../config/planning/topology";
 import type { Settings, Site } from "../../../config/schema";
 import { groupBy } from "../../base/groupBy";
-import { type Content, euros, gibibytes, type Markup, markup, plural } from "./html";
+import { plural } from "../../base/terminal/amounts";
+import { type Content, euros, gibibytes, type Markup, markup } from "./html";
 import { icon, type IconName } from "./icons";
 import {
   type ClusterMap,

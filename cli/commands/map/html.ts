@@ -21,6 +21,3 @@ export const markup = (parts: TemplateStringsArray, ...values: readonly Content[
 export const gibibytes = (mebibytes: number): string => String(Math.round(mebibytes / 102.4) / 10);
 
 export const euros = (amount: number): string => `${amount.toFixed(2)}\u00a0€`;
-
-export const plural = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,5 +1,6 @@
 import { groupBy } from "../../base/groupBy";
-import { type Markup, markup, plural } from "./html";
+import { plural } from "../../base/terminal/amounts";
+import { type Markup, markup } from "./html";
 import { type ClusterMap, workloadLabel, type MapWorkload, dnsServerName } from "./model";
 import type { WorkloadState } from "./outcomes";
 import type { Scenario } from "./scenarios";

@@ -5,7 +5,7 @@ import {
 } from "../../../config/planning/failureImpact";
 import { topologyOf } from "../../../config/planning/topology";
 import type { NodeSettings, Site } from "../../../config/schema";
-import { plural } from "./html";
+import { plural } from "../../base/terminal/amounts";
 import { type ClusterMap, isNameServer, quorumServices } from "./model";
 import { type WorkloadOutcome, outcomesOf } from "./outcomes";
 

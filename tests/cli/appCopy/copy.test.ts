@@ -46,7 +46,7 @@ const spec = {
     { securityContext: { runAsUser: 33 }, volumeMounts: [mount("data")] },
   ],
 };
-const app = { name: "wiki", kind: "server", workload: { spec: { template: { spec } } } } as const;
+const app = { name: "wiki", workload: { spec: { template: { spec } } } };
 
 describe("a dump", () => {
   const dump = (body: string): string =>

@@ -74,18 +74,24 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
 
 const atMoment = (time: string): Backup => ({ id: time, time });
 
-async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
-  const moment = momentOf(at);
-  if (holder.isContinuous && moment !== undefined) {
-    if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
-    throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
-  }
+/** Selects the backup of `--at`, and prints it. */
+export async function shownBackup(holder: Holder, at: string, log: Log) {
   const backups = await holder.list(log);
   if (backups.length === 0) {
     throw new Error(`${titleOf(holder)}: has no backup yet. Fix: hybrid backup ${holder.owner}`);
   }
   const backup = selectBackup(backups, at);
   log(backupTable([backup]));
+  return { backup, backups };
+}
+
+async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
+  const moment = momentOf(at);
+  if (holder.isContinuous && moment !== undefined) {
+    if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
+    throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
+  }
+  const { backup, backups } = await shownBackup(holder, at, log);
   const complete = regularOf(backups).findLast(({ isIncomplete }) => !isIncomplete);
   if (backup.isIncomplete && complete) {
     log(

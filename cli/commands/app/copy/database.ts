@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { createReadStream, existsSync, statSync } from "node:fs";
 import path from "node:path";
-import { addAbortSignal, Readable } from "node:stream";
+import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { messageOf } from "../../../../config/messageOf";
 import { formatValue } from "../../../../config/problem";
@@ -39,8 +39,8 @@ const asRole =
   'IFS= read -r PGPASSWORD; export PGPASSWORD; exec psql -X -qAt -v ON_ERROR_STOP=1 -h 127.0.0.1 -U "$1" -d "$1"';
 
 /** @throws UsageError */
-export function dumpOf({ terminal, interruption }: StackContext, source: string): () => Chunks {
-  if (source === "-") return () => addAbortSignal(interruption, terminal.streams.stdin);
+export function dumpOf({ terminal }: StackContext, source: string): () => Chunks {
+  if (source === "-") return () => terminal.input();
   if (existsSync(source) && !statSync(source).isDirectory()) {
     const file = path.resolve(source);
     return () => createReadStream(file);

@@ -90,6 +90,18 @@ export async function* pipeThrough(
 /** The last line that a command in a pod prints. */
 export const confirmation = "hybrid-copy-done";
 
+/** The arguments of kubectl that run a script in a pod. Those of the script can follow. */
+export const execScript = (namespace: string, pod: string, script: string): readonly string[] => [
+  "exec",
+  `--namespace=${namespace}`,
+  pod,
+  "--",
+  "sh",
+  "-ec",
+  script,
+  "sh",
+];
+
 /** `kubectl exec` as a part of a pipe. @param failure the error of its command */
 export async function kubectlProgram(
   { cluster }: Pick<StackContext, "cluster">,

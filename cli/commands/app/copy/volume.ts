@@ -18,13 +18,14 @@ import { markedWorkload, refuseUnfinishedJob } from "../../../backups/data/unfin
 import { Workloads } from "../../../backups/data/workloads";
 import { saveVolume } from "../../../backups/volumes/volumes";
 import { UsageError } from "../../../base/command/exitCodes";
+import { plural } from "../../../base/terminal/amounts";
 import { printable } from "../../../base/terminal/printable";
 import { isTransient, NotYet } from "../../../base/wait";
 import { Application } from "../../../stack/cluster/application";
 import { nameOf } from "../../../stack/cluster/objects";
 import type { StackContext } from "../../../stack/context";
 import { containersIn, containerObstacle } from "../containers";
-import { type DeployedApp, pathOf } from "../deployedApp";
+import { type DeployedApp, mountPathOf, pathOf, podSpecOf } from "../deployedApp";
 import { CopyLock } from "./lock";
 import { cleanScript, listScript, moveScript, unpackScript } from "./scripts";
 import { emptySource } from "./source";
@@ -34,6 +35,7 @@ import {
   confirmation,
   confirmedOutput,
   counted,
+  execScript,
   kubectlProgram,
   type PipedProgram,
   pipeThrough,
@@ -63,28 +65,18 @@ const attempts = 3;
 const readOnlyFix =
   "make the old directories writable for their owner, with chmod -R u+w. Nothing has changed";
 
-const podSpecOf = ({ workload, kind }: Pick<DeployedApp, "workload" | "kind">): JsonObject =>
-  objectAt(
-    kind === "job" ? valueAt(workload, "spec", "jobTemplate") : workload,
-    "spec",
-    "template",
-    "spec",
-  );
-
 /** @throws UsageError */
 export function copyTargetOf(
-  app: Pick<DeployedApp, "name" | "workload" | "kind">,
+  app: Pick<DeployedApp, "name" | "workload">,
   volume: string | undefined,
 ): Target {
-  const spec = podSpecOf(app);
+  const spec = podSpecOf(app.workload);
   const claims = objectsAt(spec, "volumes")
     .filter((one) => textAt(one, "persistentVolumeClaim", "claimName") === one["name"])
     .map((one) => textAt(one, "name"));
   const containers = ["containers", "initContainers"]
     .flatMap((key) => objectsAt(spec, key))
     .filter(({ name }) => name !== ownersName);
-  const mountsOf = (container: Json, claim: string): readonly JsonObject[] =>
-    objectsAt(container, "volumeMounts").filter(({ name }) => name === claim);
   const parts = path.posix.resolve("/", volume ?? "").split("/");
   const depth =
     parts.findLastIndex((_, index) =>
@@ -95,13 +87,7 @@ export function copyTargetOf(
       ? claims[0]
       : claims.find((one) => one === volumeName(parts.slice(0, depth).join("/")));
   if (claim === undefined) {
-    const paths = claims.map(
-      (name) =>
-        containers
-          .flatMap((one) => mountsOf(one, name))
-          .map((mount) => textAt(mount, "mountPath"))
-          .find((at) => volumeName(at) === name) ?? name,
-    );
+    const paths = claims.map((name) => mountPathOf(spec, name));
     const fix =
       paths.length === 0
         ? "add 'volumes' to its entry, and run 'hybrid up'"
@@ -111,21 +97,16 @@ export function copyTargetOf(
     );
   }
   const users = containers
-    .filter((one) => mountsOf(one, claim).length > 0)
-    .map((one) =>
-      numberAt(
-        valueAt(one, "securityContext", "runAsUser") === undefined ? spec : one,
-        "securityContext",
-        "runAsUser",
-      ),
-    );
+    .filter((one) => objectsAt(one, "volumeMounts").some(({ name }) => name === claim))
+    .map((one) => valueAt(one, "securityContext", "runAsUser"))
+    .map((own) => Number(own ?? numberAt(spec, "securityContext", "runAsUser")));
   const below = volume === undefined ? [] : parts.slice(depth);
   return { claim, directory: [".", ...below].join("/"), user: users[0] ?? 0 };
 }
 
 /** A pod on the nodes of the application that mounts only this volume. It has no variable or secret of the application. */
 function podOf(app: DeployedApp, podName: string, claim: string, user: number): JsonObject {
-  const spec = podSpecOf(app);
+  const spec = podSpecOf(app.workload);
   const placement = ["affinity", "nodeSelector", "tolerations"];
   const ownGroup = objectAt(spec, "securityContext");
   const [apiVersion, kind] =
@@ -198,7 +179,7 @@ export async function copyIntoVolume(
   const { claim, directory, user } = copyTargetOf(app, options.volume);
   const owner = options.owner ?? (user > 0 ? user : undefined);
   // Where root is allowed, it sets any owner. Elsewhere, the files belong to the user who writes them.
-  const allowsRoot = valueAt(podSpecOf(app), "securityContext", "runAsNonRoot") !== true;
+  const allowsRoot = valueAt(podSpecOf(app.workload), "securityContext", "runAsNonRoot") !== true;
   if (owner === 0 && !allowsRoot) {
     throw new UsageError(
       `--owner: expected a user other than root for ${app.name}, got 0. Fix: omit it`,
@@ -211,20 +192,13 @@ export async function copyIntoVolume(
     more: { readonly input?: Chunks; readonly ignoresCtrlC?: true } = {},
   ): Promise<string> => {
     const { input, ignoresCtrlC = false } = more;
-    const exec = ["exec", ...(input ? ["-i"] : []), `--namespace=${app.name}`, podName, "--"];
-    const command = [
-      "sh",
-      "-ec",
-      `${script}\necho ${confirmation}`,
-      "sh",
-      directory,
-      String(owner ?? ""),
-    ];
+    const exec = execScript(app.name, podName, `${script}\necho ${confirmation}`);
+    const args = [...(input ? exec.toSpliced(1, 0, "-i") : exec), directory, String(owner ?? "")];
     const failure = (reason: string): Error =>
       new Error(
         `${app.name}: the copy failed: ${reason}\nFix: ${input && reason.includes("Permission denied") ? readOnlyFix : fix}`,
       );
-    const program = await kubectlProgram(context, [...exec, ...command], failure);
+    const program = await kubectlProgram(context, args, failure);
     return confirmedOutput(context, { ...program, ignoresCtrlC }, input);
   };
   const volume = claim + directory.slice(1);
@@ -298,7 +272,7 @@ export async function copyIntoVolume(
       );
     const count = await repeated(attempts - 1);
     const owners = owner === undefined ? "with their old owners" : `for the user ${owner}`;
-    progress.say(`${app.name}: copied ${count} files, ${owners}`);
+    progress.say(`${app.name}: copied ${plural(Number(count), "file")}, ${owners}`);
   } finally {
     await lock.release(isIntact).catch((error: unknown) => {
       staysStopped();

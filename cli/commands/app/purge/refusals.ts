@@ -12,6 +12,7 @@ import { valueAt } from "../../../../config/values";
 import type { PurgeContext } from "../../../backups/leftovers/leftover";
 import { UsageError } from "../../../base/command/exitCodes";
 import { backupFoldersOf } from "../../../stack/bucket/folders";
+import { isActive, labelOf, nameOf } from "../../../stack/cluster/objects";
 import { labStack } from "../../../stack/selectStack";
 import { namesIn } from "../../../stack/stackEntries";
 
@@ -91,20 +92,19 @@ export async function requireUnusedNamespace(context: PurgeContext): Promise<voi
   const namespace = await context.cluster.find(`/api/v1/namespaces/${name}`);
   if (namespace === undefined) return;
   const isOfApp = Object.entries(readsSecretsLabel).every(
-    ([key, value]) => textAt(namespace, "metadata", "labels", key) === value,
+    ([key, value]) => labelOf(namespace, key) === value,
   );
   if (!isOfApp) throw refusal(name, "a namespace that no application has created", otherName);
   for (const [kind, api, resource] of workloads) {
     const running = (await context.cluster.findAll(`/${api}/namespaces/${name}/${resource}`)).find(
       (one) =>
-        textAt(one, "metadata", "deletionTimestamp") === "" &&
+        isActive(one) &&
         !objectsAt(one, "metadata", "ownerReferences").some((owner) =>
           podOwners.includes(textAt(owner, "kind")),
-        ) &&
-        !["Succeeded", "Failed"].includes(textAt(one, "status", "phase")),
+        ),
     );
     if (running === undefined) continue;
-    const what = `whose namespace still has the ${kind} ${textAt(running, "metadata", "name")}`;
+    const what = `whose namespace still has the ${kind} ${nameOf(running)}`;
     throw refusal(name, what, "remove it from Git, or uninstall its chart");
   }
 }

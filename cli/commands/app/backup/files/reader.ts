@@ -10,6 +10,7 @@ import {
   BrokenStreamError,
   type Chunks,
   confirmation,
+  execScript,
   kubectlProgram,
   pipeThrough,
 } from "../../copy/streams";
@@ -93,17 +94,7 @@ export async function withReader(
       fix,
     });
     await work(async function* restic(...args) {
-      const exec = [
-        "exec",
-        `--namespace=${app.name}`,
-        pod,
-        "--",
-        "sh",
-        "-ec",
-        resticScript,
-        "sh",
-        ...args,
-      ];
+      const exec = [...execScript(app.name, pod, resticScript), ...args];
       yield* confirmed(pipeThrough(context, await kubectlProgram(app, exec, failure)));
     });
   } catch (error) {

@@ -1,22 +1,21 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import path, { posix } from "node:path";
-import { objectAt, objectsAt, textAt } from "../../../../../config/json";
-import { volumeName } from "../../../../../config/planning/appNames";
 import { formatValue } from "../../../../../config/problem";
 import type { FoundHolders } from "../../../../backups/data/searches";
-import { selectBackup } from "../../../../backups/data/selection";
-import { backupTable, timeText } from "../../../../backups/data/text";
+import { timeText } from "../../../../backups/data/text";
 import { appsWithBackups, readableId, volumeHolder } from "../../../../backups/volumes/volumes";
 import { refuseSeveral, UsageError } from "../../../../base/command/exitCodes";
 import { isTaken } from "../../../../base/files/newFile";
 import { withTemporaryFolder } from "../../../../base/files/temporaryFolder";
-import { sizeText } from "../../../../base/terminal/amounts";
+import { plural, sizeText } from "../../../../base/terminal/amounts";
 import { withoutControls } from "../../../../base/terminal/printable";
 import { Application } from "../../../../stack/cluster/application";
 import { claimsOfCronJob } from "../../../../stack/cluster/job";
 import type { Invocation } from "../../../../stack/command";
 import { extended } from "../../../../stack/context";
 import type { Chunks } from "../../copy/streams";
+import { mountPathOf, podSpecOf } from "../../deployedApp";
+import { shownBackup } from "../choice";
 import type { AppRestoreOptions } from "../restoreApp";
 import { withReader } from "./reader";
 import { branchesOf, entriesOf, isWithin, type SnapshotEntry, volumeBranch } from "./tree";
@@ -62,18 +61,12 @@ async function sourceOf(
   const { name, cluster } = app;
   if (volume === undefined && (await appsWithBackups(app, name)).length > 0) {
     const template = await app.cronJob("restore");
-    const workload =
+    const spec = podSpecOf(
       (await cluster.find(app.path("apps", `deployments/${name}`))) ??
-      objectAt(await cluster.find(app.path("batch", `cronjobs/${name}`)), "spec", "jobTemplate");
-    const mounts = ["containers", "initContainers"]
-      .flatMap((key) => objectsAt(workload, "spec", "template", "spec", key))
-      .flatMap((container) => objectsAt(container, "volumeMounts"))
-      .map((mount) => textAt(mount, "mountPath"));
+        (await cluster.find(app.path("batch", `cronjobs/${name}`))),
+    );
     const volumes = claimsOfCronJob(template).map((claim) =>
-      volumeBranch(
-        claim,
-        posix.resolve("/", mounts.find((at) => volumeName(at) === claim) ?? claim),
-      ),
+      volumeBranch(claim, posix.resolve("/", mountPathOf(spec, claim))),
     );
     return { holder: volumeHolder(app, name), template, volumes };
   }
@@ -164,11 +157,7 @@ export async function readFiles(
       `${wanted}: is in no volume with a backup. Fix: name a path in ${volumes.map((one) => one.path).join(" or ")}`,
     );
   }
-  const backups = await holder.list(app.log);
-  if (backups.length === 0)
-    throw new Error(`${name}: has no backup yet. Fix: hybrid backup ${name}`);
-  const backup = selectBackup(backups, options.at ?? "latest");
-  app.log(backupTable([backup]));
+  const { backup } = await shownBackup(holder, options.at ?? "latest", app.log);
   const id = await readableId(app, backup);
   await withReader(invocation, app, template, async (restic) => {
     const tops: SnapshotEntry[] = [];
@@ -188,9 +177,7 @@ export async function readFiles(
     const dump = ({ type, stored }: SnapshotEntry): Chunks =>
       type === "dir" ? restic("dump", `${id}:${stored}`, "/") : restic("dump", id, stored);
     await download(invocation, dump, tops, { wanted, target, total });
-    terminal.print(
-      `${target}: saved, ${count} ${count === 1 ? "file" : "files"}, ${sizeText(total)}`,
-    );
+    terminal.print(`${target}: saved, ${plural(count, "file")}, ${sizeText(total)}`);
   });
   return 0;
 }
