@@ -1,4 +1,4 @@
-import type { Service } from "./service";
+import { type Service, namedTextsOf } from "./service";
 
 /* The places where the texts of one service name another service. */
 
@@ -48,40 +48,50 @@ export function lanAddressIn(variable: string, text: string): string | undefined
 /** `DB_PORT` for `DB_HOST`. */
 const portVariableOf = (variable: string): string => variable.replace(hostVariable, "PORT");
 
-/** The other services that the configuration files of a service name. The import does not change these files. */
-export function addressesInFiles(
+/** The addresses of other services in one text of a caller. */
+function addressesInText(
   caller: Service,
   services: readonly Service[],
+  variable: string,
+  text: string,
 ): readonly ServiceAddress[] {
   const found: ServiceAddress[] = [];
   const others = services.filter((service) => service !== caller);
-  const lines = caller.configurations.flatMap((text) => text.split("\n"));
-  for (const line of lines.filter((one) => one.length < 1_000 && !/^\s*(#|\/\/|;)/.test(one))) {
-    const [, key = "", value = line] =
-      /^\W*([\w.-]+)["']?[\s:=>]+["']?([\w.-]+)["',;\s]*$/.exec(line) ?? [];
-    replaceAddresses(value, key, others, (address) => {
-      found.push(address);
-      return "";
-    });
-  }
+  replaceAddresses(text, variable, others, (address) => {
+    found.push(address);
+    return "";
+  });
   return found;
 }
 
-/** The other services that a service names in its variables and arguments. */
-export function addressesIn(
+/** The other services that the configuration files of a service name. The import does not change these files. */
+export const addressesInFiles = (
   caller: Service,
   services: readonly Service[],
-): readonly ServiceAddress[] {
-  const found: ServiceAddress[] = [];
-  const others = services.filter((service) => service !== caller);
-  const words = [...caller.entrypoint, ...caller.command].map((word) => ["", word] as const);
-  for (const [variable, text] of [...caller.env, ...words]) {
-    const separate = Number(caller.env.get(portVariableOf(variable))) || undefined;
-    replaceAddresses(text, variable, others, (address) => {
-      const ofScheme = address.scheme === "http" ? 80 : undefined;
-      found.push({ ...address, port: address.port ?? separate ?? ofScheme });
-      return "";
+): readonly ServiceAddress[] =>
+  caller.configurations
+    .flatMap((text) => text.split("\n"))
+    .filter((line) => line.length < 1_000 && !/^\s*(#|\/\/|;)/.test(line))
+    .flatMap((line) => {
+      const [, key = "", value = line] =
+        /^\W*([\w.-]+)["']?[\s:=>]+["']?([\w.-]+)["',;\s]*$/.exec(line) ?? [];
+      return addressesInText(caller, services, key, value);
     });
-  }
-  return found;
-}
+
+/** The other services that a service names in its variables and arguments. */
+export const addressesIn = (
+  caller: Service,
+  services: readonly Service[],
+): readonly ServiceAddress[] =>
+  namedTextsOf(caller).flatMap(([variable, text]) => {
+    const separate = Number(caller.env.get(portVariableOf(variable))) || undefined;
+    return addressesInText(caller, services, variable, text).map((address) => {
+      const ofScheme = address.scheme === "http" ? 80 : undefined;
+      return { ...address, port: address.port ?? separate ?? ofScheme };
+    });
+  });
+
+export const allAddressesOf = (caller: Service, services: readonly Service[]) => [
+  ...addressesIn(caller, services),
+  ...addressesInFiles(caller, services),
+];

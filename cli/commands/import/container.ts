@@ -1,6 +1,7 @@
 import { imageNameOf } from "../../../config/apps/imageName";
 import { releaseOf } from "../../../config/apps/tags";
 import { marked } from "../../../config/checks/markedValues";
+import { ownValue } from "../../../config/json";
 import { isPostgres } from "../../../config/planning/knownImages";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
 import type { Entries } from "./composeFile";
@@ -70,9 +71,7 @@ export function userOf(
   const facts = draft.images.get(service.image);
   const [user = "", group = user] = (written || (facts?.user ?? "")).split(":");
   const known: Readonly<Record<string, number>> = { "": 0, root: 0, node: 1_000, nobody: 65_534 };
-  const id = /^\d+$/.test(user)
-    ? Number(user)
-    : Object.entries(known).find(([name]) => name === user)?.[1];
+  const id = /^\d+$/.test(user) ? Number(user) : ownValue(known, user);
   const ask = (reason: string): string =>
     marked(
       `${reason}. Write the number that this prints: docker run --rm --entrypoint id ${writtenImage(service.image) || "<image>"} -u${user && ` ${user}`}`,
@@ -156,17 +155,16 @@ export function dataDirectoryOf({ image, mounts, env }: Service): string | undef
     : undefined;
 }
 
-function withDataDirectory(service: Service, env: Record<string, string>): Entries {
+export function programOf(draft: AppDraft, service: Service): Entries {
   const directory = dataDirectoryOf(service);
-  return directory === undefined ? env : { ...env, PGDATA: `${directory}/pgdata` };
+  return {
+    image: entryImage(draft, service),
+    command: argumentsOf(draft, service, service.entrypoint),
+    args: argumentsOf(draft, service, service.command),
+    env: {
+      ...hiddenAddressesOf(draft, service),
+      ...environmentOf(draft, service),
+      ...(directory !== undefined && { PGDATA: `${directory}/pgdata` }),
+    },
+  };
 }
-
-export const programOf = (draft: AppDraft, service: Service): Entries => ({
-  image: entryImage(draft, service),
-  command: argumentsOf(draft, service, service.entrypoint),
-  args: argumentsOf(draft, service, service.command),
-  env: {
-    ...hiddenAddressesOf(draft, service),
-    ...withDataDirectory(service, environmentOf(draft, service)),
-  },
-});

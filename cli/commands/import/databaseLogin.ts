@@ -1,5 +1,5 @@
 import { type Pod, servicesOfPod } from "./pods";
-import type { Service } from "./service";
+import { grantsOf, type Service } from "./service";
 import { withoutUnset } from "./variables";
 
 /* The user, the password and the name of PostgreSQL in the texts of its clients. */
@@ -68,4 +68,14 @@ export function secondDatabaseIn(pod: Pod, client: Service, variable: string): s
     .find(isOwn);
   const name = databaseNameIn(client, variable, database);
   return isOwn(name) && name !== first ? name : undefined;
+}
+
+/** The variables of `database` that take the place of an entry of the file's `secrets`. */
+export function variablesOfSecretFile(database: Service, source: string): readonly string[] {
+  const grants = grantsOf(database, "secrets").filter((one) => one.source === source);
+  return Object.entries({ PASSWORD: "PGPASSWORD", USER: "PGUSER", DB: "PGDATABASE" })
+    .filter(([key]) =>
+      grants.some(({ target }) => target === database.env.get(`POSTGRES_${key}_FILE`)),
+    )
+    .map(([, variable]) => variable);
 }

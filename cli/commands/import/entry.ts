@@ -1,6 +1,6 @@
 import { seemsToUseSqlite, sqlitePatterns } from "../../../config/backups/sqliteUsers";
 import { marked } from "../../../config/checks/markedValues";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { valueAt } from "../../../config/values";
 import type { Entries } from "./composeFile";
 import {
   capabilitiesOf,
@@ -18,7 +18,7 @@ import { fillStepOf, handedOverBy } from "./imageFiles";
 import { toDnsLabel, membersOf, servicesOfPod, takeName } from "./pods";
 import { clashesOf, portsOf, routesOf } from "./ports";
 import { isBackend, isPgvector, tunnelPortsOf } from "./roles";
-import type { Service } from "./service";
+import { type Service, textIn } from "./service";
 import { type StorageKeys, storageOf } from "./storage";
 
 /** The standard `baseline` allows these, and a container that runs as root has most of them. */
@@ -167,7 +167,7 @@ export function entryOf(draft: AppDraft): Entries {
   const hasRoot = [...users.values()].some((one) => typeof one !== "number" || one === 0);
   const startSeconds = seconds(valueAt(main.written, "healthcheck", "start_period"));
   const stopSeconds = seconds(main.written["stop_grace_period"]);
-  const replicas = Number(textOrEmpty(valueAt(main.written, "deploy", "replicas")) || 1);
+  const replicas = Number(textIn(main.written, "deploy", "replicas") || 1);
   const callees = draft.pods.filter((other) =>
     membersOf(other).some((one) => pod.callees.includes(one)),
   );

@@ -4,7 +4,7 @@ import { databaseVariable, secondDatabaseIn, withDatabaseLogin } from "./databas
 import type { AppDraft } from "./draft";
 import { withOwnAddress } from "./ownAddress";
 import { isPasswordFlag, isSample, isSecretVariable } from "./passwords";
-import { membersOf, type Pod } from "./pods";
+import { membersOf } from "./pods";
 import { isCache, isElasticsearch } from "./roles";
 import { variableNameOf } from "./secrets";
 import type { Service } from "./service";
@@ -12,8 +12,11 @@ import { requiredIn, unsetIn, withoutUnset } from "./variables";
 
 /* The variables and arguments of a service, with the addresses and passwords of the cluster. */
 
-export const podOfService = ({ pods }: AppDraft, service: Service): Pod | undefined =>
-  pods.find((pod) => membersOf(pod).includes(service));
+/** The host at which the application reaches a service. */
+export function hostOfService({ pod, pods }: AppDraft, service: Service): string {
+  const other = pods.find((one) => one !== pod && membersOf(one).includes(service));
+  return other === undefined ? "127.0.0.1" : `${other.name}.${other.name}`;
+}
 
 export function withAddresses(draft: AppDraft, variable: string, text: string): string {
   const { pod } = draft;
@@ -23,9 +26,7 @@ export function withAddresses(draft: AppDraft, variable: string, text: string): 
       port === undefined ? host : `${host}:${number}`;
     if (service === pod.database) return withPort("$(PGHOST)", "$(PGPORT)");
     if (service === pod.cache) return withPort("$(REDIS_HOST)", "$(REDIS_PORT)");
-    const other = podOfService(draft, service);
-    if (other === undefined || other === pod) return withPort("127.0.0.1");
-    return withPort(`${other.name}.${other.name}`);
+    return withPort(hostOfService(draft, service));
   });
   return withDatabaseLogin(replaced).replaceAll(/(?<=:\/\/)[^\s/]*@(?=\$\(REDIS_HOST\))/g, "");
 }

@@ -1,12 +1,12 @@
 import { marked } from "../../../config/checks/markedValues";
-import { addressesIn, addressesInFiles } from "./addresses";
-import { databaseVariable } from "./databaseLogin";
+import { addressesIn, addressesInFiles, allAddressesOf } from "./addresses";
+import { databaseVariable, variablesOfSecretFile } from "./databaseLogin";
 import type { AppDraft } from "./draft";
-import { podOfService, withAddresses } from "./environment";
+import { hostOfService, withAddresses } from "./environment";
 import { membersOf, servicesOfPod } from "./pods";
 import { listenersOf, withPorts } from "./ports";
 import { variableNameOf } from "./secrets";
-import { grantsOf, type Service } from "./service";
+import { grantsOf, type Service, namedTextsOf } from "./service";
 
 /* The addresses and logins that a program has as its defaults or in a file. The import cannot change them. */
 
@@ -16,26 +16,17 @@ const asVariable = (what: string, value: string): string =>
   );
 
 function hiddenLogin(draft: AppDraft, program: Service, database: Service): Record<string, string> {
-  const { env, command, entrypoint } = program;
-  const texts = [...env, ...[...entrypoint, ...command].map((word) => ["", word] as const)].map(
+  const texts = namedTextsOf(program).map(
     ([name, value]) =>
       databaseVariable(program, name, database) ?? withAddresses(draft, name, value),
   );
-  const files = grantsOf(program, "secrets").map(({ source }) => source);
-  const hasFile = (key: string): boolean =>
-    grantsOf(database, "secrets").some(
-      ({ source, target }) =>
-        files.includes(source) && database.env.get(`POSTGRES_${key}_FILE`) === target,
-    );
-  const parts = [
-    ["USER", "PGUSER", "user"],
-    ["PASSWORD", "PGPASSWORD", "password"],
-    ["DB", "PGDATABASE", "name"],
-  ] as const;
+  const inFiles = grantsOf(program, "secrets").flatMap(({ source }) =>
+    variablesOfSecretFile(database, source),
+  );
   return Object.fromEntries(
-    parts
-      .filter(([key, variable]) => !hasFile(key) && !texts.some((text) => text.includes(variable)))
-      .map(([, variable, noun]) => [
+    Object.entries({ PGUSER: "user", PGPASSWORD: "password", PGDATABASE: "name" })
+      .filter(([variable]) => ![...inFiles, ...texts].some((text) => text.includes(variable)))
+      .map(([variable, noun]) => [
         `DATABASE_${noun.toUpperCase()}`,
         asVariable(`the ${noun} of the database`, `$(${variable})`),
       ]),
@@ -59,8 +50,7 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
     return [pod.database, pod.cache, ...pod.callees].includes(service) && users.includes(program);
   };
   const marks = all.flatMap((service): [string, string][] => {
-    const other = podOfService(draft, service);
-    const host = other === pod || other === undefined ? "127.0.0.1" : `${other.name}.${other.name}`;
+    const host = hostOfService(draft, service);
     const ports = listenersOf(service, draft.pods);
     const address =
       service === pod.database
@@ -75,9 +65,7 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
       const question = `a configuration file names ${service.name}. Write ${address} there${key}. Then remove this variable`;
       return [[variable, marked(question)]];
     }
-    const isNamed = programs.some(
-      (one) => names(one, service) || names(one, service, addressesInFiles),
-    );
+    const isNamed = programs.some((one) => names(one, service, allAddressesOf));
     return isNeeded(service) && !isNamed ? [[variable, asVariable(service.name, address)]] : [];
   });
   const { database } = pod;

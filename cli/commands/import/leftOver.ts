@@ -2,7 +2,7 @@ import { ownValue } from "../../../config/json";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
 import type { ComposeFile } from "./composeFile";
 import type { AppDraft } from "./draft";
-import { asList, envFilesOf, grantsOf, type Service } from "./service";
+import { asList, envFilesOf, grantsOf, type Service, textIn } from "./service";
 import { unsetIn, withTilde } from "./variables";
 import { hasProxyRules } from "./web";
 
@@ -58,9 +58,7 @@ const keysOf = (value: unknown, prefix = ""): readonly string[] =>
 function notePaths(draft: AppDraft, service: Service): void {
   const { compose } = draft;
   const filesOf = (key: "configs" | "secrets"): readonly string[] =>
-    grantsOf(service, key).map(({ source }) =>
-      textOrEmpty(valueAt(compose.content, key, source, "file")),
-    );
+    grantsOf(service, key).map(({ source }) => textIn(compose.content, key, source, "file"));
   const paths = {
     env_file: envFilesOf(compose, service.written).map(({ file }) => file),
     volumes: service.mounts.map(({ source }) => source),
@@ -97,11 +95,7 @@ export function noteLeftOver(draft: AppDraft, service: Service): readonly string
     (key === "privileged" && valueAt(written, key) === "false");
   const keys = keysOf(written);
   for (const key of keys.filter((one) => !carried.includes(one) && !isManaged(one))) {
-    draft.note(
-      service,
-      key,
-      textOrEmpty(ownValue(reasons, key)) || "an application has no such setting",
-    );
+    draft.note(service, key, ownValue(reasons, key) ?? "an application has no such setting");
   }
   notePaths(draft, service);
   if (hasProxyRules(service)) {

@@ -1,10 +1,17 @@
 import { textOrEmpty } from "../../../config/values";
-import { type ServiceAddress, addressesIn, addressesInFiles } from "./addresses";
+import { type ServiceAddress, allAddressesOf } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";
 import { endsTls, isBackend, isCache, isGluetun, isPostgres, usualPortOf } from "./roles";
 import { asList, hasFileName, isConfiguration, type Mount, type Service } from "./service";
-import { hasProxyRules, entryHostnames, httpPortOf, routedNamesOf, webPortsOf } from "./web";
+import {
+  hasProxyRules,
+  entryHostnames,
+  httpPortOf,
+  isOnHost,
+  routedNamesOf,
+  webPortsOf,
+} from "./web";
 
 /** The services that become one application. */
 export interface Pod {
@@ -50,6 +57,10 @@ export const membersOf = (pod: Pod): readonly Service[] => [
   ...servicesOfPod(pod),
   ...[pod.database, pod.cache, pod.vpn].filter((service) => service !== undefined),
 ];
+
+/** Whether another application connects to a service. */
+export const hasCaller = (pods: readonly Pod[], service: Service): boolean =>
+  pods.some(({ callees }) => callees.includes(service));
 
 export const toDnsLabel = (text: string): string =>
   text
@@ -166,12 +177,7 @@ export function groupIntoPods(
   { project, domain, images, proxies }: PodOptions,
 ): readonly Pod[] {
   const callers = [...services, ...proxies];
-  const addresses = new Map(
-    callers.map((one) => [
-      one,
-      [...addressesIn(one, services), ...addressesInFiles(one, services)],
-    ]),
-  );
+  const addresses = new Map(callers.map((one) => [one, allAddressesOf(one, services)]));
   const callees = new Map(
     [...addresses].map(([service, named]) => [service, calleesOf(service, named, services)]),
   );
@@ -179,8 +185,6 @@ export function groupIntoPods(
     among.flatMap((caller) => addresses.get(caller) ?? []).filter((one) => one.service === service);
   const proxyOf = (service: Service): Service | undefined =>
     isBackend(service) ? undefined : proxies.find((proxy) => callees.get(proxy)?.includes(service));
-  const isOnHost = (service: Service): boolean =>
-    webPortsOf(service).some(({ onHost }) => onHost !== undefined);
   // The best sign of the file that browsers reach a service. Without any, it may be each one that is not called.
   const hasVisitors = [isPublished, proxyOf, isOnHost].find((sign) => services.some(sign));
 

@@ -1,21 +1,19 @@
 import { marked } from "../../../config/checks/markedValues";
 import { cachePort } from "../../../config/planning/appContainers";
-import { addressesIn, addressesInFiles } from "./addresses";
+import { allAddressesOf } from "./addresses";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
-import { toDnsLabel, membersOf, type Pod, servicesOfPod } from "./pods";
+import { hasCaller, toDnsLabel, membersOf, type Pod, servicesOfPod } from "./pods";
 import { isBackend, usualPortOf } from "./roles";
 import type { Port, Service } from "./service";
-import { httpPortOf, routedNamesOf, webPortsOf } from "./web";
+import { httpPortOf, isOnHost, routedNamesOf } from "./web";
 
 /* The ports of an application besides its HTTP port. */
 
 /** The other containers that browsers reached, with their ports. */
 const otherPagesOf = ({ pod, images }: AppDraft) =>
   pod.containers.flatMap((service) => {
-    const isReached =
-      routedNamesOf(service).length > 0 ||
-      webPortsOf(service).some(({ onHost }) => onHost !== undefined);
+    const isReached = routedNamesOf(service).length > 0 || isOnHost(service);
     const { port } = httpPortOf(service, images.get(service.image), []);
     return isReached && pod.port !== undefined && port !== undefined ? [{ service, port }] : [];
   });
@@ -47,8 +45,8 @@ export const withPorts = (host: string, ports: readonly number[]): string =>
 /** The question for an application that others may call, and that has no port. */
 function missingPortOf(draft: AppDraft): string | undefined {
   const { pod, pods } = draft;
-  const isCalled = pods.some(({ callees }) => callees.includes(pod.main));
-  if (isCalled) return "it has no address until you write the port that its callers use";
+  if (hasCaller(pods, pod.main))
+    return "it has no address until you write the port that its callers use";
   if (pod.main.written["network_mode"] === "host") {
     return "it used the network of the host. Write its HTTP port as 'port', and other ports here";
   }
@@ -80,7 +78,7 @@ export function portsOf(draft: AppDraft): readonly (Entries | string)[] {
   const hasPort = (pod.port ?? pod.portQuestion) !== undefined || unique.size > 0;
   const question = hasPort ? undefined : missingPortOf(draft);
   if (question !== undefined) return [marked(question)];
-  if (isUnconnected(draft) && !pods.some(({ callees }) => callees.includes(pod.main))) {
+  if (isUnconnected(draft) && !hasCaller(pods, pod.main)) {
     const address = withPorts(`${pod.name}.${pod.name}`, listenersOf(pod.main, pods));
     const fix = `If one knows it by default, add ${pod.name} to its 'calls', and configure ${address}`;
     draft.note(pod.main, "", `no other service names it. ${fix}`);
@@ -102,7 +100,7 @@ export function listenersOf(service: Service, pods: readonly Pod[]): readonly nu
   const all = pods.flatMap(membersOf);
   const called = pods
     .flatMap(servicesOfPod)
-    .flatMap((caller) => [...addressesIn(caller, all), ...addressesInFiles(caller, all)])
+    .flatMap((caller) => allAddressesOf(caller, all))
     .flatMap((address) => (address.service === service ? (address.port ?? []) : []));
   const own = service.ports.filter(({ protocol }) => protocol === "tcp").map(({ port }) => port);
   return [...new Set([...own, ...called, ...[usualPortOf(service) ?? []].flat()])];

@@ -14,7 +14,7 @@ const comment = (text: string): string =>
   `# ${withUnsetNames(text).replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, "?")}`;
 
 const section = (title: string, lines: readonly string[]): readonly string[] =>
-  lines.length === 0 ? [] : [title, ...lines.map((line) => `- ${line}.`)].map(comment);
+  lines.length === 0 ? [] : [title, ...lines.map((line) => `- ${line}.`)];
 
 /** Removes the keys without a value. An empty list of `mounts` has a meaning. */
 export function compact(value: unknown): unknown {
@@ -61,29 +61,18 @@ function yamlOf(entry: unknown): readonly string[] {
 }
 
 /** A program can have these settings in its database or in a file, where the import does not see them. */
-function gatewayLines({ pod, entry }: Pick<ImportedApp, "pod" | "entry">): readonly string[] {
+function gatewayLine({ pod, entry }: ImportedApp): string | undefined {
   const text = JSON.stringify(entry);
   const settings = [
     !text.includes('"$(HYBRID_URL)') && "its public URL to $(HYBRID_URL)",
     !text.includes("$(HYBRID_PROXY_CIDR)") && "its trusted proxies to $(HYBRID_PROXY_CIDR)",
   ].filter((setting) => setting !== false);
-  return pod.hostnames.length === 0 || settings.length === 0
-    ? []
-    : [
-        comment(
-          `The Gateway is its HTTPS proxy. If the program has such settings, set ${settings.join(", and ")}.`,
-        ),
-      ];
+  if (pod.hostnames.length === 0 || settings.length === 0) return undefined;
+  return `The Gateway is its HTTPS proxy. If the program has such settings, set ${settings.join(", and ")}.`;
 }
 
-function linesOf({
-  pod,
-  entry,
-  readyMade,
-  notes,
-  givenSecrets,
-  passwords,
-}: ImportedApp): readonly string[] {
+function linesOf(app: ImportedApp): readonly string[] {
+  const { pod, entry, readyMade, notes, givenSecrets, passwords } = app;
   const sources = membersOf(pod).map((service) => {
     if (service === pod.database) return `${service.name} as 'database'`;
     if (service === pod.vpn) return `${service.name} as 'vpn'`;
@@ -95,22 +84,18 @@ function linesOf({
     "A ready-made application can replace this entry, with safe defaults (docs/ready-made.md):",
     `- { use: ${readyMade}, hostname: ${hostname}${isAtHome ? ", database: { site: home }" : ""} }`,
   ];
-  const commands = givenSecrets.map(([key, variable]) =>
-    comment(`Set ${variable}: hybrid secret set apps:${key}`),
-  );
-  return [
-    comment(`From ${sources.join(", ")}.`),
-    ...(readyMade === undefined ? [] : proposal.map(comment)),
-    ...gatewayLines({ pod, entry }),
+  const remarks = [
+    `From ${sources.join(", ")}.`,
+    ...(readyMade === undefined ? [] : proposal),
+    gatewayLine(app),
     ...section("Not carried over:", notes),
-    ...commands,
-    ...passwords.map((variable) =>
-      comment(
+    ...givenSecrets.map(([key, variable]) => `Set ${variable}: hybrid secret set apps:${key}`),
+    ...passwords.map(
+      (variable) =>
         `Read ${variable}: kubectl -n ${pod.name} get secret ${programSecret} -o jsonpath='{.data.${variable}}' | base64 -d`,
-      ),
     ),
-    ...yamlOf(entry),
   ];
+  return [...remarks.filter((line) => line !== undefined).map(comment), ...yamlOf(entry)];
 }
 
 /** The entries as a list without indentation, each with its comments. */
@@ -144,7 +129,9 @@ export function remarkLines({ apps, notes, managedKeys }: Translation): readonly
       "'podSecurity: privileged' allows capabilities that can endanger the node. Remove those that are not needed",
     managedKeys.length > 0 && `The cluster makes these keys unnecessary: ${managedKeys.join(", ")}`,
   ].filter((remark) => remark !== false);
-  return [...section("Before you deploy:", remarks), ...section("Not carried over:", notes)];
+  return [...section("Before you deploy:", remarks), ...section("Not carried over:", notes)].map(
+    comment,
+  );
 }
 
 /** The section `hybrid:apps`, indented as in a stack file, with all remarks as comments. */

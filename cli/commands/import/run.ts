@@ -1,11 +1,9 @@
-import { isUtf8 } from "node:buffer";
 import { realpathSync } from "node:fs";
 import path from "node:path";
 import { cleanArguments } from "../../../config/cleanForm";
 import { dnsName } from "../../../config/formats";
 import { messageOf } from "../../../config/messageOf";
 import { formatValue } from "../../../config/problem";
-import { textOrEmpty, valueAt } from "../../../config/values";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { printableLines } from "../../base/terminal/printable";
 import type { Invocation } from "../../stack/command";
@@ -15,7 +13,7 @@ import { printed } from "./print";
 import { type ImageFacts, inspectImage } from "./registry";
 import { isCache, isPostgres, omissionOf } from "./roles";
 import { byProfile } from "./selection";
-import { envFilesOf, grantsOf, type Service, serviceOf } from "./service";
+import { envFilesOf, grantsOf, type Service, serviceOf, textIn } from "./service";
 import { isFile, shown, Sources } from "./sources";
 import { translate } from "./translate";
 import { unsetIn } from "./variables";
@@ -101,15 +99,13 @@ async function secretFilesOf(
     .filter((one) => !isPostgres(one))
     .flatMap((one) => grantsOf(one, "secrets"))
     .map(({ source }) => source);
-  const field = (name: string, key: string): string =>
-    textOrEmpty(valueAt(content, "secrets", name, key));
+  const field = (name: string, key: string): string => textIn(content, "secrets", name, key);
   const pathOf = (name: string): string => sources.pathOf(field(name, "file"));
   await allow(invocation, sources, names.map(pathOf));
   return new Map(
     names.flatMap((name) => {
-      const bytes = isFile(pathOf(name)) ? sources.bytes(pathOf(name)) : undefined;
-      const isText = bytes !== undefined && isUtf8(bytes) && !bytes.includes(0);
-      const value = isText ? bytes.toString() : (variables.get(field(name, "environment")) ?? "");
+      const text = isFile(pathOf(name)) ? sources.plainText(pathOf(name)) : undefined;
+      const value = text ?? variables.get(field(name, "environment")) ?? "";
       return value.trim() === "" || unsetIn(value).length > 0 ? [] : [[name, value] as const];
     }),
   );
@@ -141,12 +137,9 @@ export async function run(invocation: Import): Promise<number> {
   const { started, optional } = byProfile(compose, options.profile);
   const envFiles = started
     .flatMap(([, written]) => envFilesOf(compose, written))
-    .map(({ absolute }) => absolute);
-  await allow(
-    invocation,
-    sources,
-    envFiles.filter((one) => !sources.read.includes(one)),
-  );
+    .map(({ absolute }) => absolute)
+    .filter((one) => !sources.read.includes(one));
+  await allow(invocation, sources, envFiles);
   const services = started.map(([name, written]) => serviceOf(compose, name, written));
   const secretFiles = stack
     ? await secretFilesOf(invocation, compose, services)

@@ -10,7 +10,7 @@ import {
 } from "./passwords";
 import { type Pod, servicesOfPod, takeName } from "./pods";
 import { isBackend } from "./roles";
-import type { Service } from "./service";
+import { type Service, namedTextsOf } from "./service";
 import { unsetIn, withoutUnset } from "./variables";
 
 export type Secret =
@@ -38,7 +38,7 @@ interface Use {
 function usesOf(service: Service): readonly Use[] {
   const words = [...service.entrypoint, ...service.command];
   const unnamed = [
-    ...[...service.env.values(), ...words].flatMap((text) => text.match(embeddedPassword) ?? []),
+    ...namedTextsOf(service).flatMap(([, text]) => text.match(embeddedPassword) ?? []),
     ...words.filter((_, index) => isPasswordFlag(words[index - 1])),
   ];
   return [

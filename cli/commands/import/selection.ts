@@ -39,16 +39,12 @@ export function byProfile({ services, variables }: ComposeFile, given: readonly 
     profilesOf(written).length === 0 ||
     ["*", ...profilesOf(written)].some((one) => chosen.includes(one));
   const all = Object.entries(services);
+  const reasonOf = (written: Entries): string =>
+    `Compose starts it only with a profile. To import it, add --profile ${profilesOf(written)[0] ?? ""}`;
+  const others = all.filter((one) => !starts(one));
   return {
     started: all.filter(starts),
-    optional: new Map(
-      all
-        .filter((one) => !starts(one))
-        .map(([name, written]) => [
-          name,
-          `Compose starts it only with a profile. To import it, add --profile ${profilesOf(written)[0] ?? ""}`,
-        ]),
-    ),
+    optional: new Map(others.map(([name, written]) => [name, reasonOf(written)])),
   };
 }
 

@@ -50,8 +50,18 @@ export const asList = (value: unknown): readonly unknown[] =>
 
 export const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(textOrEmpty(value));
 
+/** The text at a path; empty for any other value. */
+export const textIn = (value: unknown, ...keys: readonly string[]): string =>
+  textOrEmpty(valueAt(value, ...keys));
+
+/** The variables of a service, then the words of its command line, which have no name. */
+export const namedTextsOf = ({ env, entrypoint, command }: Service) => [
+  ...env,
+  ...[...entrypoint, ...command].map((word) => ["", word] as const),
+];
+
 /** A command in one text is split as a shell does it, without expansion. */
-export function wordsOf(value: unknown): readonly string[] {
+function wordsOf(value: unknown): readonly string[] {
   if (typeof value !== "string") return asList(value).map(textOrEmpty);
   const words = value.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s\\])+/gs) ?? [];
   return words.map((word) =>
@@ -64,7 +74,7 @@ export function wordsOf(value: unknown): readonly string[] {
 }
 
 function portOf(entry: unknown, isOnHost: boolean): Port | undefined {
-  const field = (key: string): string => textOrEmpty(valueAt(entry, key));
+  const field = (key: string): string => textIn(entry, key);
   const text = isRecord(entry)
     ? `${field("host_ip")}:${field("published")}:${field("target")}/${field("protocol") || "tcp"}`
     : textOrEmpty(entry);
@@ -84,7 +94,7 @@ function portOf(entry: unknown, isOnHost: boolean): Port | undefined {
 }
 
 function mountOf(entry: unknown): Mount | undefined {
-  const field = (key: string): string => textOrEmpty(valueAt(entry, key));
+  const field = (key: string): string => textIn(entry, key);
   const [, source = field("source"), target = field("target"), options = ""] =
     /^(?:((?:[A-Za-z]:[\\/])?[^:]*):)?([^:]+)(?::([^:]*))?$/.exec(textOrEmpty(entry).trim()) ?? [];
   if (!target.startsWith("/")) return undefined;
@@ -107,7 +117,7 @@ const textsOf = (value: unknown, { variables }: ComposeFile): readonly [string, 
 export const envFilesOf = ({ sources }: ComposeFile, written: Entries) =>
   asList(written["env_file"]).map((entry) => {
     const file = textOrEmpty(valueAt(entry, "path") ?? entry);
-    const isOptional = /^(false|no|off)$/i.test(textOrEmpty(valueAt(entry, "required")));
+    const isOptional = /^(false|no|off)$/i.test(textIn(entry, "required"));
     return { file, absolute: sources.pathOf(file), isOptional };
   });
 
@@ -115,7 +125,7 @@ export const envFilesOf = ({ sources }: ComposeFile, written: Entries) =>
 export const grantsOf = ({ written }: Pick<Service, "written">, key: "secrets" | "configs") =>
   asList(written[key]).map((entry) => {
     const source = textOrEmpty(valueAt(entry, "source") ?? entry);
-    const target = textOrEmpty(valueAt(entry, "target")) || source;
+    const target = textIn(entry, "target") || source;
     return { source, target: path.posix.resolve(key === "secrets" ? "/run/secrets" : "/", target) };
   });
 
@@ -143,10 +153,10 @@ function configurationsOf(
   const configs = grantsOf({ written }, "configs").map(({ source }) =>
     valueAt(content, "configs", source),
   );
-  const files = configs.map((one) => sources.pathOf(textOrEmpty(valueAt(one, "file"))));
+  const files = configs.map((one) => sources.pathOf(textIn(one, "file")));
   return [
     ...[...mounted, ...files].map((file) => sources.configuration(file)),
-    ...configs.map((one) => textOrEmpty(valueAt(one, "content"))),
+    ...configs.map((one) => textIn(one, "content")),
   ].filter(Boolean);
 }
 
@@ -171,7 +181,7 @@ export function serviceOf(compose: ComposeFile, name: string, written: Entries):
     ...networks.flatMap((network) => asList(valueAt(network, "aliases"))),
   ];
   const conditions = Object.entries(asMap(written["depends_on"])).map(
-    ([other, entry]) => [other, textOrEmpty(valueAt(entry, "condition"))] as const,
+    ([other, entry]) => [other, textIn(entry, "condition")] as const,
   );
   const scratch = asList(written["tmpfs"]).map((entry) => ({
     type: "tmpfs",

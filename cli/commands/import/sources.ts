@@ -87,12 +87,17 @@ export class Sources {
     }
   }
 
+  /** The text of a file as it is; undefined for a binary one. @throws UsageError */
+  public plainText(file: string): string | undefined {
+    const bytes = this.bytes(file);
+    return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
+  }
+
   /** The text of a small file in the folder. Empty for any other file, which the import does not need. */
   public configuration(file: string): string {
     try {
       if (this.isOutside(file) || statSync(file).size > maximumConfigurationBytes) return "";
-      const bytes = this.bytes(file);
-      return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : "";
+      return this.plainText(file) ?? "";
     } catch {
       return "";
     }

@@ -4,6 +4,7 @@ import { marked } from "../../../config/checks/markedValues";
 import { valueAt } from "../../../config/values";
 import { shellWord } from "../../base/terminal/shell";
 import { dataDirectoryOf } from "./container";
+import { variablesOfSecretFile } from "./databaseLogin";
 import type { AppDraft } from "./draft";
 import { isBelow, isOfHost, toDnsLabel, servicesOfPod, takeName } from "./pods";
 import { variableNameOf } from "./secrets";
@@ -39,11 +40,9 @@ export function storageOf(draft: AppDraft): StorageKeys {
     files: {},
     templates: {},
   };
-  const [pathsBySource, paths, copies] = [
-    new Map<string, string>(),
-    new Set<string>(),
-    new Set<string>(),
-  ];
+  const pathsBySource = new Map<string, string>();
+  const paths = new Set<string>();
+  const copies = new Set<string>();
 
   /** The outermost directory of another container that contains a mount. */
   const outerOf = (service: Service, mount: Mount): Mount | undefined =>
@@ -139,19 +138,7 @@ export function storageOf(draft: AppDraft): StorageKeys {
       }
     }
     for (const { source, target } of grantsOf(service, "secrets")) {
-      const ofDatabase = grantsOf(pod.database ?? { written: {} }, "secrets").find(
-        (grant) => grant.source === source,
-      );
-      const [variable] = Object.entries({
-        PASSWORD: "PGPASSWORD",
-        USER: "PGUSER",
-        DB: "PGDATABASE",
-      })
-        .filter(
-          ([key]) =>
-            ofDatabase && pod.database?.env.get(`POSTGRES_${key}_FILE`) === ofDatabase.target,
-        )
-        .map(([, name]) => name);
+      const [variable] = pod.database ? variablesOfSecretFile(pod.database, source) : [];
       mount(`secret:${source}`, target, (at) => {
         const name =
           variable ??

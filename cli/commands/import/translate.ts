@@ -10,6 +10,7 @@ import {
   type Pod,
   type PodOptions,
   groupIntoPods,
+  hasCaller,
   servicesOfPod,
 } from "./pods";
 import { readyMadeOf } from "./roles";
@@ -97,8 +98,7 @@ export function translate(
     };
   };
   // A shared password belongs to the first application that has it, which should be the server.
-  const isCalled = (pod: Pod): number =>
-    Number(pods.some(({ callees }) => membersOf(pod).some((one) => callees.includes(one))));
+  const isCalled = (pod: Pod): number => Number(membersOf(pod).some((one) => hasCaller(pods, one)));
   const apps = pods.toSorted((one, other) => isCalled(other) - isCalled(one)).map(appOf);
   return {
     apps: apps.toSorted((one, other) => pods.indexOf(one.pod) - pods.indexOf(other.pod)),

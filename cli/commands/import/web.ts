@@ -42,6 +42,9 @@ export const webPortsOf = ({ ports }: Service): readonly Port[] =>
       !ports.some((one) => one.port === port && one.protocol === "udp"),
   );
 
+export const isOnHost = (service: Service): boolean =>
+  webPortsOf(service).some(({ onHost }) => onHost !== undefined);
+
 /** The ports to which the compose file itself sends HTTP. */
 function provenPorts(service: Service, calls: readonly ServiceAddress[]): readonly number[] {
   const test = asList(valueAt(service.written, "healthcheck", "test"))
