@@ -6,12 +6,12 @@ import { valueAt } from "../../../config/values";
 import { decodeText } from "../../../config/yamlText";
 import { features } from "../../../features";
 import { urlSecrets } from "../../../features/monitoring/schema";
-import { InvalidAnswer } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
 import { showSetup, tokenIn } from "../../deploy/interview/proxmoxAccount";
 import type { QuestionKey } from "../../deploy/interview/questions";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
 import { urlIn } from "./alerts";
+import { nonEmpty } from "./answers";
 import type { Draft } from "./draft";
 
 /* A stack file that the owner has written, and that has neither secrets nor a stack yet. */
@@ -45,16 +45,11 @@ export function secretQuestions(
   ];
   return new Map(
     keys.flatMap((key) => {
-      const isOfCloudflare = key !== "dnsToken" || settings.dns.provider?.name === "cloudflare";
-      const question = isOfCloudflare ? questionOf[key] : undefined;
-      return question ? [[key, question] as const] : [];
+      const question = questionOf[key];
+      const isAsked = key !== "dnsToken" || settings.dns.provider?.name === "cloudflare";
+      return question && isAsked ? [[key, question] as const] : [];
     }),
   );
-}
-
-function secretIn(answer: string): string {
-  if (answer === "") throw new InvalidAnswer("expected a value, got nothing");
-  return answer;
 }
 
 /** Asks for the tokens. @returns the text of the file with them, and with the keys of Sealed Secrets */
@@ -70,12 +65,12 @@ export async function withSecrets(
       ? interview.secret(question, tokenIn, () => {
           showSetup(interview);
         })
-      : interview.secret(question, key.endsWith("Url") ? urlIn : secretIn));
+      : interview.secret(question, key.endsWith("Url") ? urlIn : nonEmpty));
   }
   const { hcloudToken } = values;
   if (hcloudToken !== undefined)
     values["hcloudCsiToken"] = interview.has("hcloudCsiTokenFile")
-      ? await interview.secret("hcloudCsiTokenFile", secretIn)
+      ? await interview.secret("hcloudCsiTokenFile", nonEmpty)
       : hcloudToken;
   const document = parseDocument(text);
   for (const [key, value] of Object.entries({ ...values, ...(await generateSealingKeys()) }))

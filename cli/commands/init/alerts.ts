@@ -1,8 +1,7 @@
 import { urlSecrets } from "../../../features/monitoring/schema";
-import { UsageError } from "../../base/command/exitCodes";
 import { InvalidAnswer } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
-import { flagOf } from "../../deploy/interview/questions";
+import { refuseIdle } from "./answers";
 import type { StackDocument } from "./stackDocument";
 
 /** The URL is a secret, so the message lacks it. */
@@ -25,24 +24,18 @@ export async function askAlerts(
   const isOnTerminal = dialog.prompts !== undefined && options.defaults !== true;
   const offered = isOnTerminal || options.ntfyUrlFile ? "ntfy" : "none";
   if ((await interview.choice("alerts", choices, { offered })) === "none") {
-    const idle = (["ntfyUrlFile", "heartbeatUrlFile"] as const).find((key) => options[key]);
-    if (idle === undefined) return {};
-    throw new UsageError(
-      `${flagOf(idle)}: has no effect without --alerts ntfy. Fix: add that, or remove it`,
-    );
+    refuseIdle(interview, ["ntfyUrlFile", "heartbeatUrlFile"], "--alerts ntfy");
+    return {};
   }
   const ntfy = await interview.secret("ntfyUrlFile", urlIn, () => {
     dialog.say("Subscribe to a new topic in the app. Whoever knows its name can read the alerts.");
   });
+  const explain = (): void => {
+    dialog.say("Only a service outside can report that the whole cluster is down.");
+  };
   const heartbeat =
     isOnTerminal || interview.has("heartbeatUrlFile")
-      ? await interview.secret(
-          "heartbeatUrlFile",
-          (answer) => answer && urlIn(answer),
-          () => {
-            dialog.say("Only a service outside can report that the whole cluster is down.");
-          },
-        )
+      ? await interview.secret("heartbeatUrlFile", (answer) => answer && urlIn(answer), explain)
       : "";
   document.set(["monitoring"], {
     alertsOnly: true,

@@ -4,15 +4,13 @@ import { bucketKeys } from "../../../config/bucketSchema";
 import { rootProblems } from "../../../config/checks/certificateAuthority";
 import { credentialProblems } from "../../../config/checks/endpoints";
 import { readProjectFile } from "../../../config/projectFile";
-import { UsageError } from "../../base/command/exitCodes";
 import { InvalidAnswer, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
-import { flagOf, type QuestionKey } from "../../deploy/interview/questions";
+import { isNone, nonEmpty, refuseIdle } from "./answers";
 import type { StackDocument } from "./stackDocument";
 
 const required = ["backupBucket", "backupAccessKeyIdFile", "backupSecretKeyFile"] as const;
 const defaultRegion = bucketKeys.region.parse(undefined);
-const isNone = (answer: string): boolean => /^none$/i.test(answer);
 
 function endpointIn(answer: string): string | undefined {
   if (isNone(answer)) return undefined;
@@ -39,11 +37,6 @@ function rootsFileIn(answer: string, directory: string): string | undefined {
   return answer;
 }
 
-function keyIn(answer: string): string {
-  if (answer === "") throw new InvalidAnswer("expected a key, got nothing");
-  return answer;
-}
-
 /**
  * Offers `hybrid:backup`.
  *
@@ -57,12 +50,8 @@ export async function askBackup(
 ): Promise<Readonly<Record<string, string>>> {
   const endpoint = await interview.text("backupEndpoint", { offered: "none" }, endpointIn);
   if (endpoint === undefined) {
-    const keys: readonly QuestionKey[] = [...required, "backupRegion", "backupCaFile"];
-    const idle = keys.find((key) => interview.setting.options[key]);
-    if (idle === undefined) return {};
-    throw new UsageError(
-      `${flagOf(idle)}: has no effect without ${flagOf("backupEndpoint")}. Fix: add that, or remove it`,
-    );
+    refuseIdle(interview, [...required, "backupRegion", "backupCaFile"], "--backup-endpoint");
+    return {};
   }
   const url = new URL(endpoint);
   const { protocol, hostname } = url;
@@ -96,7 +85,7 @@ export async function askBackup(
     ...(caFile !== undefined && { caFile }),
   });
   return {
-    backupAccessKeyId: await interview.secret("backupAccessKeyIdFile", keyIn),
-    backupSecretKey: await interview.secret("backupSecretKeyFile", keyIn),
+    backupAccessKeyId: await interview.secret("backupAccessKeyIdFile", nonEmpty),
+    backupSecretKey: await interview.secret("backupSecretKeyFile", nonEmpty),
   };
 }

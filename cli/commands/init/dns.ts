@@ -1,8 +1,8 @@
 import { dnsTokenProblems } from "../../../config/checks/dnsProvider";
 import { UsageError } from "../../base/command/exitCodes";
-import { InvalidAnswer, refuseProblems } from "../../deploy/interview/answers";
+import { refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
-import { flagOf } from "../../deploy/interview/questions";
+import { nonEmpty, refuseIdle } from "./answers";
 import type { StackDocument } from "./stackDocument";
 
 const choices = [
@@ -23,8 +23,7 @@ const tokenSource =
   "At https://dash.cloudflare.com/profile/api-tokens, create a token with Zone Read and DNS Edit for all zones.";
 
 function checkedToken(token: string): string {
-  if (token === "") throw new InvalidAnswer("expected a token, got nothing");
-  refuseProblems(dnsTokenProblems({ dns: { provider: { name: "cloudflare" } } }, token));
+  refuseProblems(dnsTokenProblems({ dns: { provider: { name: "cloudflare" } } }, nonEmpty(token)));
   return token;
 }
 
@@ -55,14 +54,10 @@ export async function askDns(
   domain: string | undefined,
   isTrial: boolean,
 ): Promise<Readonly<Record<string, string>>> {
-  const { dialog, options } = interview.setting;
+  const { dialog } = interview.setting;
   const hasDomain = domain !== undefined;
   const who = await askWho(interview, hasDomain && document.has(["dns"]), hasDomain, isTrial);
-  if (who !== "cloudflare" && options.cloudflareTokenFile) {
-    throw new UsageError(
-      `${flagOf("cloudflareTokenFile")}: has no effect without --dns cloudflare. Fix: add that, or remove it`,
-    );
-  }
+  if (who !== "cloudflare") refuseIdle(interview, ["cloudflareTokenFile"], "--dns cloudflare");
   if (who === "cluster") {
     document.set(["dns", "zones", 0, "name"], domain);
     for (let index = 0; document.has(["dns", "nameServers", index]); index += 1) {

@@ -9,7 +9,9 @@ import { UnavailableError } from "../../base/unavailableError";
 import { InvalidAnswer, listIn, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
 import type { ClusterResource, HostInterface, Proxmox } from "../../stack/vendors/proxmox";
+import { isNone } from "./answers";
 import { answers, consecutive, freeAddresses, ownAddresses } from "./freeAddresses";
+import type { StackDocument } from "./stackDocument";
 
 export interface HomeNetwork {
   readonly bridge: string;
@@ -63,7 +65,7 @@ export async function askHomeNetwork(
   const vlanSchema = z.int().min(1).max(4_094);
   const vlanId = asksVlan
     ? await interview.text("vlan", { offered: "none" }, (answer) =>
-        /^none$/i.test(answer) ? undefined : parseAnswer(vlanSchema, answer, "1 to 4094, or none"),
+        isNone(answer) ? undefined : parseAnswer(vlanSchema, answer, "1 to 4094, or none"),
       )
     : undefined;
 
@@ -113,14 +115,19 @@ export async function askHomeNetwork(
 }
 
 /** The networks for pods and services: none if the defaults fit, undefined if no others do. */
-export function clusterNetworksBeside(
-  lanCidr: string,
-): Readonly<Record<string, string>> | undefined {
+function clusterNetworksBeside(lanCidr: string): Readonly<Record<string, string>> | undefined {
   const { podCidr, serviceCidr } = settingsSchema.shape.network.parse({});
   const isFree = (cidr: string): boolean => !overlap(cidr, lanCidr);
   if ([podCidr, serviceCidr].every(isFree)) return {};
   const others = { podCidr: "172.28.0.0/16", serviceCidr: "172.29.0.0/16" };
   return Object.values(others).every(isFree) ? others : undefined;
+}
+
+/** Sets the home site, and moves the networks of the cluster if they overlap its LAN. */
+export function setHomeSite(document: StackDocument, home: { readonly lanCidr: string }): void {
+  document.set(["sites", "home"], home);
+  for (const [key, cidr] of Object.entries(clusterNetworksBeside(home.lanCidr) ?? {}))
+    document.set(["network", key], cidr);
 }
 
 const requestsAtOnce = 8;

@@ -5,7 +5,7 @@ import type { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, requirePrivileges } from "../../deploy/interview/proxmoxAccount";
 import { haPrivilege } from "../../health/doctor/proxmoxToken";
 import type { ClusterResource, Datastore, Proxmox } from "../../stack/vendors/proxmox";
-import { askAddresses, askHomeNetwork, clusterNetworksBeside } from "./homeNetwork";
+import { askAddresses, askHomeNetwork, setHomeSite } from "./homeNetwork";
 import type { StackDocument } from "./stackDocument";
 import { fittedSizes, lackingMiB } from "./vmSizes";
 
@@ -96,20 +96,9 @@ export async function askHomeSite(
 
   const { bridge, vlanId, ...lan } = network;
   const { endpoint, insecure, token } = await account.login();
-  document.set(["sites", "home"], {
-    ...lan,
-    proxmox: {
-      endpoint,
-      ...(insecure && { insecure }),
-      node: hosts[0],
-      bridge,
-      vlanId,
-      ...storage,
-    },
-  });
-  for (const [key, cidr] of Object.entries(clusterNetworksBeside(lan.lanCidr) ?? {})) {
-    document.set(["network", key], cidr);
-  }
+  const login = { endpoint, ...(insecure && { insecure }) };
+  const home = { ...lan, proxmox: { ...login, node: hosts[0], bridge, vlanId, ...storage } };
+  setHomeSite(document, home);
   if (hasGateway) document.set(["gateway", "address"], addresses.at(-1));
 
   const wanted = vms.map((vm, number) => ({ ...vm, host: hosts[number % hosts.length] ?? "" }));

@@ -30,6 +30,9 @@ export type InitRequest = Setting & Pick<StackContext, "directory" | "open" | "p
 
 const stackFileOf = (stack: string): string => `Pulumi.${stack}.yaml`;
 
+const stackPath = (directory: string, stack: string): string =>
+  path.join(directory, stackFileOf(stack));
+
 const givenKeys = ({ options }: Setting): readonly QuestionKey[] =>
   (Object.keys(questions) as QuestionKey[]).filter((key) => options[key]);
 
@@ -74,7 +77,7 @@ function stackIn(answer: string, directory: string, inBackend: readonly string[]
   const expected = "1 to 30 lower-case letters, digits and '-', a letter first";
   const stack = parseAnswer(settingsSchema.shape.cluster.shape.name, answer, expected);
   if (stack === labStack) throw new InvalidAnswer(`'${labStack}' is the stack of 'hybrid lab'`);
-  if (isTaken(path.join(directory, stackFileOf(stack)))) {
+  if (isTaken(stackPath(directory, stack))) {
     throw new InvalidAnswer(
       `${stackFileOf(stack)} exists, and no file is overwritten`,
       `give another name, or go on with 'hybrid preview --stack ${stack}'`,
@@ -90,7 +93,7 @@ function askStack(
   usual: string,
   inBackend: readonly string[] = [],
 ): Promise<string> {
-  const isUsed = inBackend.includes(usual) || isTaken(path.join(directory, stackFileOf(usual)));
+  const isUsed = inBackend.includes(usual) || isTaken(stackPath(directory, usual));
   // A script that runs twice must fail, and not create a second cluster.
   const offered = isUsed && interview.setting.dialog.prompts ? undefined : usual;
   return interview.text("stack", { offered }, (answer) => stackIn(answer, directory, inBackend));
@@ -109,7 +112,7 @@ async function writeTrial(
   const text = document.text(directory);
   parseSettings(text, stack, dialog.warn, directory, features);
   const { todos } = writeProjectFiles(directory);
-  createFile(path.join(directory, stackFileOf(stack)), text);
+  createFile(stackPath(directory, stack), text);
   dialog.show(trialSummaryOf(stack, todos));
 }
 
@@ -183,7 +186,7 @@ async function writeStack(
 ): Promise<void> {
   const { directory, interruption } = request;
   const { stack } = draft;
-  const file = path.join(directory, stackFileOf(stack));
+  const file = stackPath(directory, stack);
   if (!isTaken(file)) {
     const text = await askStackFile(request, document, draft);
     interruption.throwIfAborted();
@@ -230,7 +233,7 @@ async function start(request: InitRequest): Promise<void> {
 async function resume(request: InitRequest, draft: Draft): Promise<void> {
   const { directory, dialog } = request;
   const { stack } = draft;
-  const isWritten = isTaken(path.join(directory, stackFileOf(stack)));
+  const isWritten = isTaken(stackPath(directory, stack));
   const change = isWritten
     ? `${stackFileOf(stack)} is written, and no option changes it.`
     : `An option replaces an answer; 'rm ${draft.name}' drops all.`;
@@ -238,8 +241,7 @@ async function resume(request: InitRequest, draft: Draft): Promise<void> {
   const interview = new Interview(request, draft);
   // An adopted file has no shape.
   const hasOwnSalt =
-    isWritten &&
-    textOfFile(path.join(directory, stackFileOf(stack))).includes(draft.cipher.encryptionSalt);
+    isWritten && textOfFile(stackPath(directory, stack)).includes(draft.cipher.encryptionSalt);
   if (hasOwnSalt && draft.recall("shape") === undefined)
     return createStack(request, await openProject(interview, request), draft);
   const document = new StackDocument(await askShape(interview));
@@ -268,7 +270,7 @@ function completeProject(request: InitRequest, stack: string): void {
 /** Gives a stack file that the owner has written its keys, its secrets and its stack. */
 async function adopt(request: InitRequest, stack: string): Promise<void> {
   const { directory, dialog, env, interruption } = request;
-  const file = path.join(directory, stackFileOf(stack));
+  const file = stackPath(directory, stack);
   const text = textOfFile(file);
   const asked = secretQuestions(text, stack, directory);
   if (!unfinishedStacks(directory).includes(stack))
@@ -295,7 +297,7 @@ async function adopt(request: InitRequest, stack: string): Promise<void> {
 /** Whether the owner has written the stack file, and gives no option that asks for a new one. */
 function isHandwritten(request: InitRequest, stack: string): boolean {
   const { directory } = request;
-  const file = path.join(directory, stackFileOf(stack));
+  const file = stackPath(directory, stack);
   const isOfSecrets = (key: QuestionKey): boolean =>
     ["stack", "backend"].includes(key) || "variable" in questions[key];
   return (
@@ -322,7 +324,7 @@ export async function initProject(request: InitRequest): Promise<void> {
     await adopt(request, stack);
   } else if (unfinished !== undefined && !options.trial) {
     await resume(request, new Draft(directory, unfinished, env));
-  } else if (isOnlyNamed && isTaken(path.join(directory, stackFileOf(named)))) {
+  } else if (isOnlyNamed && isTaken(stackPath(directory, named))) {
     completeProject(request, named);
   } else {
     await start(request);

@@ -4,6 +4,7 @@ import { placeholderProblems } from "../../../config/checks/placeholders";
 import { dnsName } from "../../../config/formats";
 import { InvalidAnswer, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
+import { isNone } from "./answers";
 import type { StackDocument } from "./stackDocument";
 
 /** Names the cluster and its nodes. A server's name must be unique in its Hetzner project. */
@@ -23,7 +24,7 @@ export function nameCluster(document: StackDocument, stack: string): void {
 const domainSchema = dnsName.max(200);
 
 function domainIn(answer: string): string | undefined {
-  if (/^none$/i.test(answer)) return undefined;
+  if (isNone(answer)) return undefined;
   const name = answer.replace(/^https?:\/\//i, "").replace(/\/$/, "");
   const domain = parseAnswer(domainSchema, name, "a domain such as example.org, or none");
   return domain.replace(/^www\.(?=.*\.)/, "");

@@ -1,7 +1,7 @@
 import { askHardware, askMachine, lanOf } from "../../deploy/interview/machine";
 import type { Interview } from "../../deploy/interview/interview";
 import type { StackContext } from "../../stack/context";
-import { clusterNetworksBeside } from "./homeNetwork";
+import { setHomeSite } from "./homeNetwork";
 import type { StackDocument } from "./stackDocument";
 
 /** Reads the machine and its LAN. */
@@ -14,9 +14,6 @@ export async function askOwnMachine(
     const found = await askHardware(interview, readHardware);
     for (const [key, value] of Object.entries(await askMachine(interview, found, node)))
       document.set(["nodes", index, key], value);
-    const lan = lanOf(found.address, found.hardware);
-    document.set(["sites", "home"], lan);
-    for (const [key, cidr] of Object.entries(clusterNetworksBeside(lan.lanCidr) ?? {}))
-      document.set(["network", key], cidr);
+    setHomeSite(document, lanOf(found.address, found.hardware));
   }
 }

@@ -8,16 +8,9 @@ export async function run(invocation: Invocation<AnswerOptions>): Promise<number
   const { options, interruption, terminal, open, prepare } = invocation;
   const directory = findProject(invocation.directory);
   const dialog = await terminal.dialog();
+  const request = { directory, dialog, options, env: process.env, interruption, open, prepare };
   try {
-    await initProject({
-      directory,
-      dialog,
-      options,
-      env: process.env,
-      interruption,
-      open,
-      prepare,
-    });
+    await initProject(request);
   } catch (error) {
     if (!interruption.aborted) throw error;
     throw new Error("Interrupted. Run 'hybrid init' again to go on.", { cause: error });

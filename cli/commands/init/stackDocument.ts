@@ -142,13 +142,11 @@ export class StackDocument {
         },
       });
     }
-    const schema = path.relative(
-      directory,
-      path.join(packageDirectory, "config", "stack.schema.json"),
-    );
+    const inPackage = (file: string): string =>
+      path.relative(directory, path.join(packageDirectory, file));
     return [
-      `# yaml-language-server: $schema=${schema}`,
-      `# ${path.relative(directory, path.join(packageDirectory, "docs", "configuration.md"))} lists every key. 'hybrid preview' checks this file.`,
+      `# yaml-language-server: $schema=${inPackage("config/stack.schema.json")}`,
+      `# ${inPackage("docs/configuration.md")} lists every key. 'hybrid preview' checks this file.`,
       ...(secrets
         ? []
         : [

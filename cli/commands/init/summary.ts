@@ -32,13 +32,8 @@ interface Result {
   readonly todos: readonly string[];
 }
 
-export function summaryOf({
-  directory,
-  stack,
-  backend,
-  passphraseSource,
-  todos,
-}: Result): readonly string[] {
+export function summaryOf(result: Result): readonly string[] {
+  const { directory, stack, backend, passphraseSource, todos } = result;
   const identity = identityFile(directory);
   const isInFile = passphraseSource.startsWith(keysFolder);
   const keys: readonly Row[] = [

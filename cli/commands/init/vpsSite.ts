@@ -26,7 +26,7 @@ const locations: Readonly<Record<string, string>> = {
 const sizes: Readonly<Record<string, ServerType | undefined>> = serverTypes;
 const tokenLength = 64;
 
-export const tokenSource =
+const tokenSource =
   "In your project at https://console.hetzner.cloud, open Security, API tokens, and generate a token with Read & Write";
 
 async function checkedToken(hetzner: Hetzner, token: string): Promise<string> {
