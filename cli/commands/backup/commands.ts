@@ -76,8 +76,5 @@ export async function listScope(
     ? JSON.stringify(document, undefined, 2)
     : listScreen(listed, scope.gaps, names.length > 0);
   const isComplete = failedOf(listed).length === 0 && scope.failures.length === 0;
-  return {
-    text,
-    code: isComplete ? exitCodes.success : exitCodes.incomplete,
-  };
+  return { text, code: isComplete ? exitCodes.success : exitCodes.incomplete };
 }

@@ -47,11 +47,8 @@ export async function runBackups(
   invocation: Invocation<{ readonly json: boolean }>,
 ): Promise<number> {
   const listing = extended(invocation, { cluster: invocation.cluster.forListing });
-  const { text, code } = await listScope(
-    await namedScope(listing),
-    invocation,
-    invocation.options.json,
-  );
+  const scope = await namedScope(listing);
+  const { text, code } = await listScope(scope, invocation, invocation.options.json);
   invocation.terminal.print(text);
   return code;
 }

@@ -9,12 +9,14 @@ import { knativeServiceName } from "../../../config/planning/scaleToZero";
 import { parseQuantity } from "../../../config/quantity";
 import type { Settings } from "../../../config/schema";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { groupBy } from "../../base/groupBy";
 import { mayRunOn, requestOf, selects } from "../../health/pods/podFit";
 import {
   claimNamesOf,
   controllerOf,
   isActive,
   isOfJob,
+  labelOf,
   nameOf,
   namespaceOf,
   nodeNameOf,
@@ -66,12 +68,12 @@ function workloadName(pod: Json): string {
   // Each name server has a Deployment of its own.
   if (selects({ matchLabels: pdnsLabels("server") }, pod)) return dnsServerName;
   // Each revision of a Knative Service has a Deployment of its own.
-  const service = textAt(pod, "metadata", "labels", "serving.knative.dev/service");
+  const service = labelOf(pod, "serving.knative.dev/service");
   if (service === knativeServiceName(namespaceOf(pod))) return namespaceOf(pod);
   if (service !== "") return service;
   const owner = textAt(controllerOf(pod), "name");
   if (ownerKind(pod) === "ReplicaSet") return owner.replace(/-[^-]+$/, "");
-  if (textAt(pod, "metadata", "labels", "cnpg.io/cluster") !== "") return databaseTitle(owner);
+  if (labelOf(pod, "cnpg.io/cluster") !== "") return databaseTitle(owner);
   if (ownerKind(pod) === "Node") return nameOf(pod).replace(`-${owner}`, "");
   return owner || nameOf(pod);
 }
@@ -104,11 +106,8 @@ export function livePlacement(settings: Settings, cluster: ClusterObjects): Plac
   const external = runningApps(settings)
     .filter(isExternal)
     .map(({ name }) => name);
-  const groups = new Map<string, [Json, ...Json[]]>();
-  for (const pod of cluster.pods.filter((one) => isActive(one) && !isOfJob(one))) {
-    const key = `${namespaceOf(pod)}/${workloadName(pod)}`;
-    groups.set(key, [pod, ...(groups.get(key) ?? [])]);
-  }
+  const running = cluster.pods.filter((pod) => isActive(pod) && !isOfJob(pod));
+  const groups = groupBy(running, (pod) => `${namespaceOf(pod)}/${workloadName(pod)}`);
   const workloads = [...groups].map(([key, pods]): MapWorkload => {
     const [first] = pods;
     const [namespace, name] = [namespaceOf(first), workloadName(first)];

@@ -3,6 +3,7 @@ import { totalEuros } from "../../../config/cost/bill";
 import { textAt } from "../../../config/json";
 import { sum } from "../../../config/planning/sum";
 import type { Settings } from "../../../config/schema";
+import { timeText } from "../../backups/data/text";
 import { billOf, eurosIfNew } from "../../deploy/cost/monthlyCost";
 import { nameOf } from "../../stack/cluster/objects";
 import { diagram } from "./diagram";
@@ -65,7 +66,7 @@ function header(map: ClusterMap): Markup {
 const source = ({ readAt }: ClusterMap): string =>
   readAt === undefined
     ? "From the stack file. The nodes of the pods are an estimate: the scheduler decides."
-    : `From the stack file, and from the cluster at ${readAt.toISOString().slice(0, 16).replace("T", " ")} UTC.`;
+    : `From the stack file, and from the cluster at ${timeText(readAt.toISOString())}.`;
 
 const hashOf = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;

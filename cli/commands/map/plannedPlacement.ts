@@ -42,10 +42,7 @@ function installedDemand(settings: Settings, pods: InstalledPods): Demand {
   const isPerNode = placement === "every" || pods.isDaemonSet === true;
   const atSite = settings.nodes.filter((node) => site === undefined || node.site === site);
   const workers = workersAt(settings, site);
-  const fixed = {
-    members: quorum,
-    gpu: gpuNodes(settings),
-  };
+  const fixed = { members: quorum, gpu: gpuNodes(settings) };
   const isBound = placement === "members" || placement === "gpu";
   const servers = settings.nodes.filter((node) => isNameServer(settings, node.name));
   const own = isBound ? fixed[placement] : name === dnsServerName ? servers : undefined;

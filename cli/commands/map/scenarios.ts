@@ -79,6 +79,7 @@ function servicesOf(
   };
   const ofApps = outcomes.filter((_, index) => workloads[index]?.kind === "app");
   const controlPlanes = count(({ role }) => role === "controlplane");
+  const nameServers = count(({ name }) => isNameServer(settings, name));
   return [
     counted("Kubernetes API", impact.etcdMembers, controlPlanes, "member", impact.etcdHasQuorum),
     counted("Ingress", impact.ingressOn.length, entry.nodes.length, "node"),
@@ -86,14 +87,7 @@ function servicesOf(
       ? [counted("LAN ingress", impact.homeIngressOn.length, homeEntry.length, "node")]
       : []),
     ...(settings.dns.zones.length > 0
-      ? [
-          counted(
-            "DNS",
-            impact.dnsOn.length,
-            count(({ name }) => isNameServer(settings, name)),
-            "server",
-          ),
-        ]
+      ? [counted("DNS", impact.dnsOn.length, nameServers, "server")]
       : []),
     ...ofWorkload("dns"),
     ...ofWorkload("vault"),

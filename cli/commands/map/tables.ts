@@ -90,6 +90,12 @@ const link = (name: string): Markup =>
 
 function hostnameTable(settings: Settings): Content {
   const { hostname: models } = settings.inference;
+  const ingress = (name: string, target: string) => ({
+    name,
+    target,
+    entry: "Ingress",
+    hasPage: true,
+  });
   const routed = [
     ...appsIn(settings).flatMap((app) =>
       app.hostnames.map((name) => ({
@@ -99,19 +105,12 @@ function hostnameTable(settings: Settings): Content {
         hasPage: app.port !== undefined,
       })),
     ),
-    ...[
-      ...featureHostnames(settings),
-      ...(models === undefined ? [] : [{ hostname: models, key: "model server" }]),
-    ].map(({ hostname, key }) => ({
-      name: hostname,
-      target: key,
-      entry: "Ingress",
-      hasPage: true,
-    })),
+    ...featureHostnames(settings).map(({ hostname, key }) => ingress(hostname, key)),
+    ...(models === undefined ? [] : [ingress(models, "model server")]),
   ];
   const unused = settings.gateway.hostnames
     .filter((name) => !routed.some((one) => one.name === name))
-    .map((name) => ({ name, target: "your routes", entry: "Ingress", hasPage: true }));
+    .map((name) => ingress(name, "your routes"));
   return table(
     "Host names",
     ["Name", "Leads to", "Through"],

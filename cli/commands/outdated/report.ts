@@ -7,9 +7,9 @@ const nameOf = ({ app, container }: PinResult): string =>
 const keyOf = ({ path }: PinResult): string => `hybrid:${path}`;
 
 /** The next major version, and the later ones. */
-function majorCells({ version, majors: [next, ...later] = [] }: PinResult): readonly string[] {
+function majorsText({ version, majors: [next, ...later] = [] }: PinResult): string {
   const listed = later.length > 2 ? [later[0], "…", later.at(-1)] : later;
-  return [`${version} → ${next}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`];
+  return `${version} → ${next}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`;
 }
 
 /** The results by what the owner can do about them. */
@@ -30,7 +30,7 @@ export function outdatedReport(results: readonly PinResult[]): string {
       "New major versions: read their release notes first",
       outdated
         .filter(({ majors = [] }) => majors.length > 0)
-        .map((one) => [nameOf(one), ...majorCells(one), keyOf(one)]),
+        .map((one) => [nameOf(one), majorsText(one), keyOf(one)]),
     ),
     ...titledTable(
       "Not compared, because the tag is no version",

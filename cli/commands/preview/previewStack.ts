@@ -17,10 +17,7 @@ import {
   refuseSecretsInClear,
 } from "../../../simulation/engine/dummyStack";
 import { makeStack } from "../../../simulation/engine/makeStack";
-import {
-  type OfflineDirectories,
-  offlineEnvironment,
-} from "../../../simulation/engine/offlineEnvironment";
+import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { Progress } from "../../base/terminal/progress";
@@ -128,10 +125,7 @@ export async function offlinePreview(
   refuseSecretsInClear(text, stack, features);
   const settings = await checkBeforePreview(text, context, { isLive: false });
   const work = path.join(root, ".lab", "preview");
-  const directories: OfflineDirectories = {
-    home: path.join(work, "home"),
-    state: path.join(work, "state"),
-  };
+  const directories = { home: path.join(work, "home"), state: path.join(work, "state") };
   mkdirSync(directories.state, { recursive: true });
   installPlugins(directories);
   const env = offlineEnvironment(root, directories, process.env);

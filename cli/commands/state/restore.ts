@@ -34,11 +34,7 @@ export async function run(invocation: StateRestore): Promise<number> {
   const { directory, stack, options } = invocation;
   const identity = options.identity ?? [identityFile(directory)].find(existsSync) ?? "";
   const at = parseTime(options.at);
-  const problems = [
-    ...(stack === "" ? ["--stack: missing. Fix: --stack <name>"] : []),
-    ...identityProblems(identity),
-    ...(at instanceof Date ? [] : [at.problem]),
-  ];
+  const problems = [...identityProblems(identity), ...(at instanceof Date ? [] : [at.problem])];
   const settings = await loadBackupSettings(
     directory,
     { remote: options.remote, hasBucket: hasBucket(directory, stack) },

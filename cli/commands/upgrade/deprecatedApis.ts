@@ -1,5 +1,4 @@
 import { minorDistance } from "../../../config/versions";
-import type { NodeContext } from "../../deploy/nodes/context";
 
 /** The deprecated APIs in the metrics of an API server, one line each. */
 export const deprecatedApisIn = (metrics: string, target: string): readonly string[] =>
@@ -15,12 +14,3 @@ export const deprecatedApisIn = (metrics: string, target: string): readonly stri
         : `${api}: REMOVED in ${removal}; its clients fail after this upgrade`;
     },
   );
-
-/** Each API server knows only the requests that it has served since its start. */
-export async function deprecatedApis(
-  { cluster }: NodeContext,
-  target: string,
-): Promise<readonly string[]> {
-  const metrics = await cluster.askEach("/metrics");
-  return [...new Set(deprecatedApisIn(metrics.join("\n"), target))].sort();
-}

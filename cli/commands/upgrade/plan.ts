@@ -7,7 +7,7 @@ import { pulumiOf } from "../../deploy/nodes/programs";
 import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
 import { snapshotCommand } from "../../deploy/render/renderedFiles";
 import { policyPack } from "../../stack/state/runEngine";
-import { deprecatedApis } from "./deprecatedApis";
+import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
 import { wholeStack } from "./execute";
 
@@ -36,7 +36,9 @@ export async function showDeprecatedApis(
 ): Promise<void> {
   const step = steps.find(({ part }) => part === "apiServer");
   if (step === undefined) return;
-  const apis = await deprecatedApis(context, step.to);
+  // Each API server knows only the requests that it has served since its start.
+  const metrics = await context.cluster.askEach("/metrics");
+  const apis = [...new Set(deprecatedApisIn(metrics.join("\n"), step.to))].sort();
   context.progress.say(
     `Deprecated APIs in use since the API servers started:\n  ${apis.join("\n  ") || "none"}\n`,
   );
@@ -50,8 +52,7 @@ export async function otherChangeRefusals(
   const nodes = new Set(steps.filter(({ part }) => part !== "talos").map(({ node }) => node));
   if (nodes.size === 0) return [];
   const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(context, node)]);
-  const { variables } = wholeStack;
-  const { output } = await pulumiOf(context, { variables }).run(["preview", ...targets]);
+  const { output } = await pulumiOf(context, wholeStack).run(["preview", ...targets]);
   return otherChanges(context, output);
 }
 

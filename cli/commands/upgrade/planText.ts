@@ -22,6 +22,10 @@ function minutesOf({ nodes, cluster }: Settings, { part, node }: UpgradeStep): n
   return gate + (part === "talos" ? minutes.talos : minutes.kubernetes);
 }
 
+/** The downtime of what waits for the end of a step. */
+const during = (settings: Settings, step: UpgradeStep, reason: string): string =>
+  `about ${minutesOf(settings, step)} min: ${reason}`;
+
 function downtimeRows(
   settings: Settings,
   steps: readonly UpgradeStep[],
@@ -31,8 +35,7 @@ function downtimeRows(
   return workloads.map((workload) => {
     const waitsFor = drains.find(({ downtimes }) => downtimes.get(workload) === "waits")?.node;
     const step = steps.find(({ node }) => node === waitsFor);
-    if (step !== undefined)
-      return [workload, `about ${minutesOf(settings, step)} min: waits for ${step.node}`];
+    if (step !== undefined) return [workload, during(settings, step, `waits for ${step.node}`)];
     const restarts = drains.some(({ downtimes }) => downtimes.get(workload) === "restart");
     return [
       workload,
@@ -46,22 +49,12 @@ function entryRows(settings: Settings, reboots: readonly UpgradeStep[]): readonl
   const { site, nodes, address } = topologyOf(settings).entry;
   const step = reboots.find(({ node }) => nodes.some(({ name }) => name === node));
   if (step === undefined) return [];
-  if (nodes.length === 1) {
-    return [
-      [
-        "all traffic from clients",
-        `about ${minutesOf(settings, step)} min: ${step.node} is the only ingress node`,
-      ],
-    ];
-  }
+  const onlyIngress = during(settings, step, `${step.node} is the only ingress node`);
+  if (nodes.length === 1) return [["all traffic from clients", onlyIngress]];
   if (address !== undefined)
     return [[`address ${address}`, "up to 20 s each time another node takes it over"]];
-  return [
-    [
-      `address of each ${site === "vps" ? "VPS" : "node"}`,
-      "while it reboots: clients must try another one",
-    ],
-  ];
+  const each = `address of each ${site === "vps" ? "VPS" : "node"}`;
+  return [[each, "while it reboots: clients must try another one"]];
 }
 
 function downtimesOf(
@@ -71,14 +64,8 @@ function downtimesOf(
 ): readonly string[][] {
   const reboots = steps.filter(({ part }) => part === "talos");
   const [reboot] = reboots;
-  if (settings.nodes.length === 1 && reboot !== undefined) {
-    return [
-      [
-        "everything",
-        `about ${minutesOf(settings, reboot)} min: the only node reboots, and is not drained`,
-      ],
-    ];
-  }
+  if (settings.nodes.length === 1 && reboot !== undefined)
+    return [["everything", during(settings, reboot, "the only node reboots, and is not drained")]];
   const [only, second] = settings.nodes.filter(({ role }) => role === "controlplane");
   const stopsApi = second === undefined && steps.some(({ node }) => node === only?.name);
   return [
