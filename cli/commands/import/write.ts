@@ -103,7 +103,7 @@ export class TargetStack {
       ...[...given].map((key) => `  hybrid secret set apps:${key} --stack ${stack}`),
       ...(hasData
         ? [
-            "  For old data, add 'stopped: true' before the first run, and see 'hybrid app copy --help'.",
+            "  For old data, add 'stopped: true' before the first 'hybrid up', and see 'hybrid app copy --help'.",
           ]
         : []),
       `  hybrid preview --stack ${stack}`,

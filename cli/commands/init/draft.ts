@@ -49,7 +49,7 @@ export class Draft implements Memory {
     const startAgain = `, or start again after 'rm ${this.name}'`;
     if (earlier !== undefined && found === undefined) {
       throw new UsageError(
-        `${this.name}: its passphrase is missing. Fix: set PULUMI_CONFIG_PASSPHRASE as in the first run${startAgain}`,
+        `${this.name}: its passphrase is missing. Fix: set PULUMI_CONFIG_PASSPHRASE as for the first 'hybrid init'${startAgain}`,
       );
     }
     createKeysFolder(directory);
@@ -57,7 +57,7 @@ export class Draft implements Memory {
     this.cipher = new PassphraseCipher(this.passphrase.text, earlier?.encryptionSalt);
     if (!this.cipher.isCorrect) {
       throw new UsageError(
-        `${this.passphrase.source}: is not the passphrase of the first run. Fix: use that one${startAgain}`,
+        `${this.passphrase.source}: is not the passphrase of the first 'hybrid init'. Fix: use that one${startAgain}`,
       );
     }
     this.#answers = earlier?.answers ?? {};

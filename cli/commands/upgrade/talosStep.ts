@@ -89,7 +89,7 @@ export async function upgradeTalos(
     await prepareReboot(context, node);
     if ((await awaitBoot(context, node, step)).id === boot.id) {
       context.progress.say(
-        `  rebooting ${node.name}, because an earlier run has started its installation …`,
+        `  rebooting ${node.name}, because the interrupted upgrade has started its installation …`,
       );
       await talosctl(context, node, ["reboot", "--wait=false"]);
     }

@@ -231,8 +231,8 @@ describe("hybrid app restore", () => {
   it("offers each part on a terminal, and its undo has those that were taken", async () => {
     const { steps, questions, output } = await restored({ answers: [false, true] });
     expect(questions).toEqual([
-      "Also set the bucket back to its backup k2 of 2024-12-02 03:20 UTC, 7 min later?",
-      "Also set the database back to 2024-12-02 03:13 UTC?",
+      "Also restore the bucket to its backup k2 of 2024-12-02 03:20 UTC, 7 min later?",
+      "Also restore the database to 2024-12-02 03:13 UTC?",
     ]);
     expect(steps.filter((one) => one.startsWith("write"))).toEqual([
       "write volumes always, stopped",
@@ -305,7 +305,7 @@ describe("hybrid app restore", () => {
     [{ options: all }, false],
   ])("says in the case %j that kept files will not match the database: %s", async (given, says) => {
     const { output } = await restored(given);
-    expect(output.includes("The database is set back in any case")).toBe(says);
+    expect(output.includes("The database is restored in any case")).toBe(says);
   });
 });
 

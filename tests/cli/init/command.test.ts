@@ -148,7 +148,9 @@ it("goes on after the stack file is written, and then refuses its name in this a
   await expect(init(options, variables)).rejects.toThrow("stopped");
   const { "keys/main.unfinished.json": draft, ...written } = files();
   expect(draft).toBeDefined();
-  await expect(init({})).rejects.toThrow("Fix: set PULUMI_CONFIG_PASSPHRASE as in the first run");
+  await expect(init({})).rejects.toThrow(
+    "Fix: set PULUMI_CONFIG_PASSPHRASE as for the first 'hybrid init'",
+  );
   await expect(init({}, { PULUMI_CONFIG_PASSPHRASE: "other" })).rejects.toThrow(
     "is not the passphrase",
   );

@@ -106,7 +106,7 @@ function offerOf({ holder, backup }: Part, anchor: Backup): string {
   const gap =
     minutes === 0 ? "" : `, ${Math.abs(minutes)} min ${minutes < 0 ? "earlier" : "later"}`;
   const source = holder.isContinuous ? "" : `its backup ${shortId(backup.id)} of `;
-  return `the ${partOf(holder)} back to ${source}${timeText(backup.time)}${gap}`;
+  return `the ${partOf(holder)} to ${source}${timeText(backup.time)}${gap}`;
 }
 
 function flagsOf(all: readonly Holder[], parts: readonly Part[], { volume }: Wish): string {
@@ -171,8 +171,9 @@ export async function choose(
     }
     const offer = offerOf({ holder, backup }, anchor);
     if (!isOptional(holder)) {
-      if (holder !== first || holder.isContinuous) log(`This sets ${offer}.`);
-    } else if (!(await confirm?.(`${parts.length > 0 ? "Also set" : "Set"} ${offer}?`))) continue;
+      if (holder !== first || holder.isContinuous) log(`This restores ${offer}.`);
+    } else if (!(await confirm?.(`${parts.length > 0 ? "Also restore" : "Restore"} ${offer}?`)))
+      continue;
     parts.push({ holder, backup });
   }
   if (parts.length === 0) throw new Error("cancelled; nothing was changed");

@@ -38,7 +38,7 @@ export interface AppRestoreOptions {
 async function confirmsReplacement(terminal: Terminal): Promise<boolean> {
   if (!terminal.isInteractive) return false;
   const question =
-    "Type 'replace' to save these files and return to the backup, 'keep' to restore only missing files, or Enter to cancel:";
+    "Type 'replace' to save these files and restore those of the backup, 'keep' to restore only missing files, or Enter to cancel:";
   const answer = (await terminal.ask(question, null)).toLowerCase();
   if (answer === "replace" || answer === "keep") return answer === "replace";
   throw new Error("cancelled; the volumes are unchanged");

@@ -54,7 +54,7 @@ async function decide(restore: Restore, prepared: readonly PreparedRestore[]): P
   if (differences.length === 0) return false;
   for (const line of differences) log(line);
   if (prepared.some(({ compare }) => compare === undefined))
-    log("The database is set back in any case, so files that are kept may not match it.");
+    log("The database is restored in any case, so files that are kept may not match it.");
   const replaces = await restore.confirmsReplacement();
   if (!replaces) log("Files that exist are kept. --replace replaces them.");
   return replaces;
@@ -76,7 +76,7 @@ async function save(
   const undo = earlier?.undo ?? saved[0] ?? "";
   restore.log(
     isRepeated
-      ? `An earlier ${restore.forgetCopy ? "copy" : "restore"} has not finished. The undo that it has printed still works${earlier ? "" : ". To return to the data as it is now"}: ${commandOf(restore, undo)}`
+      ? `An earlier ${restore.forgetCopy ? "copy" : "restore"} has not finished. The undo that it has printed still works${earlier ? "" : ". To restore the data as it is now"}: ${commandOf(restore, undo)}`
       : `To undo the restore: ${commandOf(restore, undo)}`,
   );
   const begun = { wish: wishOf(restore), time: timeOf(restore), replaces, undo };

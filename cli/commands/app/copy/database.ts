@@ -126,7 +126,7 @@ export async function loadDump(
     if (undo) progress.say(`The present tables are saved. To return to them: ${undo}`);
     const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
     throw new Error(
-      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the entry with 'stopped: true', and delete them with: kubectl ${empty}`,
+      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the application with 'stopped: true', and delete them with: kubectl ${empty}`,
     );
   }
   const inCluster = (fix: (reason: string) => string, ...command: readonly string[]) =>
@@ -146,7 +146,7 @@ export async function loadDump(
   const loader = await inCluster(
     (reason) =>
       reason.includes("extension")
-        ? "list the extension in 'database.extensions' of the entry, and run 'hybrid up'"
+        ? "list the extension in 'database.extensions' of the application, and run 'hybrid up'"
         : "remove that statement from the old database or from the dump, and repeat the command",
     "sh",
     "-c",

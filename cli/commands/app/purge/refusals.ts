@@ -28,7 +28,7 @@ const otherName = "give the name that the application had in hybrid:apps";
 export function requireAbsentFromStackFile(name: string, settings: Settings, stack: string): void {
   if (!dnsLabel.safeParse(name).success) throw refusal(name, "which is no valid name", otherName);
   if (settings.apps.some((app) => app.name === name)) {
-    const fix = `remove its entry, and run 'hybrid up --stack ${stack}' first`;
+    const fix = `remove it from hybrid:apps, and run 'hybrid up --stack ${stack}' first`;
     throw refusal(name, `which is in Pulumi.${stack}.yaml`, fix);
   }
   if (coreNamespaces.includes(name) || namespaceOwners(settings).has(name)) {
@@ -71,7 +71,7 @@ export function requireAbsentFromState(name: string, state: ExportedState, stack
   }
   if (pendingOperations(state).length > 0) {
     throw new UsageError(
-      `${stack}: a run is active or was interrupted. Fix: wait for its end, or run 'hybrid recover --stack ${stack}'`,
+      `${stack}: a deployment is running or was interrupted. Fix: wait for its end, or run 'hybrid recover --stack ${stack}'`,
     );
   }
 }
