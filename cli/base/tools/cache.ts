@@ -86,20 +86,19 @@ function workDirectory(parent: string): string {
   }
 }
 
-/**
- * Creates an entry atomically. Of two runs at once, the first one wins.
- *
- * @param fill writes the files of the entry to `content`, and everything else to `scratch`
- */
+/** The files of a new entry go to `content`, and everything else to `scratch`. */
+export type Directories = readonly [content: string, scratch: string];
+
+/** Creates an entry atomically. Of two runs at once, the first one wins. */
 export async function createEntry(
   entry: string,
-  fill: (content: string, scratch: string) => Promise<void>,
+  fill: (directories: Directories) => Promise<void>,
 ): Promise<void> {
   const scratch = workDirectory(path.dirname(entry));
   try {
     const content = path.join(scratch, "content");
     mkdirSync(content);
-    await fill(content, scratch);
+    await fill([content, scratch]);
     try {
       renameSync(content, entry);
     } catch (error) {

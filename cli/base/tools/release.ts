@@ -4,6 +4,7 @@ import { unzipSync } from "fflate";
 import { extract } from "tar";
 import { messageOf } from "../../../config/messageOf";
 import { run } from "../../../config/processes";
+import type { Directories } from "./cache";
 import { makeChart } from "./chart";
 import { downloadFile, urlOf, withoutPasswords } from "./download";
 import type { Installation } from "./installation";
@@ -44,7 +45,7 @@ export async function unpack(
  */
 export async function fetchRelease(
   tool: Tool,
-  [content, scratch]: readonly [string, string],
+  [content, scratch]: Directories,
   installation: Installation,
 ): Promise<void> {
   const { name, location, file, sums, members } = tool.release;
