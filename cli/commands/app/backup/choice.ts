@@ -74,18 +74,24 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
 
 const atMoment = (time: string): Backup => ({ id: time, time });
 
-async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
-  const moment = momentOf(at);
-  if (holder.isContinuous && moment !== undefined) {
-    if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
-    throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
-  }
+/** Selects the backup of `--at`, and prints it. */
+export async function shownBackup(holder: Holder, at: string, log: Log) {
   const backups = await holder.list(log);
   if (backups.length === 0) {
     throw new Error(`${titleOf(holder)}: has no backup yet. Fix: hybrid backup ${holder.owner}`);
   }
   const backup = selectBackup(backups, at);
   log(backupTable([backup]));
+  return { backup, backups };
+}
+
+async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
+  const moment = momentOf(at);
+  if (holder.isContinuous && moment !== undefined) {
+    if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
+    throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
+  }
+  const { backup, backups } = await shownBackup(holder, at, log);
   const complete = regularOf(backups).findLast(({ isIncomplete }) => !isIncomplete);
   if (backup.isIncomplete && complete) {
     log(
@@ -100,7 +106,7 @@ function offerOf({ holder, backup }: Part, anchor: Backup): string {
   const gap =
     minutes === 0 ? "" : `, ${Math.abs(minutes)} min ${minutes < 0 ? "earlier" : "later"}`;
   const source = holder.isContinuous ? "" : `its backup ${shortId(backup.id)} of `;
-  return `the ${partOf(holder)} back to ${source}${timeText(backup.time)}${gap}`;
+  return `the ${partOf(holder)} to ${source}${timeText(backup.time)}${gap}`;
 }
 
 function flagsOf(all: readonly Holder[], parts: readonly Part[], { volume }: Wish): string {
@@ -165,8 +171,9 @@ export async function choose(
     }
     const offer = offerOf({ holder, backup }, anchor);
     if (!isOptional(holder)) {
-      if (holder !== first || holder.isContinuous) log(`This sets ${offer}.`);
-    } else if (!(await confirm?.(`${parts.length > 0 ? "Also set" : "Set"} ${offer}?`))) continue;
+      if (holder !== first || holder.isContinuous) log(`This restores ${offer}.`);
+    } else if (!(await confirm?.(`${parts.length > 0 ? "Also restore" : "Restore"} ${offer}?`)))
+      continue;
     parts.push({ holder, backup });
   }
   if (parts.length === 0) throw new Error("cancelled; nothing was changed");

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { createReadStream, existsSync, statSync } from "node:fs";
 import path from "node:path";
-import { addAbortSignal, Readable } from "node:stream";
+import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { messageOf } from "../../../../config/messageOf";
 import { formatValue } from "../../../../config/problem";
@@ -39,8 +39,8 @@ const asRole =
   'IFS= read -r PGPASSWORD; export PGPASSWORD; exec psql -X -qAt -v ON_ERROR_STOP=1 -h 127.0.0.1 -U "$1" -d "$1"';
 
 /** @throws UsageError */
-export function dumpOf({ terminal, interruption }: StackContext, source: string): () => Chunks {
-  if (source === "-") return () => addAbortSignal(interruption, terminal.streams.stdin);
+export function dumpOf({ terminal }: StackContext, source: string): () => Chunks {
+  if (source === "-") return () => terminal.input();
   if (existsSync(source) && !statSync(source).isDirectory()) {
     const file = path.resolve(source);
     return () => createReadStream(file);
@@ -126,7 +126,7 @@ export async function loadDump(
     if (undo) progress.say(`The present tables are saved. To return to them: ${undo}`);
     const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
     throw new Error(
-      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the entry with 'stopped: true', and delete them with: kubectl ${empty}`,
+      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the application with 'stopped: true', and delete them with: kubectl ${empty}`,
     );
   }
   const inCluster = (fix: (reason: string) => string, ...command: readonly string[]) =>
@@ -146,7 +146,7 @@ export async function loadDump(
   const loader = await inCluster(
     (reason) =>
       reason.includes("extension")
-        ? "list the extension in 'database.extensions' of the entry, and run 'hybrid up'"
+        ? "list the extension in 'database.extensions' of the application, and run 'hybrid up'"
         : "remove that statement from the old database or from the dump, and repeat the command",
     "sh",
     "-c",
