@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
-import { mkdirSync, realpathSync, rmSync, statSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import path from "node:path";
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
+import { rewriteFile } from "../../cli/base/files/newFile";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { withListEntry } from "../../cli/stack/project/stackEdit";
 import { writeAtomically } from "../../cli/base/files/atomicFile";
@@ -122,8 +123,7 @@ export async function addDevice(context: Context): Promise<number> {
   mkdirSync(path.join(directory, folder), { recursive: true, mode: 0o700 });
   for (const [name, content] of Object.entries(files))
     writeAtomically(path.join(directory, folder, name), content, 0o600);
-  const target = realpathSync(path.join(directory, stackFile));
-  writeAtomically(target, text, statSync(target).mode & 0o777);
+  rewriteFile(path.join(directory, stackFile), text);
   const { stdout } = terminal.streams;
   // The QR code needs its colors.
   if (stdout.isTTY) stdout.write(`${terminalCode(files[fileNames.plain] ?? "")}\n`);

@@ -1,4 +1,3 @@
-import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "yaml";
 import { dnsLabel } from "../../../config/formats";
@@ -10,7 +9,7 @@ import { validate } from "../../../config/validate";
 import { textOrEmpty, valueAt } from "../../../config/values";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
-import { replaceFile } from "../../base/files/newFile";
+import { rewriteFile } from "../../base/files/newFile";
 import { Interview } from "../../deploy/interview/interview";
 import { askHardware, askMachine, bootSteps, lanOf } from "../../deploy/interview/machine";
 import type { Invocation } from "../../stack/command";
@@ -115,8 +114,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   await terminal.requireConsent(question, { yes: options.yes, otherwise: "nothing was written" });
   if (readStackFile(directory, stack) !== text)
     throw new Error(`${file}: changed during this command. Fix: run it again`);
-  const target = realpathSync(path.join(directory, file));
-  replaceFile(target, edited, statSync(target).mode & 0o777);
+  rewriteFile(path.join(directory, file), edited);
 
   const { problems } = validate(parseStackFile(edited, features).sections, features);
   const open = problems.map(({ path: key, message, fix }) =>

@@ -1,4 +1,3 @@
-import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { contains } from "../../../config/cidr";
@@ -6,7 +5,7 @@ import { type Json, textAt } from "../../../config/json";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { readStackFile } from "../../../config/stackFile";
-import { writeAtomically } from "../../base/files/atomicFile";
+import { rewriteFile } from "../../base/files/newFile";
 import { NotYet } from "../../base/wait";
 import { connectionError } from "../../health/doctor/reachability";
 import type { UpContext } from "../up/context";
@@ -48,8 +47,7 @@ function editStackFile(
       `hybrid:network.adminCidrs: expected a plain list without anchors. Nothing was changed. Fix: add ${cidr} to it in ${name}, and run the command again`,
     );
   }
-  const file = realpathSync(path.join(directory, name));
-  writeAtomically(file, text, statSync(file).mode);
+  rewriteFile(path.join(directory, name), text);
 }
 
 /** @returns undefined if the owner does not agree, and the cluster can be deployed without its servers */
