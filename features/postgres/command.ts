@@ -99,7 +99,7 @@ export async function restoreDatabases(invocation: RestoreInvocation): Promise<n
   const session = await openSession(invocation, bucket);
   const apps = chosen.flatMap(({ databases }) => databases.map(({ app }) => app)).join(", ");
   const moment = source.time?.toISOString() ?? "the end of the backups";
-  const question = `Set the data of ${apps} back to ${moment}? The current databases stay under other names.`;
+  const question = `Restore the data of ${apps} to ${moment}? The current databases stay under other names.`;
   if (!(await terminal.confirm(question))) {
     terminal.print("nothing was changed");
     return exitCodes.failure;

@@ -174,7 +174,7 @@ async function afterDestruction({ context, owner }: Life): Promise<void> {
   checkEnd(context, plan, 1, "not confirmed");
   context.check(
     "the restore plans the volumes",
-    /Returns from its backup\n +notes +volumes/.test(plan.output) || plan.output,
+    /Restored from its backup\n +notes +volumes/.test(plan.output) || plan.output,
     true,
   );
 }

@@ -132,7 +132,7 @@ describe("hybrid postgres restore", () => {
   ])("asks about %s, and changes nothing without a yes", async (moment, shown) => {
     const { fake, hybrid } = await deployed();
     const { code, stdout, calls } = await hybrid(`postgres restore ${moment}`, { input: "no\n" });
-    expect(stdout).toContain(`Set the data of login-system, wiki back to ${shown}?`);
+    expect(stdout).toContain(`Restore the data of login-system, wiki to ${shown}?`);
     expect([code, calls, fake.changes]).toEqual([1, [], []]);
   });
 

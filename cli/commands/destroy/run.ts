@@ -284,7 +284,7 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
   const { stack, options, settings, progress, interruption } = invocation;
   const beforeStart = (error: unknown): never => {
     throw interruption.aborted
-      ? new Error("interrupted: this run has deleted nothing", { cause: error })
+      ? new Error("interrupted: this command has deleted nothing", { cause: error })
       : error;
   };
   const found = await progress
@@ -309,7 +309,7 @@ export async function run(invocation: DestroyInvocation): Promise<number> {
     pulumi: invocation.pulumi.with({ interrupts: "nobody" }),
     logFile: logFileOf(invocation, "destroy"),
   });
-  if (isContinued) progress.say("An earlier run has not ended. This one continues it.");
+  if (isContinued) progress.say("An earlier destruction has not ended. This command continues it.");
   progress.say(destructionText(destruction.cluster, plan, settings, warnings, machines));
   const stored = await reviewBackups(invocation, found.canBackUp).catch(beforeStart);
   await requireName(invocation, destruction.cluster)

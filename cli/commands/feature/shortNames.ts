@@ -72,7 +72,7 @@ export const featureCommands: readonly (Command | GroupDefinition)[] = [
   defineCommand({
     ...common("postgres"),
     name: "postgres restore",
-    summary: "set databases back to a moment",
+    summary: "restore databases to a moment",
     details: "It asks first, and keeps the current databases under other names.",
     arguments: [
       {

@@ -16,7 +16,7 @@ const containers: readonly string[] = [
 ];
 
 /** Whether a resource is needed until the nodes have joined. None of them needs the Kubernetes API. */
-export function isOfMachines({ urn }: Pick<PlannedResource, "urn">): boolean {
+function isOfMachines({ urn }: Pick<PlannedResource, "urn">): boolean {
   const [type = "", parent = ""] = (urn.split("::")[2] ?? "").split("$").toReversed();
   if (type === resourceType.stack || containers.includes(type)) return true;
   if (/^pulumi:providers:(hcloud|proxmoxve)$/.test(type)) return true;

@@ -21,7 +21,7 @@ import type { Views } from "./vendors";
 /* What would stop a restore halfway. It is checked before the question. */
 
 /** The names, IDs and addresses of new machines must be free, or exist. */
-export function conflictsOf(
+function conflictsOf(
   { nodes }: Pick<Settings, "nodes">,
   created: readonly string[],
   { vps, home }: Views,

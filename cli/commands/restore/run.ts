@@ -95,16 +95,16 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   if ([stack, into].includes(labStack)) {
     throw new UsageError(`${labStack}: has no backups. Fix: 'hybrid lab down', then 'hybrid lab'`);
   }
+  if (into === stack)
+    throw new UsageError(
+      `--into: expected another stack than the old one, got "${into}". Fix: name the old one with --stack`,
+    );
   await located.prepare({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
   });
   const source = invocationAt(located, { stack });
   const target = invocationAt(located, { stack: into ?? stack });
   await ensureState(source);
-  if (into === stack)
-    throw new UsageError(
-      `--into: expected another stack than the old one, got "${into}". Fix: name the old one with --stack`,
-    );
   if (into !== undefined && !stackNames(directory).includes(into)) {
     throw new UsageError(
       `--into: Pulumi.${into}.yaml does not exist. Fix: 'hybrid init --stack ${into}', then copy your applications and features into it`,
@@ -116,7 +116,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     checkSkipped(journal.recovery, options.skip);
     refuseIdleExport(located, journal);
     terminal.print(
-      `An earlier restore has not ended. This run continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
+      `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
     );
     const continued = await openStack(target);
     await terminal.requireConsent(

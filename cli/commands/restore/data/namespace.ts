@@ -110,7 +110,7 @@ export class NamespaceRestore {
         if ((survives ?? holder.isContinuous) && !isContinued) {
           const undo = await prepared.save();
           await this.record.finish(step, [
-            `${title}: is set back to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
+            `${title}: is restored to ${timeText(backup.time)}. For its later data: hybrid app restore ${holder.owner} --only ${holder.kind} --at ${shortId(undo)} --replace`,
           ]);
         }
         const { id, firstId = id } = this.record.recovery;

@@ -109,9 +109,9 @@ export function recoveryText(recovery: Recovery): string {
     backup ? [[name, title, ...cellsOf(backup.time, backup)]] : [],
   );
   return [
-    ...titledTable("Returns from its backup", [...ofStores, ...rows(false)]),
+    ...titledTable("Restored from its backup", [...ofStores, ...rows(false)]),
     ...titledTable(
-      "Has survived, and is set back to match its application; its present data is saved",
+      "Has survived, and is restored to match its application; its present data is saved",
       rows(true),
     ),
     durationText(recovery),
