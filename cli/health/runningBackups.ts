@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { backupLabel } from "../../components/backup/names";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
 import {
-  conditionOf,
   controllerOf,
+  hasCondition,
   isActive,
   labelOf,
   nameOf,
@@ -56,8 +56,7 @@ export async function runningBackups(
   { pods, jobs }: Readonly<Record<"pods" | "jobs", readonly JsonObject[]>>,
 ): Promise<readonly RunningBackup[]> {
   const found = pods
-    .filter((pod) => labelOf(pod, label) !== "" && isActive(pod))
-    .filter((pod) => textAt(conditionOf(pod, "Ready"), "status") === "True")
+    .filter((pod) => labelOf(pod, label) !== "" && isActive(pod) && hasCondition(pod, "Ready"))
     .map(async (pod) => {
       const subject = subjectOf(pod, jobs);
       if (subject === undefined) return [];

@@ -10,7 +10,14 @@ import {
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
-import { claimNamesOf, controllerOf, nameOf, nodeNameOf } from "../../stack/cluster/objects";
+import {
+  annotationOf,
+  claimNamesOf,
+  controllerOf,
+  hasEnded,
+  nameOf,
+  nodeNameOf,
+} from "../../stack/cluster/objects";
 import { endEarlierJobs, hasBackupLabel, isWriter } from "../../stack/cluster/writingJobs";
 import { begunAnnotation, type BegunRestore, parseBegunRestore } from "./begunRestore";
 
@@ -36,10 +43,7 @@ const fluxPauses = {
   "helm.toolkit.fluxcd.io/name": "helm.toolkit.fluxcd.io/driftDetection",
 } as const;
 
-const annotationOf = ({ object }: Workload, key: string): string =>
-  textAt(object, "metadata", "annotations", key);
-
-const isMarked = (one: Workload): boolean => annotationOf(one, restoringAnnotation) !== "";
+const isMarked = (one: Workload): boolean => annotationOf(one.object, restoringAnnotation) !== "";
 
 const replicasOf = ({ object, isCronJob }: Workload): number =>
   isCronJob
@@ -77,7 +81,7 @@ export class Workloads {
   public async begun(): Promise<BegunRestore | undefined> {
     const marked = (await this.#workloads()).filter(isMarked);
     const texts = marked.map((one) =>
-      replicasOf(one) > 0 ? "" : annotationOf(one, begunAnnotation),
+      replicasOf(one) > 0 ? "" : annotationOf(one.object, begunAnnotation),
     );
     return texts.includes("") ? undefined : parseBegunRestore(texts[0] ?? "");
   }
@@ -114,7 +118,7 @@ export class Workloads {
   /** Starts what `stop` has stopped, also after Ctrl-C. A workload whose entry has `stopped: true` stays stopped. */
   public async start(): Promise<void> {
     for (const one of await this.#workloads()) {
-      const mark = annotationOf(one, restoringAnnotation) || (this.#isOwn(one) ? "1" : "");
+      const mark = annotationOf(one.object, restoringAnnotation) || (this.#isOwn(one) ? "1" : "");
       const [count = "", ...keys] = mark.split(" ");
       if (!/^\d+$/.test(count)) continue;
       const pauses = Object.values(fluxPauses).filter((key) => keys.includes(key));
@@ -122,7 +126,7 @@ export class Workloads {
         [restoringAnnotation, begunAnnotation, ...pauses].map((key) => [key, null]),
       );
       const isBackup = isVolumeBackup(one.object);
-      const isStopped = !isBackup && annotationOf(one, stoppedAnnotation) === "true";
+      const isStopped = !isBackup && annotationOf(one.object, stoppedAnnotation) === "true";
       await this.#patch(one, isStopped ? 0 : Number(count), removed);
       const end = isStopped
         ? "stays stopped, because its entry has 'stopped: true'"
@@ -140,7 +144,7 @@ export class Workloads {
       const pauses = Object.entries(fluxPauses)
         .filter(([label]) => label in objectAt(one.object, "metadata", "labels"))
         .map(([, key]) => key)
-        .filter((key) => annotationOf(one, key) === "");
+        .filter((key) => annotationOf(one.object, key) === "");
       await this.#patch(one, 0, {
         [restoringAnnotation]: [replicasOf(one), ...pauses].join(" "),
         [begunAnnotation]: null,
@@ -164,8 +168,7 @@ export class Workloads {
   }
 
   #isInTheWay(pod: JsonObject, workloads: readonly Workload[]): boolean {
-    const hasEnded = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"));
-    if (hasEnded || nodeNameOf(pod) === "") return false;
+    if (hasEnded(pod) || nodeNameOf(pod) === "") return false;
     const { claims, isApplication } = this.selection;
     const mounted = claimNamesOf(pod);
     if (claims || isApplication) return mounted.some((claim) => claims?.includes(claim) ?? true);

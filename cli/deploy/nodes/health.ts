@@ -8,11 +8,11 @@ import { messageOf } from "../../../config/messageOf";
 import { shellWord } from "../../base/terminal/shell";
 import { NotYet, type WaitOptions } from "../../base/wait";
 import {
+  findNamed,
   isActive,
   isCordoned,
   isOfJob,
   isOfTenant,
-  nameOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
@@ -37,7 +37,7 @@ export async function controlPlaneProblems(
 /** The named nodes that are missing, not ready or cordoned. */
 export const nodeProblems = (names: readonly string[], nodes: readonly Json[]): readonly string[] =>
   names.flatMap((name) => {
-    const node = nodes.find((one) => nameOf(one) === name);
+    const node = findNamed(nodes, name);
     if (node === undefined) return [`node ${name} has not joined`];
     if (!isReady(node)) return [`node ${name} is not ready`];
     return isCordoned(node) ? [`node ${name} is cordoned`] : [];

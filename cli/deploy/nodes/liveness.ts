@@ -1,7 +1,7 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { textAt } from "../../../config/json";
 import type { DeployedNode } from "../../stack/cluster/fromState";
-import { nameOf } from "../../stack/cluster/objects";
+import { findNamed } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
 import { waitForNodes } from "./health";
 
@@ -27,7 +27,7 @@ export async function runsTalos(
  */
 export async function isResponding(context: NodeContext, node: DeployedNode): Promise<boolean> {
   const isNodeReady = async (): Promise<boolean> =>
-    isReady((await context.cluster.list("/api/v1/nodes")).find((one) => nameOf(one) === node.name));
+    isReady(findNamed(await context.cluster.list("/api/v1/nodes"), node.name));
   if (await runsTalos(context, node)) return isNodeReady();
   // Kubernetes reports a dead node as ready for up to a minute.
   const before = await heartbeatOf(context, node.name);

@@ -2,6 +2,7 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
 import {
+  annotationOf,
   isActive,
   isOfTenant,
   labelOf,
@@ -153,7 +154,7 @@ export async function movePrimaries(context: NodeContext, nodeName: string): Pro
     const object = await database.read();
     const synchronous = objectAt(object, "spec", "postgresql", "synchronous");
     if (!("number" in synchronous)) continue;
-    const left = textAt(object, "metadata", "annotations", usualNumber);
+    const left = annotationOf(object, usualNumber);
     const usual = left === "" ? numberAt(synchronous, "number") : Number(left);
     // A killed run has left it raised. The drain of a standby would stop all writes.
     if (left !== "") await database.setSynchronous(usual, null);

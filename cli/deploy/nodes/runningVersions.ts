@@ -4,7 +4,7 @@ import { schematicAnnotation, schematicIdOf } from "../../../config/schematicId"
 import type { KubernetesPart } from "../../../config/upgradeRun";
 import { tagOf } from "../../../config/versions";
 import type { DeployedNode } from "../../stack/cluster/fromState";
-import { nameOf, qualifiedName } from "../../stack/cluster/objects";
+import { annotationOf, findNamed, qualifiedName } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
 
 export type NodePart = "talos" | KubernetesPart;
@@ -24,7 +24,7 @@ export interface RunningNode {
 }
 
 export const reportedSchematic = (node: Json | undefined): string =>
-  textAt(node, "metadata", "annotations", schematicAnnotation);
+  annotationOf(node, schematicAnnotation);
 
 /** An installer that is not from an Image Factory has no schematic to compare. */
 function schematicChange(
@@ -32,7 +32,7 @@ function schematicChange(
   node: DeployedNode,
   nodes: readonly Json[],
 ): SchematicChange | undefined {
-  const from = reportedSchematic(nodes.find((one) => nameOf(one) === node.name));
+  const from = reportedSchematic(findNamed(nodes, node.name));
   const to = schematicIdOf(nodeInstaller(settings, node));
   return to === "" || to === from ? undefined : { from, to };
 }
@@ -43,7 +43,7 @@ function versionsOf(
   nodes: readonly Json[],
   pods: readonly Json[],
 ): RunningNode["versions"] {
-  const node = nodes.find((one) => nameOf(one) === name);
+  const node = findNamed(nodes, name);
   const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
   const staticPod = (program: string): string => {
     const pod = pods.find((one) => qualifiedName(one) === `kube-system/${program}-${name}`);

@@ -9,7 +9,7 @@ import type { ExportedState, StateResource } from "../../../config/pulumi/state"
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import { once } from "../../base/once";
-import { labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import { isRepeated } from "../../stack/state/stateEdits";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
@@ -75,7 +75,6 @@ function appliedAt(object: Json, resource: StateResource): string {
   return textAt(entry, "time");
 }
 
-const uidOf = (object: Json): string => textAt(object, "metadata", "uid");
 const lastApply = (object: Json, resource: StateResource): string =>
   `${uidOf(object)} ${appliedAt(object, resource)}`;
 
@@ -121,8 +120,7 @@ export async function compareWithCluster(
     if (live === undefined) return "same";
     const time = appliedAt(live, resource);
     // A restore creates claims and databases again.
-    const isNew =
-      uidOf(live) !== uidOf(recorded) && time <= textAt(live, "metadata", "creationTimestamp");
+    const isNew = uidOf(live) !== uidOf(recorded) && time <= createdAt(live);
     return time === "" || isNew || known.has(lastApply(live, resource)) ? "same" : "changed";
   };
   const results = await Promise.all(resources.map(judge));

@@ -19,7 +19,7 @@ import {
   secretsIn,
 } from "../../health/pods/podReport";
 import { safeMessage } from "../../health/pods/podText";
-import { nameOf } from "../../stack/cluster/objects";
+import { isDeleted, nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { PlannedResource } from "../guard/plan";
 
 /** What is normal during a start is reported only after this time. */
@@ -140,10 +140,7 @@ export class WaitReport {
     const list = await api.ask({ method: "GET", path, query: { labelSelector } });
     const ended = this.#inputs["kind"] === "Job" ? ["Succeeded"] : ["Succeeded", "Failed"];
     return objectsAt(list, "items").filter(
-      (pod) =>
-        !isReady(pod) &&
-        !ended.includes(textAt(pod, "status", "phase")) &&
-        textAt(pod, "metadata", "deletionTimestamp") === "",
+      (pod) => !isReady(pod) && !ended.includes(phaseOf(pod)) && !isDeleted(pod),
     );
   }
 }

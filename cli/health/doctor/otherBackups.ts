@@ -8,7 +8,7 @@ import { namespace as bucketsNamespace } from "../../../features/buckets/request
 import { maximumAgeHours } from "../../backups/age";
 import { printable } from "../../base/terminal/printable";
 import type { Cluster } from "../../stack/cluster/cluster";
-import { nameOf, qualifiedName } from "../../stack/cluster/objects";
+import { createdAt, labelOf, nameOf, qualifiedName } from "../../stack/cluster/objects";
 import { type Finding, ok, problem } from "../checks/check";
 import { claimKey, runningBackups } from "../runningBackups";
 
@@ -42,7 +42,7 @@ export function checkCronJob(
   now: Date,
   time = textAt(cronJob, "status", "lastSuccessfulTime"),
 ): Finding {
-  const hours = hoursSince(time || textAt(cronJob, "metadata", "creationTimestamp"), now);
+  const hours = hoursSince(time || createdAt(cronJob), now);
   const seen = time === "" ? "no backup yet" : ageText(hours);
   return hours <= limitOf(cronJob, now) ? ok(subject, seen) : problem(subject, seen, fix);
 }
@@ -91,7 +91,7 @@ export async function checkOtherBackups(
           return checkCronJob(job, name, fix, now);
         });
   const buckets = ofBuckets.flatMap((job) => {
-    const owner = textAt(job, "metadata", "labels", ownerLabel);
+    const owner = labelOf(job, ownerLabel);
     if (owner === "") return [];
     if (running.includes(qualifiedName(job))) return ok(`buckets of ${owner}`, underWay);
     return checkCronJob(job, `buckets of ${owner}`, `hybrid backup ${owner}`, now);

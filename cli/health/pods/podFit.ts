@@ -7,7 +7,7 @@ import {
   type ProgramNode,
   toleratedNodes,
 } from "../../../policies/read/placement";
-import { claimNamesOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { claimNamesOf, nameOf, namespaceOf, phaseOf } from "../../stack/cluster/objects";
 
 const labelsOf = (object: Json): Readonly<Record<string, string>> =>
   objectAt(object, "metadata", "labels") as Readonly<Record<string, string>>;
@@ -42,7 +42,7 @@ function volumeConstraints(pod: Json, volumes: readonly Json[]): readonly Json[]
     const claim = objectAt(volume, "spec", "claimRef");
     const affinity = valueAt(volume, "spec", "nodeAffinity", "required");
     const isUsed =
-      textAt(volume, "status", "phase") === "Bound" &&
+      phaseOf(volume) === "Bound" &&
       claim["namespace"] === namespaceOf(pod) &&
       claims.includes(textAt(claim, "name"));
     return isUsed && affinity !== undefined

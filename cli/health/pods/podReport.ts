@@ -2,7 +2,7 @@ import { charts } from "../../../catalog";
 import type { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { nameOf, namespaceOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { safeLogLine, safeMessage, secretForms, tellingLines } from "./podText";
 
 export interface ClusterReader extends Pick<Connection, "ask" | "askText"> {
@@ -71,7 +71,7 @@ export async function secretsIn(
 /** Such as a volume that cannot be mounted, which no status shows. */
 async function lastWarning(api: ClusterReader, pod: Json): Promise<string> {
   const path = `/api/v1/namespaces/${namespaceOf(pod)}/events`;
-  const fieldSelector = `type=Warning,involvedObject.uid=${textAt(pod, "metadata", "uid")}`;
+  const fieldSelector = `type=Warning,involvedObject.uid=${uidOf(pod)}`;
   const list = await api.ask({ method: "GET", path, query: { fieldSelector } }).catch(() => null);
   return reasonOf(objectsAt(list, "items").at(-1));
 }

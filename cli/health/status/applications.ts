@@ -8,7 +8,16 @@ import { type Json, textAt, valueAt } from "../../../config/json";
 import { isHomeOnly } from "../../../config/planning/homeAccess";
 import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
-import { conditionOf, controllerOf, labelOf, nameOf } from "../../stack/cluster/objects";
+import {
+  annotationOf,
+  conditionOf,
+  controllerOf,
+  createdAt,
+  findNamed,
+  labelOf,
+  nameOf,
+  newestBy,
+} from "../../stack/cluster/objects";
 import { recreate, type StatusContext, up } from "./context";
 import { hostnamesIn, routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { imageCause } from "./imageCause";
@@ -30,7 +39,7 @@ interface Found {
 }
 
 const named = ({ cluster }: StatusContext, app: App, list: ListName, name = app.name) =>
-  cluster.in(app.name, list).find((one) => nameOf(one) === name);
+  findNamed(cluster.in(app.name, list), name);
 
 const templateImage = ({ name }: App, owner: Json | undefined): string =>
   imageIn(valueAt(owner, "spec", "template", "spec"), name);
@@ -70,7 +79,7 @@ function scaleProblem(
 ): Problem | undefined {
   const stated = isStopped(app) ? 0 : app.replicas;
   // A restart refuses an application that the last deployment has stopped.
-  const wasStopped = textAt(object, "metadata", "annotations", stoppedAnnotation) === "true";
+  const wasStopped = annotationOf(object, stoppedAnnotation) === "true";
   const start = wasStopped ? up(context) : `hybrid app restart ${app.name}`;
   const next = wanted === 0 ? start : recreate(context);
   if (wanted >= stated) return stated === 0 && wanted > 0 ? stillRuns(next) : undefined;
@@ -121,17 +130,15 @@ function findSleeping(context: StatusContext, app: App, all: readonly Workload[]
 /** The fault of the run in progress, or else the failure of the last one. */
 function runProblem(context: StatusContext, app: App): Problem | undefined {
   const { cluster } = context;
-  const created = (job: Json): string => textAt(job, "metadata", "creationTimestamp");
-  const last = cluster
+  const jobs = cluster
     .in(app.name, "jobs")
-    .filter((job) => textAt(controllerOf(job), "name") === app.name)
-    .toSorted((one, other) => created(one).localeCompare(created(other)))
-    .at(-1);
+    .filter((job) => textAt(controllerOf(job), "name") === app.name);
+  const last = newestBy(jobs, createdAt);
   if (last === undefined || conditionOf(last, "Complete") !== undefined) return undefined;
   const common = { kind: "job", state: "down", namespace: app.name } as const;
   const failure = conditionOf(last, "Failed");
   if (failure !== undefined) {
-    const cause = `its last run, of ${created(last)}, has failed`;
+    const cause = `its last run, of ${createdAt(last)}, has failed`;
     const next = `during its next run: hybrid app logs ${app.name}`;
     return { ...common, cause, detail: textAt(failure, "message"), next };
   }
@@ -171,7 +178,7 @@ function findExternal(context: StatusContext, app: App, all: readonly Workload[]
   const own = all.filter(({ name }) => name !== externalProxy.name);
   const serves = ({ object }: Workload): boolean =>
     Object.entries(podLabelsOf(app)).every(
-      ([key, value]) => labelOf(valueAt(object, "spec", "template") ?? null, key) === value,
+      ([key, value]) => labelOf(valueAt(object, "spec", "template"), key) === value,
     );
   const serving = own.filter(serves);
   const workloads = [...new Set([...serving, ...all])];

@@ -12,6 +12,9 @@ import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
   conditionOf,
   controllerOf,
+  createdAt,
+  findNamed,
+  hasCondition,
   labelOf,
   nameOf,
   namespaceOf,
@@ -88,7 +91,7 @@ function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[
   const ends = (type: string): readonly string[] =>
     jobs.map((job) => textAt(conditionOf(job, type), "lastTransitionTime"));
   const time = latest([textAt(cronJob, "status", "lastSuccessfulTime"), ...ends("Complete")]);
-  const age = cluster.secondsSince(time || textAt(cronJob, "metadata", "creationTimestamp"));
+  const age = cluster.secondsSince(time || createdAt(cronJob));
   const isOld = age > limitSeconds(textAt(cronJob, "spec", "schedule"), cluster.time);
   const state = latest(ends("Failed")) > time ? "failed" : isOld ? "overdue" : "ok";
   // A maintenance that succeeds is no backup.
@@ -98,9 +101,7 @@ function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[
 
 /** One CronJob backs up the claims of many namespaces, and reports the result for each. */
 function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
-  const reports = reportsOf(
-    cluster.lists.backupReports.find((one) => nameOf(one) === reportsConfigMap),
-  );
+  const reports = reportsOf(findNamed(cluster.lists.backupReports, reportsConfigMap));
   const { cron } = settings.appBackups ?? {};
   if (cron === undefined || settings.backup === undefined) return [];
   return reports
@@ -126,7 +127,7 @@ function ofDatabase(object: Json | undefined, owner: string): readonly Found[] {
   const base = conditionOf(object, "LastBackupSucceeded");
   const hasFailed =
     textAt(base, "reason") === "LastBackupFailed" ||
-    textAt(conditionOf(object, "ContinuousArchiving"), "status") === "False";
+    hasCondition(object, "ContinuousArchiving", "False");
   const time = textAt(base, "status") === "True" && textAt(base, "lastTransitionTime");
   const state = hasFailed ? "failed" : base === undefined ? "ok" : "continuous";
   return [{ owner, kind: "database", state, ...(time && { time }) }];
@@ -136,10 +137,7 @@ function ofDatabases({ cluster, settings }: StatusContext): readonly Found[] {
   const clusters = cluster.in(databaseNamespace, "databases");
   if (clusters.length === 0) return [];
   return databasesOf(settings).flatMap(({ app, cluster: name }) =>
-    ofDatabase(
-      clusters.find((one) => nameOf(one) === name),
-      app,
-    ),
+    ofDatabase(findNamed(clusters, name), app),
   );
 }
 

@@ -1,6 +1,6 @@
 import type { App } from "../../../config/apps/app";
 import { type Json, type JsonObject, textAt } from "../../../config/json";
-import { namespaceOf } from "../../stack/cluster/objects";
+import { namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";
 import type { Snapshot } from "./snapshot";
 
@@ -38,7 +38,7 @@ export const lastWarning = (
 ): JsonObject | undefined =>
   cluster
     .in(namespaceOf(object), "warnings")
-    .filter((event) => textAt(event, "involvedObject", "uid") === textAt(object, "metadata", "uid"))
+    .filter((event) => textAt(event, "involvedObject", "uid") === uidOf(object))
     .filter((event) => reasons?.includes(textAt(event, "reason")) ?? true)
     .toSorted((one, other) => timeOf(one).localeCompare(timeOf(other)))
     .at(-1);

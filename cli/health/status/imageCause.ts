@@ -1,4 +1,4 @@
-import { nameOf, nodeAddressOf } from "../../stack/cluster/objects";
+import { findNamed, nodeAddressOf } from "../../stack/cluster/objects";
 import { entryOr, type StatusContext } from "./context";
 import type { Cause } from "./placementCause";
 import { roomOnNode } from "./room";
@@ -27,7 +27,7 @@ export function imageCause(
       {
         kind: "node",
         cause: `${node} has a damaged copy of the image ${image}, as after a power cut`,
-        next: `talosctl -n ${nodeAddressOf(context.cluster.lists.nodes.find((one) => nameOf(one) === node))} image remove ${image}`,
+        next: `talosctl -n ${nodeAddressOf(findNamed(context.cluster.lists.nodes, node))} image remove ${image}`,
       },
     ],
     [

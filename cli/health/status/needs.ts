@@ -9,7 +9,16 @@ import {
 } from "../../../config/planning/gatewayListeners";
 import { isHomeOnly } from "../../../config/planning/homeAccess";
 import { scalesToZero } from "../../../config/planning/scaleToZero";
-import { claimNamesOf, conditionOf, isActive, nameOf } from "../../stack/cluster/objects";
+import {
+  claimNamesOf,
+  conditionOf,
+  findNamed,
+  isActive,
+  isDeleted,
+  nameOf,
+  namespaceOf,
+  phaseOf,
+} from "../../stack/cluster/objects";
 import { deployOr, lastWarning, recreate, type StatusContext } from "./context";
 import { settlingSeconds, startingCause } from "./podCause";
 import type { Problem, State } from "./report";
@@ -61,9 +70,7 @@ function gatewayProblems(context: StatusContext, listeners: readonly string[]): 
   const { cluster, settings } = context;
   if (lacks(context, "gateways", gatewayNamespace, gatewayName))
     return [gone(context, "the Gateway")];
-  const gateway = cluster
-    .in(gatewayNamespace, "gateways")
-    .find((one) => nameOf(one) === gatewayName);
+  const gateway = findNamed(cluster.in(gatewayNamespace, "gateways"), gatewayName);
   if (gateway === undefined) return [];
   if (lacks(context, "gatewayClasses", "", textAt(gateway, "spec", "gatewayClassName"))) {
     const next = deployOr(context, "helm -n kube-system rollback cilium <its last revision>");
@@ -139,20 +146,15 @@ export function networkProblems(context: StatusContext, app: App): readonly Prob
 export function storageProblems(context: StatusContext, namespace: string): readonly Problem[] {
   const { cluster } = context;
   return cluster.in(namespace, "claims").flatMap((claim): readonly Problem[] => {
-    const [name, common] = [
-      nameOf(claim),
-      { kind: "volume", state: "degraded", namespace } as const,
-    ];
+    const name = nameOf(claim);
+    const common = { kind: "volume", state: "degraded", namespace } as const;
     const runbook = "docs/troubleshooting.md#volumes";
-    if (textAt(claim, "status", "phase") === "Lost") {
+    if (phaseOf(claim) === "Lost") {
       const cause = `the disk of its volume ${name} is no longer in the cluster`;
       return [{ ...common, state: "down", cause, next: `see ${runbook}` }];
     }
     const isUsed = (pod: Json): boolean => isActive(pod) && claimNamesOf(pod).includes(name);
-    if (
-      textAt(claim, "metadata", "deletionTimestamp") !== "" &&
-      cluster.in(namespace, "pods").some(isUsed)
-    ) {
+    if (isDeleted(claim) && cluster.in(namespace, "pods").some(isUsed)) {
       const cause = `its volume ${name} is deleted as soon as its pod ends`;
       return [
         {
@@ -162,10 +164,8 @@ export function storageProblems(context: StatusContext, namespace: string): read
         },
       ];
     }
-    const [wanted, size] = [
-      textAt(claim, "spec", "resources", "requests", "storage"),
-      textAt(claim, "status", "capacity", "storage"),
-    ];
+    const wanted = textAt(claim, "spec", "resources", "requests", "storage");
+    const size = textAt(claim, "status", "capacity", "storage");
     const isResizing = conditionOf(claim, "Resizing") !== undefined;
     const failure =
       conditionOf(claim, "ControllerResizeError") ??
@@ -180,12 +180,9 @@ export function storageProblems(context: StatusContext, namespace: string): read
 }
 
 export function databaseProblems(context: StatusContext, app: App): readonly Problem[] {
-  const database = context.cluster.lists.appDatabases.find((one) => nameOf(one) === app.name);
+  const database = findNamed(context.cluster.lists.appDatabases, app.name);
   if (database === undefined) return [];
-  const [namespace, server] = [
-    textAt(database, "metadata", "namespace"),
-    textAt(database, "spec", "cluster", "name"),
-  ];
+  const [namespace, server] = [namespaceOf(database), textAt(database, "spec", "cluster", "name")];
   const own = workloadsIn(context.cluster, namespace).filter(
     ({ kind, name }) => kind === "Cluster" && name === server,
   );

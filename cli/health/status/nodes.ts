@@ -3,8 +3,17 @@ import { type Json, textAt } from "../../../config/json";
 import { isOwnMachine } from "../../../config/planning/topology";
 import type { NodeSettings } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
-import { conditionOf, isCordoned, nameOf, nodeAddressOf } from "../../stack/cluster/objects";
-import { type StatusContext, up } from "./context";
+import {
+  conditionOf,
+  createdAt,
+  findNamed,
+  hasCondition,
+  isCordoned,
+  labelOf,
+  nameOf,
+  nodeAddressOf,
+} from "../../stack/cluster/objects";
+import { deployOr, type StatusContext } from "./context";
 import { type NodeStatus, type Problem, worstOf } from "./report";
 import { roomOnNode } from "./room";
 
@@ -24,7 +33,7 @@ function problemsOf(
 ): readonly Problem[] {
   const doctor = `hybrid doctor --stack ${context.stack}`;
   if (node === undefined) {
-    const next = context.isDeployed ? doctor : `${up(context)}. If it finds no change: ${doctor}`;
+    const next = deployOr(context, doctor);
     return [{ kind: "missing", state: "missing", cause: "it has not joined the cluster", next }];
   }
   const ready = conditionOf(node, "Ready");
@@ -39,7 +48,7 @@ function problemsOf(
   }
   const describe = `kubectl describe node ${nameOf(node)}`;
   if (!isReady(node)) {
-    const age = context.cluster.secondsSince(textAt(node, "metadata", "creationTimestamp"));
+    const age = context.cluster.secondsSince(createdAt(node));
     const state = age < joiningSeconds ? "starting" : "down";
     const detail = textAt(ready, "message");
     return [
@@ -47,7 +56,7 @@ function problemsOf(
     ];
   }
   const short = Object.entries(pressures)
-    .filter(([type]) => textAt(conditionOf(node, type), "status") === "True")
+    .filter(([type]) => hasCondition(node, type))
     .map(([type, resource]): Problem => ({
       kind: "room",
       state: "degraded",
@@ -92,12 +101,14 @@ export function judgeNodes(context: StatusContext): readonly NodeStatus[] {
   const others = nodes
     .filter((node) => !stated.some(({ name }) => name === nameOf(node)))
     .map((node): NodeStatus => {
-      const site = textAt(node, "metadata", "labels", siteLabelKey);
+      const site = labelOf(node, siteLabelKey);
       const status = nodeStatus(context, { name: nameOf(node), role: "", site }, node);
       if (isReady(node)) return status;
       const problem: Problem = { kind: "node", state: "pending", cause, next };
       return { ...status, state: problem.state, problems: [problem] };
     });
-  const objectOf = (name: string): Json | undefined => nodes.find((node) => nameOf(node) === name);
-  return [...stated.map((node) => nodeStatus(context, node, objectOf(node.name))), ...others];
+  return [
+    ...stated.map((node) => nodeStatus(context, node, findNamed(nodes, node.name))),
+    ...others,
+  ];
 }

@@ -3,11 +3,13 @@ import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../.
 import {
   claimNamesOf,
   conditionOf,
+  hasCondition,
   isActive,
   isCordoned,
   nameOf,
   namespaceOf,
   nodeNameOf,
+  phaseOf,
 } from "../../stack/cluster/objects";
 import { mayRunOn, requestOf } from "../pods/podFit";
 import { lastWarning, recreate, type StatusContext, up } from "./context";
@@ -26,9 +28,7 @@ export const describePod = (pod: Json): string =>
 export const isOnLostNode = ({ lists }: Snapshot, pod: Json): boolean =>
   nodeNameOf(pod) !== "" &&
   !lists.nodes.some(
-    (node) =>
-      nameOf(node) === nodeNameOf(pod) &&
-      textAt(conditionOf(node, "Ready"), "status") !== "Unknown",
+    (node) => nameOf(node) === nodeNameOf(pod) && !hasCondition(node, "Ready", "Unknown"),
   );
 
 const claimsOf = (cluster: Snapshot, pod: Json): readonly JsonObject[] =>
@@ -38,7 +38,7 @@ const claimsOf = (cluster: Snapshot, pod: Json): readonly JsonObject[] =>
 const hasDisk = (cluster: Snapshot, pod: Json): boolean =>
   claimsOf(cluster, pod).some(
     (claim) =>
-      textAt(claim, "status", "phase") === "Bound" &&
+      phaseOf(claim) === "Bound" &&
       JSON.stringify(objectAt(claim, "spec")["accessModes"] ?? []).includes("Once"),
   );
 
@@ -80,7 +80,7 @@ function claimCause(context: StatusContext, pod: Json): Cause | undefined {
     const next = context.entry ? recreate(context) : describePod(pod);
     return { kind: "volume", cause: `its volume claim ${absent} does not exist`, next };
   }
-  for (const claim of claims.filter((one) => textAt(one, "status", "phase") !== "Bound")) {
+  for (const claim of claims.filter((one) => phaseOf(one) !== "Bound")) {
     const warning = lastWarning(context.cluster, claim);
     if (warning === undefined) continue;
     return {
@@ -129,9 +129,7 @@ export function unscheduledCause(context: StatusContext, pod: Json): Cause | und
     return { kind: "node", cause, next: `after the maintenance: kubectl uncordon ${names}` };
   }
   const [full] = working.map(nameOf);
-  const isFull = (node: Json): boolean =>
-    textAt(conditionOf(node, "DiskPressure"), "status") === "True";
-  if (full !== undefined && working.every(isFull))
+  if (full !== undefined && working.every((node) => hasCondition(node, "DiskPressure")))
     return {
       kind: "room",
       cause: `no room: the disk of ${full} is full`,

@@ -1,7 +1,7 @@
 import { imageNameOf } from "../../../config/apps/imageName";
 import { imageVersion } from "../../../config/apps/version";
 import { textAt } from "../../../config/json";
-import { labelOf } from "../../stack/cluster/objects";
+import { annotationOf, labelOf } from "../../stack/cluster/objects";
 import { deployOr, recreate, type StatusContext } from "./context";
 import { routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { storageProblems } from "./needs";
@@ -11,7 +11,7 @@ import { healthOf, imageOf, type Workload } from "./workloads";
 
 const isOfRelease = ({ object }: Workload, release: string | undefined): boolean =>
   [
-    textAt(object, "metadata", "annotations", "meta.helm.sh/release-name"),
+    annotationOf(object, "meta.helm.sh/release-name"),
     labelOf(object, "app.kubernetes.io/instance"),
     textAt(object, "spec", "template", "metadata", "labels", "app.kubernetes.io/instance"),
   ].includes(release ?? "?");

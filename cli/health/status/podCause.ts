@@ -9,10 +9,15 @@ import { ageText } from "../../base/terminal/amounts";
 import {
   claimNamesOf,
   conditionOf,
+  createdAt,
+  findNamed,
+  hasCondition,
   isActive,
+  isDeleted,
   nameOf,
   namespaceOf,
   nodeNameOf,
+  uidOf,
 } from "../../stack/cluster/objects";
 import { hasUnknownSecrets } from "../pods/podReport";
 import { entryOr, lastWarning, recreate, type StatusContext, timeOf, up } from "./context";
@@ -196,7 +201,7 @@ function hasEndedWithNode(
   { pod, status }: Container,
   end: Json,
 ): boolean {
-  const node = cluster.lists.nodes.find((one) => nameOf(one) === nodeNameOf(pod));
+  const node = findNamed(cluster.lists.nodes, nodeNameOf(pod));
   const readySince = textAt(conditionOf(node, "Ready"), "lastTransitionTime");
   const isBefore = Date.parse(textAt(end, "finishedAt")) <= Date.parse(readySince);
   const keepsFailing = textAt(status, "state", "waiting", "reason") === "CrashLoopBackOff";
@@ -226,7 +231,7 @@ function endCause(context: StatusContext, container: Container): Cause | undefin
     .in(namespaceOf(pod), "kills")
     .some(
       (event) =>
-        textAt(event, "involvedObject", "uid") === textAt(pod, "metadata", "uid") &&
+        textAt(event, "involvedObject", "uid") === uidOf(pod) &&
         textAt(event, "message").startsWith(`Container ${container.name} failed `) &&
         timeOf(event) >= textAt(end, "startedAt"),
     );
@@ -300,7 +305,7 @@ function preparationCause(context: StatusContext, pod: Json): Cause {
   const reasons = ["FailedMount", "FailedAttachVolume", "FailedCreatePodSandBox"];
   const warning = lastWarning(cluster, pod, reasons);
   const age = cluster.secondsSince(textAt(conditionOf(pod, "PodScheduled"), "lastTransitionTime"));
-  const isPrepared = textAt(conditionOf(pod, "PodReadyToStartContainers"), "status") === "True";
+  const isPrepared = hasCondition(pod, "PodReadyToStartContainers");
   const [detail, next] = [isPrepared ? "" : textAt(warning, "message"), describePod(pod)];
   const holder = cluster
     .in(namespaceOf(pod), "pods")
@@ -359,16 +364,14 @@ function patienceSeconds(
   // The pod that it replaces may still hold its place.
   const mayMakeRoom = cluster
     .in(namespaceOf(pod), "pods")
-    .some(
-      (one) => textAt(one, "metadata", "deletionTimestamp") !== "" && !isOnLostNode(cluster, one),
-    );
+    .some((one) => isDeleted(one) && !isOnLostNode(cluster, one));
   const isNewVolume = kind === "volume" && detail !== "";
   return mayMakeRoom || isNewVolume ? settlingSeconds : 0;
 }
 
 function pendingCause(context: StatusContext, pod: Json): Cause {
   const cause = unscheduledCause(context, pod);
-  const age = context.cluster.secondsSince(textAt(pod, "metadata", "creationTimestamp"));
+  const age = context.cluster.secondsSince(createdAt(pod));
   const patience = cause === undefined ? downloadSeconds : patienceSeconds(context, pod, cause);
   if (patience > 0 && age < patience)
     return startingCause("its pod waits for a node", cause?.detail);

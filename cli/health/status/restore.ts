@@ -1,7 +1,7 @@
 import { recordName } from "../../../config/backups/restoreRun";
 import { valueAt } from "../../../config/json";
 import { steps } from "../../backups/loss/record";
-import { nameOf } from "../../stack/cluster/objects";
+import { findNamed } from "../../stack/cluster/objects";
 import { recreate, type StatusContext, up } from "./context";
 import type { ProblemKind, Report, Subject } from "./report";
 
@@ -10,7 +10,7 @@ const ofRestore: readonly ProblemKind[] = ["missing", "refused", "route", "backu
 
 /** During an unfinished restore, `hybrid up` refuses to run, and only the restore releases what it holds back. */
 export function withRestore(context: StatusContext, report: Report): Report {
-  const record = context.cluster.lists.restores.find((one) => nameOf(one) === recordName);
+  const record = findNamed(context.cluster.lists.restores, recordName);
   const hasEnded = record === undefined || valueAt(record, "data", steps.end) !== undefined;
   if (hasEnded && !context.isRestoring) return report;
   const next = `hybrid restore --stack ${context.stack}`;

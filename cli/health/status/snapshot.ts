@@ -6,7 +6,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/js
 import { namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
-import { databasesPath, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { databasesPath, findNamed, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { type DiskUse, readDisks } from "./disks";
 
@@ -91,7 +91,7 @@ export class Snapshot {
   /** The seconds by which the clock of a ready node is ahead of this machine. 0 for a small difference. */
   public skewOf(name: string): number {
     const [node, lease] = [this.lists.nodes, this.lists.heartbeats].map((list) =>
-      list.find((one) => nameOf(one) === name),
+      findNamed(list, name),
     );
     const skew = (Date.parse(textAt(lease, "spec", "renewTime")) - this.time) / 1_000;
     return isReady(node) && Math.abs(skew) > toleratedSkewSeconds ? skew : 0;

@@ -5,10 +5,14 @@ import { sum } from "../../../config/planning/sum";
 import {
   conditionOf,
   controllerOf,
+  createdAt,
+  hasEnded,
   isActive,
   isOfJob,
+  labelOf,
   nameOf,
   nodeNameOf,
+  phaseOf,
 } from "../../stack/cluster/objects";
 import { selects } from "../pods/podFit";
 import { lastWarning, type StatusContext } from "./context";
@@ -30,11 +34,7 @@ export interface Workload {
 }
 
 export function workloadsIn(cluster: Snapshot, namespace: string): readonly Workload[] {
-  const pods = cluster
-    .in(namespace, "pods")
-    .filter(
-      (pod) => !isOfJob(pod) && !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")),
-    );
+  const pods = cluster.in(namespace, "pods").filter((pod) => !isOfJob(pod) && !hasEnded(pod));
   const isLost = (pod: Json): boolean => isOnLostNode(cluster, pod);
   const selected = (object: Json): readonly Json[] =>
     pods.filter((pod) => selects(valueAt(object, "spec", "selector"), pod));
@@ -114,12 +114,12 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
     const detail = textAt(refusal, "message");
     return { kind: "refused", cause: "Kubernetes refuses its pods", detail, next };
   }
-  const age = cluster.secondsSince(textAt(object, "metadata", "creationTimestamp"));
+  const age = cluster.secondsSince(createdAt(object));
   // The operator of a database runs a Job before it creates a pod.
   const ofJob = cluster
     .in(namespace, "pods")
     .filter((pod) => kind === "Cluster" && isOfJob(pod) && isActive(pod))
-    .find((pod) => textAt(pod, "metadata", "labels", "cnpg.io/cluster") === name);
+    .find((pod) => labelOf(pod, "cnpg.io/cluster") === name);
   const ofItsJob = ofJob && podCause(context, ofJob);
   if (ofItsJob && ofItsJob.kind !== "starting") return ofItsJob;
   // The timestamp is the end of its grace period.
@@ -139,7 +139,7 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
     numberAt(object, "status", "observedGeneration") === numberAt(object, "metadata", "generation");
   if (ofJob || !isSeen || age < settlingSeconds || !pods.every(isActive))
     return startingCause("its pod is being created or replaced");
-  const detail = textAt(object, "status", "phase");
+  const detail = phaseOf(object);
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
 }
 

@@ -1,6 +1,7 @@
 import { images } from "../../../catalog/images";
 import { unprivileged } from "../../../components/platform/unprivileged";
 import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
+import { nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { Diagnosis } from "./diagnosis";
 import { lifetimeSeconds, type NewObject, type Sandbox } from "./sandbox";
 
@@ -52,8 +53,6 @@ export const onNode = (nodeName: string): JsonObject => ({
   tolerations: [{ operator: "Exists" }],
 });
 
-export const phaseOf = (pod: Json | undefined): string => textAt(pod, "status", "phase");
-
 const stateOf = (pod: Json | undefined, state: "waiting" | "terminated", key: string): string =>
   textAt(objectsAt(pod, "status", "containerStatuses")[0], "state", state, key);
 
@@ -68,7 +67,7 @@ export async function startPod(
 ): Promise<Json | undefined> {
   await sandbox.add("pods", pod);
   return sandbox.until(
-    () => sandbox.get(sandbox.path("v1", `pods/${textAt(pod, "metadata", "name")}`)),
+    () => sandbox.get(sandbox.path("v1", `pods/${nameOf(pod)}`)),
     (one) =>
       isExpected(one) ||
       phaseOf(one) === "Failed" ||
@@ -82,7 +81,7 @@ export async function obstacleOf(sandbox: Sandbox, pod: Json | undefined): Promi
     stateOf(pod, "terminated", "message") ||
     stateOf(pod, "waiting", "message") ||
     textAt(pod, "status", "message") ||
-    (await sandbox.warningOf("Pod", textAt(pod, "metadata", "name"))) ||
+    (await sandbox.warningOf("Pod", nameOf(pod))) ||
     `the pod is ${phaseOf(pod) || "gone"} after ${sandbox.timeoutSeconds} s`;
   return message.trim().replaceAll(/\s+/g, " ");
 }

@@ -2,7 +2,7 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { NodeSettings } from "../../../config/schema";
-import { nameOf, nodeAddressOf } from "../../stack/cluster/objects";
+import { findNamed, nodeAddressOf } from "../../stack/cluster/objects";
 import type { Finding } from "../checks/check";
 import { failed, notChecked } from "./diagnosis";
 import { inBatches } from "./inBatches";
@@ -135,14 +135,7 @@ export async function startProbes(
 ): Promise<Probes> {
   const objects = await sandbox.list("/api/v1/nodes");
   const all = await Promise.all(
-    nodes.map((node, index) =>
-      startProbe(
-        sandbox,
-        node,
-        objects.find((one) => nameOf(one) === node.name),
-        index,
-      ),
-    ),
+    nodes.map((node, index) => startProbe(sandbox, node, findNamed(objects, node.name), index)),
   );
   return {
     running: all.filter((one) => "pod" in one),

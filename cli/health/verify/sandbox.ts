@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
 import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, textAt } from "../../../config/json";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
-import { nameOf } from "../../stack/cluster/objects";
+import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 
 /** Marks the namespaces of this command. */
@@ -62,12 +62,10 @@ export class Sandbox {
       kind: "Namespace",
       metadata,
     });
-    const uid = textAt(created, "metadata", "uid");
-    this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid };
-    const createdAt = (one: Json): number =>
-      Date.parse(textAt(one, "metadata", "creationTimestamp"));
+    this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid: uidOf(created) };
+
     for (const other of await this.list(namespaces, { labelSelector: sandboxLabel })) {
-      if (createdAt(created) - createdAt(other) > lifetimeSeconds * 1_000)
+      if (Date.parse(createdAt(created)) - Date.parse(createdAt(other)) > lifetimeSeconds * 1_000)
         await this.remove(nameOf(other));
     }
     // The API server refuses pods until it exists.
@@ -109,8 +107,7 @@ export class Sandbox {
     const timeOf = (event: Json): string =>
       textAt(event, "lastTimestamp") || textAt(event, "eventTime");
     const events = await this.list(this.path("v1", "events"), { fieldSelector });
-    const newest = events.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
-    return textAt(objectAt(newest), "message").replaceAll(/\s+/g, " ");
+    return textAt(newestBy(events, timeOf), "message").replaceAll(/\s+/g, " ");
   }
 
   /** Repeats `look` until its result is done, or the time is over. @returns the last result */

@@ -21,10 +21,15 @@ import {
   claimNamesOf,
   conditionOf,
   controllerOf,
+  createdAt,
   isActive,
+  isDeleted,
   isOfTenant,
   nameOf,
+  newestBy,
   nodeNameOf,
+  phaseOf,
+  uidOf,
 } from "./objects";
 import { plainLine, progressIn, progressText } from "./resticProgress";
 import { endEarlierJobs, hasGivenUp, isWriter, writesAnnotation } from "./writingJobs";
@@ -96,7 +101,7 @@ async function jobNameOf(app: Application, step: JobStep): Promise<string> {
   if (!writes && !verifies) return `${nameOf(template)}-${randomBytes(4).toString("hex")}`;
   const disks = (await app.cluster.list(app.path("core", "persistentvolumeclaims")))
     .filter((claim) => claimNamesOf(podOf(step)).includes(nameOf(claim)))
-    .map((claim) => textAt(claim, "metadata", "uid"));
+    .map((claim) => uidOf(claim));
   const work = JSON.stringify([script, variables, writes, claims, disks]);
   return `${nameOf(template)}-${checksumOf(work).slice(0, 8)}`;
 }
@@ -147,7 +152,7 @@ function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
       ],
     })),
   };
-  const [name, uid] = [textAt(template, "metadata", "name"), textAt(template, "metadata", "uid")];
+  const [name, uid] = [nameOf(template), uidOf(template)];
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true };
   const { writes, verifies } = step;
   const marks = writes ? { annotations: { [writesAnnotation]: writes.targets.join(" ") } } : {};
@@ -172,7 +177,7 @@ const obstacleOf = (pod: Json | undefined): string =>
   textAt(conditionOf(pod, "PodScheduled"), "message");
 
 const hasStarted = (pod: Json | undefined): boolean =>
-  ["Running", "Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) ||
+  ["Running", "Succeeded", "Failed"].includes(phaseOf(pod)) ||
   containerStatuses(pod).some((status) => valueAt(status, "state", "running") !== undefined);
 
 /** The container that has failed. Undefined selects the main one. */
@@ -223,10 +228,7 @@ async function watch(
     const job = await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) });
     const succeeded = numberAt(job, "status", "succeeded") > 0;
     const failed = isWriter(job) ? hasGivenUp(job) : numberAt(job, "status", "failed") > 0;
-    const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
-    const [pod] = (await app.pods(`batch.kubernetes.io/job-name=${name}`)).toSorted((a, b) =>
-      createdAt(b).localeCompare(createdAt(a)),
-    );
+    const pod = newestBy(await app.pods(`batch.kubernetes.io/job-name=${name}`), createdAt);
     const path = app.path("core", `pods/${nameOf(pod)}/log`);
     // The log of a backup grows for days.
     const query = {
@@ -309,7 +311,7 @@ async function holdSchedule(app: Application, { template }: JobStep, job: Json):
     kind: "Job",
     namespace: app.name,
     name: nameOf(job),
-    uid: textAt(job, "metadata", "uid"),
+    uid: uidOf(job),
   };
   const path = app.path("batch", `cronjobs/${nameOf(template)}/status`);
   await app.cluster.patch(path, { status: { active: [active] } }).catch(() => undefined);
@@ -319,7 +321,7 @@ async function holdSchedule(app: Application, { template }: JobStep, job: Json):
 async function adopts(app: Application, { writes }: JobStep, name: string): Promise<boolean> {
   await endEarlierJobs(app, (job, targets) =>
     nameOf(job) === name
-      ? hasGivenUp(job) || textAt(job, "metadata", "deletionTimestamp") !== ""
+      ? hasGivenUp(job) || isDeleted(job)
       : targets.some((target) => writes?.targets.includes(target)),
   );
   return (await app.cluster.find(app.path("batch", `jobs/${name}`))) !== undefined;

@@ -5,9 +5,24 @@ export const nameOf = (object: Json | undefined): string => textAt(object, "meta
 export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");
 export const qualifiedName = (object: Json): string => `${namespaceOf(object)}/${nameOf(object)}`;
 export const nodeNameOf = (pod: Json): string => textAt(pod, "spec", "nodeName");
-export const labelOf = (object: Json, key: string): string =>
+export const labelOf = (object: Json | undefined, key: string): string =>
   textAt(object, "metadata", "labels", key);
+export const annotationOf = (object: Json | undefined, key: string): string =>
+  textAt(object, "metadata", "annotations", key);
+export const uidOf = (object: Json): string => textAt(object, "metadata", "uid");
+export const createdAt = (object: Json): string => textAt(object, "metadata", "creationTimestamp");
+export const isDeleted = (object: Json | undefined): boolean =>
+  textAt(object, "metadata", "deletionTimestamp") !== "";
+export const phaseOf = (object: Json | undefined): string => textAt(object, "status", "phase");
+export const hasEnded = (pod: Json): boolean => ["Succeeded", "Failed"].includes(phaseOf(pod));
 export const isCordoned = (node: Json): boolean => valueAt(node, "spec", "unschedulable") === true;
+
+export const findNamed = <One extends Json>(objects: readonly One[], name: string) =>
+  objects.find((one) => nameOf(one) === name);
+
+/** The last of those with the latest time. @param timeOf ISO 8601, in UTC */
+export const newestBy = <One>(all: readonly One[], timeOf: (one: One) => string): One | undefined =>
+  all.toSorted((one, other) => timeOf(one).localeCompare(timeOf(other))).at(-1);
 
 /** The claims that a pod, or the template of one, mounts. */
 export const claimNamesOf = (pod: Json): readonly string[] =>
@@ -28,15 +43,16 @@ export const isOfTenant = (pod: Json): boolean =>
   );
 
 /** Whether a pod has neither ended nor been deleted. */
-export const isActive = (pod: Json): boolean =>
-  !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) &&
-  textAt(pod, "metadata", "deletionTimestamp") === "";
+export const isActive = (pod: Json): boolean => !hasEnded(pod) && !isDeleted(pod);
 
 /** The PostgreSQL clusters of all namespaces. */
 export const databasesPath = "/apis/postgresql.cnpg.io/v1/clusters";
 
 export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
   objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
+
+export const hasCondition = (object: Json | undefined, type: string, status = "True"): boolean =>
+  textAt(conditionOf(object, type), "status") === status;
 
 /** The `InternalIP` of a VPS is its public address. */
 export const nodeAddressOf = (node: Json | undefined, type = "InternalIP"): string =>

@@ -1,7 +1,7 @@
 import { backupLabel } from "../../../components/backup/names";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt } from "../../../config/json";
 import type { Application } from "./application";
-import { claimNamesOf, conditionOf, controllerOf, nameOf } from "./objects";
+import { annotationOf, claimNamesOf, controllerOf, hasCondition, nameOf } from "./objects";
 import { waitUntilGone } from "./waits";
 
 /* The Jobs of restores, which outlive their command. */
@@ -10,19 +10,18 @@ import { waitUntilGone } from "./waits";
 export const writesAnnotation = "hybrid.cluster/writes";
 
 export const isWriter = (jobOrPod: Json): boolean =>
-  textAt(jobOrPod, "metadata", "annotations", writesAnnotation) !== "";
+  annotationOf(jobOrPod, writesAnnotation) !== "";
 
 /** Whether a pod, or the template of one, belongs to a backup or a restore. */
 export const hasBackupLabel = (pod: Json): boolean =>
   Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
 
 /** Whether a Job has used up its attempts. */
-export const hasGivenUp = (job: Json): boolean =>
-  textAt(conditionOf(job, "Failed"), "status") === "True";
+export const hasGivenUp = (job: Json): boolean => hasCondition(job, "Failed");
 
 /** A Job of 0.4.0 names no targets, and can write to each claim that it mounts. */
 function targetsOf(job: Json): readonly string[] {
-  if (isWriter(job)) return textAt(job, "metadata", "annotations", writesAnnotation).split(" ");
+  if (isWriter(job)) return annotationOf(job, writesAnnotation).split(" ");
   const pod = objectAt(job, "spec", "template");
   return hasBackupLabel(pod) && controllerOf(job) === undefined ? claimNamesOf(pod) : [];
 }

@@ -16,11 +16,10 @@ import {
   mergeJson,
   objectAt,
   objectsAt,
-  textAt,
   valueAt,
 } from "../../../../config/json";
 import { runStep } from "../../../stack/cluster/job";
-import { claimNamesOf } from "../../../stack/cluster/objects";
+import { claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import {
   differenceLine,
@@ -130,7 +129,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   }: RestoreRequest): Promise<PreparedRestore> {
     const app = jobs.app(log);
     const claim = await existingClaim(log);
-    const isNew = textAt(claim, "status", "phase") !== "Bound" || isAfterLoss;
+    const isNew = phaseOf(claim) !== "Bound" || isAfterLoss;
     const verifies = !isNew && !isContinued;
     const variables = { SNAPSHOT: backup.id, REQUIRED: "1" };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);

@@ -6,7 +6,7 @@ import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { sharedClaimName } from "../../../../config/sharedVolume";
 import { once } from "../../../base/once";
 import { queue } from "../../../base/queue";
-import { nameOf, qualifiedName } from "../../../stack/cluster/objects";
+import { findNamed, qualifiedName } from "../../../stack/cluster/objects";
 import type { BackupContext, Holder, HolderSearch } from "../holder";
 import { claimHolder } from "./claimHolder";
 import { dumpHolder } from "./dumpHolder";
@@ -45,7 +45,7 @@ async function find(context: BackupContext): Promise<readonly Holder[]> {
     .map(sharedClaimName)
     .filter((name) => !exports.includes(name));
   const holders = findClaims(listed, searchSettings(settings)).map((found) => {
-    const namespace = namespaces.find((one) => nameOf(one) === found.namespace) ?? null;
+    const namespace = findNamed(namespaces, found.namespace) ?? null;
     const jobs = new ClaimJobs(context, found, namespace);
     if (found.kind === "database") return dumpHolder(jobs);
     const claim = claims.find((one) => qualifiedName(one) === `${found.namespace}/${found.name}`);

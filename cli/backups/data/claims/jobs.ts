@@ -2,11 +2,11 @@ import { nightlyCommand } from "../../../../components/backup/claims/nightlyScri
 import { claimClientName } from "../../../../components/backup/claims/pods";
 import { claimsJobName } from "../../../../config/backups/claims";
 import { backupNamespace } from "../../../../config/backups/server";
-import { type Json, type JsonObject, mergeJson, textAt } from "../../../../config/json";
+import { type Json, type JsonObject, mergeJson } from "../../../../config/json";
 import { tenantBackupClass, tenantLabel } from "../../../../config/tenantLabel";
 import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
-import { nameOf } from "../../../stack/cluster/objects";
+import { labelOf, nameOf } from "../../../stack/cluster/objects";
 import type { BackupContext, Log } from "../holder";
 import { type FoundClaim, reportKeyOf } from "./search";
 
@@ -56,7 +56,7 @@ export class ClaimJobs {
   }
 
   #label(key: string): string {
-    return textAt(this.namespace, "metadata", "labels", key);
+    return labelOf(this.namespace, key);
   }
 
   async #runNightly(

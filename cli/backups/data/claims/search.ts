@@ -9,7 +9,14 @@ import type { Report } from "../../../../config/backups/reports";
 import { type Json, objectsAt, ownValue, textAt } from "../../../../config/json";
 import type { Site } from "../../../../config/schema";
 import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
-import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import {
+  annotationOf,
+  isDeleted,
+  labelOf,
+  nameOf,
+  namespaceOf,
+  phaseOf,
+} from "../../../stack/cluster/objects";
 
 /** A claim, or the database of a cluster of CloudNativePG. */
 export interface FoundClaim {
@@ -28,17 +35,10 @@ export const reportKeyOf = ({
 }: Omit<FoundClaim, "site" | "isBackedUp">): string => `${kind}.${namespace}.${name}`.slice(0, 253);
 
 const markOf = (object: Json | undefined): string =>
-  (
-    textAt(object, "metadata", "annotations", backupMark) ||
-    textAt(object, "metadata", "labels", backupMark)
-  ).toLowerCase();
-
-const isDeleted = (object: Json | undefined): boolean =>
-  textAt(object, "metadata", "deletionTimestamp") !== "";
+  (annotationOf(object, backupMark) || labelOf(object, backupMark)).toLowerCase();
 
 function isSelected(claim: Json, namespace: Json | undefined, skipped: readonly string[]): boolean {
-  if (textAt(claim, "status", "phase") !== "Bound" || isDeleted(claim) || isDeleted(namespace))
-    return false;
+  if (phaseOf(claim) !== "Bound" || isDeleted(claim) || isDeleted(namespace)) return false;
   const mark = markOf(claim);
   if (["true", "false", "application"].includes(mark)) return mark === "true";
   return (
@@ -53,8 +53,8 @@ export function siteOfClaim(
   claim: Json | undefined,
   { nodeSites, defaultSite }: Omit<SearchSettings, "skipped">,
 ): Site {
-  const driver = textAt(claim, "metadata", "annotations", provisionerAnnotation);
-  const node = textAt(claim, "metadata", "annotations", nodeAnnotation);
+  const driver = annotationOf(claim, provisionerAnnotation);
+  const node = annotationOf(claim, nodeAnnotation);
   return ownValue(provisionerSites, driver) ?? ownValue(nodeSites, node) ?? defaultSite;
 }
 
@@ -82,7 +82,7 @@ export function findClaims(
   const current = claims
     .filter((claim) => isSelected(claim, byName.get(namespaceOf(claim)), skipped))
     .map((claim): FoundClaim => {
-      const cluster = textAt(claim, "metadata", "labels", databaseLabel);
+      const cluster = labelOf(claim, databaseLabel);
 
       return {
         kind: cluster === "" ? "volumes" : "database",

@@ -14,7 +14,7 @@ import {
 import { homeAccessOf, homeNamespace } from "../../../../config/planning/homeAccess";
 import { topologyOf } from "../../../../config/planning/topology";
 import { printable } from "../../../base/terminal/printable";
-import { conditionOf } from "../../../stack/cluster/objects";
+import { conditionOf, namespaceOf } from "../../../stack/cluster/objects";
 import type { Finding } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";
@@ -34,7 +34,7 @@ export function pendingReason(
   challenges: readonly Json[],
 ): string | undefined {
   const isOwn = (one: Json): boolean =>
-    textAt(one, "metadata", "namespace") === (isHomeOnly ? homeNamespace : gatewayNamespace);
+    namespaceOf(one) === (isHomeOnly ? homeNamespace : gatewayNamespace);
   const namesOf = (one: Json): readonly string[] => textsAt(one, "spec", "dnsNames");
   const [certificate] = [name, name.replace(/^[^.]+/, "*")].flatMap((wanted) =>
     certificates.filter((one) => isOwn(one) && namesOf(one).includes(wanted)),

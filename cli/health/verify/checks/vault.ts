@@ -9,7 +9,7 @@ import {
   secretStoreNames,
 } from "../../../../components/secrets/serviceSecret";
 import { servicesMountOf } from "../../../../components/vault/external";
-import { type Json, textAt } from "../../../../config/json";
+import { textAt } from "../../../../config/json";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed, notChecked } from "../diagnosis";
@@ -30,9 +30,6 @@ const noOperator = {
   cause: "External Secrets does not run",
   fix: "kubectl --namespace external-secrets get pods",
 };
-
-const conditionOf = (object: Json | undefined): string =>
-  textAt(readyConditionOf(object), "message");
 
 /** The objects are those of a generated secret of an application. */
 export const vault: ClusterCheck = {
@@ -79,7 +76,8 @@ export const vault: ClusterCheck = {
       );
       if (isReady(last)) continue;
       // The condition has a general text, and the event the response of Vault.
-      const reason = (await sandbox.warningOf(object.kind, entry)) || conditionOf(last);
+      const reason =
+        (await sandbox.warningOf(object.kind, entry)) || textAt(readyConditionOf(last), "message");
       const seen = `cannot be ${verb}: ${reason || `no status after ${sandbox.timeoutSeconds} s`}`;
       return [
         failed(entry, seen, reason === "" ? noOperator : external ? noExternalVault : noVault),

@@ -10,11 +10,11 @@ import {
 } from "../../../../config/planning/volumeClasses";
 import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
-import { nameOf } from "../../../stack/cluster/objects";
+import { nameOf, phaseOf } from "../../../stack/cluster/objects";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
-import { lacksImage, noImage, obstacleOf, phaseOf, podOf, startPod } from "../pods";
+import { lacksImage, noImage, obstacleOf, podOf, startPod } from "../pods";
 import type { NewObject, Sandbox } from "../sandbox";
 
 const storageClasses = "/apis/storage.k8s.io/v1/storageclasses";
