@@ -1,10 +1,12 @@
+import { nodeAnnotation } from "../../../components/backup/claims/search";
+import { backupMark } from "../../../config/backups/claims";
 import { type Json, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { parseQuantity } from "../../../config/quantity";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
-import { claimNamesOf, nameOf } from "../../stack/cluster/objects";
+import { annotationOf, claimNamesOf, nameOf } from "../../stack/cluster/objects";
 import { waitUntilGone } from "../../stack/cluster/waits";
 import { volumesOf } from "../leftovers/volumes";
 
@@ -15,27 +17,15 @@ const gibibyte = 2 ** 30;
 /** How long a driver may take to create a disk that it has begun. */
 const creationSeconds = 120;
 
-const claimsPath = (namespace: string): string =>
-  `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
-
-/** A killed test leaves its Job, whose pod keeps the claim even after its end. */
-async function removeJobs(context: Application): Promise<void> {
-  const jobs = `/apis/batch/v1/namespaces/${context.name}/jobs`;
-  const mountsIt = (job: Json): boolean =>
-    claimNamesOf(objectAt(job, "spec", "template")).includes(scratchClaim);
-  for (const job of (await context.cluster.findAll(jobs)).filter(mountsIt))
-    await context.cluster.remove(`${jobs}/${nameOf(job)}`, { propagationPolicy: "Background" });
-}
-
 /** Deletes the claim and its disk, which the storage class would retain. */
 async function removeScratchVolume(context: Application): Promise<void> {
-  const path = `${claimsPath(context.name)}/${scratchClaim}`;
+  const path = context.path("core", `persistentvolumeclaims/${scratchClaim}`);
   const disks = () => volumesOf(context, context.name, (claim) => claim === scratchClaim);
-  const node = "volume.kubernetes.io/selected-node";
+
   // A disk that is created after the deletion of its claim would stay.
   const isBeingCreated = async (): Promise<boolean> =>
     (await disks()).length === 0 &&
-    textAt(await context.cluster.find(path), "metadata", "annotations", node) !== "";
+    annotationOf(await context.cluster.find(path), nodeAnnotation) !== "";
   await context.wait
     .until(async () => (await isBeingCreated()) && new NotYet(), {
       what: "the disk of the scratch volume",
@@ -44,7 +34,11 @@ async function removeScratchVolume(context: Application): Promise<void> {
     .catch((error: unknown) => {
       if (!(error instanceof WaitTimeoutError)) throw error;
     });
-  await removeJobs(context);
+  // A killed test leaves its Job, whose pod keeps the claim even after its end.
+  for (const job of await context.cluster.findAll(context.path("batch", "jobs"))) {
+    if (claimNamesOf(objectAt(job, "spec", "template")).includes(scratchClaim))
+      await context.removeJob(nameOf(job));
+  }
   await context.cluster.remove(path);
   await waitUntilGone(context, path, "a pod still uses it, perhaps on a node that is down");
   for (const disk of await disks()) await disk.delete();
@@ -64,7 +58,7 @@ function claimLike(original: Json, sizeBytes = Infinity): Json {
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
-    metadata: { name: scratchClaim, annotations: { "hybrid.cluster/backup": "false" } },
+    metadata: { name: scratchClaim, annotations: { [backupMark]: "false" } },
     spec: {
       accessModes: ["ReadWriteOnce"],
       storageClassName: textAt(original, "spec", "storageClassName"),
@@ -83,7 +77,7 @@ export async function withScratchVolume(
   const { signal: interruption } = new AbortController();
   const wait = new Wait(app.wait.clock, interruption, log);
   const uninterrupted = new Application({ cluster, wait, interruption }, name, log);
-  const path = claimsPath(name);
+  const path = app.path("core", "persistentvolumeclaims");
   const original = await cluster.ask({ method: "GET", path: `${path}/${like}` });
   await removeScratchVolume(uninterrupted);
   app.interruption.throwIfAborted();

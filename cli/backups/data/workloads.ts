@@ -9,7 +9,7 @@ import {
 } from "../../../config/json";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
-import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { hasBackupLabel, isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
   annotationOf,
   claimNamesOf,
@@ -18,7 +18,7 @@ import {
   nameOf,
   nodeNameOf,
 } from "../../stack/cluster/objects";
-import { endEarlierJobs, hasBackupLabel, isWriter } from "../../stack/cluster/writingJobs";
+import { endEarlierJobs, isWriter } from "../../stack/cluster/writingJobs";
 import { begunAnnotation, type BegunRestore, parseBegunRestore } from "./begunRestore";
 
 export interface WorkloadSelection {

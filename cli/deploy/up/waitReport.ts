@@ -1,14 +1,6 @@
 import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import {
-  type Json,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  templateText,
-  textAt,
-  valueAt,
-} from "../../../config/json";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import { printable } from "../../base/terminal/printable";
 import {
@@ -19,7 +11,7 @@ import {
   secretsIn,
 } from "../../health/pods/podReport";
 import { safeMessage } from "../../health/pods/podText";
-import { isDeleted, nameOf, phaseOf } from "../../stack/cluster/objects";
+import { isDeleted, nameOf, phaseOf, selectorOf } from "../../stack/cluster/objects";
 import type { PlannedResource } from "../guard/plan";
 
 /** What is normal during a start is reported only after this time. */
@@ -38,8 +30,7 @@ function podSelector(object: Json): string | undefined {
   const label = ownerLabels[`${group}/${textAt(object, "kind")}`];
   if (label !== undefined) return `${label}=${nameOf(object)}`;
   if (group === "operator.knative.dev") return "";
-  const labels = Object.entries(objectAt(object, "spec", "selector", "matchLabels"));
-  return labels.map(([key, value]) => `${key}=${templateText(value)}`).join(",") || undefined;
+  return selectorOf(valueAt(object, "spec", "selector")) || undefined;
 }
 
 const imagesOf = (podSpec: Json | undefined): readonly string[] =>

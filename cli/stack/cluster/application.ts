@@ -32,6 +32,13 @@ export class Application implements ClusterWork {
     );
   }
 
+  /** Its pods end in the background. */
+  public removeJob(name: string): Promise<void> {
+    return this.cluster.remove(this.path("batch", `jobs/${name}`), {
+      propagationPolicy: "Background",
+    });
+  }
+
   public pods(labelSelector?: string): Promise<readonly JsonObject[]> {
     return this.cluster.list(this.path("core", "pods"), { labelSelector });
   }

@@ -8,7 +8,6 @@ import {
   numberAt,
   objectAt,
   objectsAt,
-  templateText,
   textAt,
   valueAt,
 } from "../../../config/json";
@@ -17,6 +16,7 @@ import { checksumOf } from "../../base/files/checksum";
 import { printable } from "../../base/terminal/printable";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Application } from "./application";
+import { podOfCronJob } from "./cronJob";
 import {
   claimNamesOf,
   conditionOf,
@@ -29,6 +29,7 @@ import {
   newestBy,
   nodeNameOf,
   phaseOf,
+  selectorOf,
   uidOf,
 } from "./objects";
 import { plainLine, progressIn, progressText } from "./resticProgress";
@@ -87,11 +88,11 @@ const blindSeconds = 300;
 const jobSpec = (template: Json) => objectAt(template, "spec", "jobTemplate", "spec");
 
 export const claimsOfCronJob = (template: Json): readonly string[] =>
-  objectsAt(jobSpec(template), "template", "spec", "volumes")
+  objectsAt(podOfCronJob(template), "spec", "volumes")
     .filter((volume) => "persistentVolumeClaim" in volume)
     .map((volume) => textAt(volume, "name"));
 
-const podOf = ({ template }: JobStep): JsonObject => objectAt(jobSpec(template), "template");
+const podOf = ({ template }: JobStep): JsonObject => podOfCronJob(template);
 
 const isPlaced = (pod: Json): boolean => isActive(pod) && nodeNameOf(pod) !== "";
 
@@ -120,10 +121,7 @@ async function affinityOf(app: Application, step: JobStep): Promise<JsonObject> 
   const { podAffinity, ...others } = affinity;
   const [term] = objectsAt(podAffinity, "requiredDuringSchedulingIgnoredDuringExecution");
   if (term === undefined) return affinity;
-  const selector = Object.entries(objectAt(term, "labelSelector", "matchLabels"))
-    .map(([key, value]) => `${key}=${templateText(value)}`)
-    .join(",");
-  return (await app.pods(selector)).some(isPlaced) ? affinity : others;
+  return (await app.pods(selectorOf(term["labelSelector"]))).some(isPlaced) ? affinity : others;
 }
 
 function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
@@ -290,9 +288,7 @@ async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> 
       (await app.pods(`batch.kubernetes.io/job-name=${name}`)).find(isActive);
     if (!pod) continue;
     if (!hasStarted(pod)) {
-      await app.cluster.remove(app.path("batch", `jobs/${name}`), {
-        propagationPolicy: "Background",
-      });
+      await app.removeJob(name);
     } else {
       app.log(
         `  waiting for the running Job ${name}. To end it: kubectl -n ${app.name} delete job ${name}`,
@@ -346,9 +342,7 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   if (isCreated) app.log(`  continuing with the Job ${name} of an earlier command`);
   else await awaitEarlierJobs(app, step);
   const job = jobOf(step, name, await affinityOf(app, step));
-  const path = app.path("batch", `jobs/${name}`);
-  const deleteJob = (): Promise<void> =>
-    app.cluster.remove(path, { propagationPolicy: "Background" });
+
   const create = async (): Promise<void> => {
     if (isCreated) return;
     const created = await app.cluster.create(app.path("batch", "jobs"), job);
@@ -364,7 +358,7 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
       if (interruption.aborted) {
         if (step.writes) app.log(`${state} in the cluster. Fix: ${toContinue}`);
         else
-          await deleteJob().catch(() => {
+          await app.removeJob(name).catch(() => {
             app.log(`the Job ${name} may go on. Fix: ${kubectl} delete job ${name}`);
           });
         throw error;
@@ -378,7 +372,7 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
         { cause: error },
       );
     });
-  if (step.script !== undefined || result instanceof StartError) await deleteJob();
+  if (step.script !== undefined || result instanceof StartError) await app.removeJob(name);
   if (result instanceof Error) throw result;
   return result;
 }

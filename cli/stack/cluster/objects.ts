@@ -1,4 +1,12 @@
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+  valueAt,
+} from "../../../config/json";
 import { tenantBackupClass, tenantPriorityClass } from "../../../config/tenantLabel";
 
 export const nameOf = (object: Json | undefined): string => textAt(object, "metadata", "name");
@@ -23,6 +31,12 @@ export const findNamed = <One extends Json>(objects: readonly One[], name: strin
 /** The last of those with the latest time. @param timeOf ISO 8601, in UTC */
 export const newestBy = <One>(all: readonly One[], timeOf: (one: One) => string): One | undefined =>
   all.toSorted((one, other) => timeOf(one).localeCompare(timeOf(other))).at(-1);
+
+/** `matchLabels` of a label selector, as a query takes them. */
+export const selectorOf = (selector: Json | undefined): string =>
+  Object.entries(objectAt(selector, "matchLabels"))
+    .map(([key, value]) => `${key}=${templateText(value)}`)
+    .join(",");
 
 /** The claims that a pod, or the template of one, mounts. */
 export const claimNamesOf = (pod: Json): readonly string[] =>

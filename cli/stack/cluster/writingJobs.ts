@@ -1,6 +1,6 @@
-import { backupLabel } from "../../../components/backup/names";
 import { type Json, type JsonObject, objectAt } from "../../../config/json";
 import type { Application } from "./application";
+import { hasBackupLabel } from "./cronJob";
 import { annotationOf, claimNamesOf, controllerOf, hasCondition, nameOf } from "./objects";
 import { waitUntilGone } from "./waits";
 
@@ -11,10 +11,6 @@ export const writesAnnotation = "hybrid.cluster/writes";
 
 export const isWriter = (jobOrPod: Json): boolean =>
   annotationOf(jobOrPod, writesAnnotation) !== "";
-
-/** Whether a pod, or the template of one, belongs to a backup or a restore. */
-export const hasBackupLabel = (pod: Json): boolean =>
-  Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
 
 /** Whether a Job has used up its attempts. */
 export const hasGivenUp = (job: Json): boolean => hasCondition(job, "Failed");
