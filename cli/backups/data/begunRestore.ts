@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { tryParseJson } from "../../../config/json";
 
 /** On the workloads that `hybrid app restore` has stopped, from its first write until they start again. */
 export const begunAnnotation = "hybrid.cluster/restore";
@@ -20,10 +21,5 @@ const schema = z.object({
 /** What the next command needs to continue a restore. */
 export type BegunRestore = z.infer<typeof schema>;
 
-export function parseBegunRestore(text: string): BegunRestore | undefined {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
+export const parseBegunRestore = (text: string): BegunRestore | undefined =>
+  schema.safeParse(tryParseJson(text)).data;

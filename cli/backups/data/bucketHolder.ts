@@ -13,7 +13,7 @@ import { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";
 import { bucketFix } from "../volumes/snapshots";
 import type { BackupContext, Holder, Log, PreparedRestore, RestoreRequest } from "./holder";
-import { listSeries, saveForUndo } from "./series";
+import { anotherBackup, listSeries, saveForUndo } from "./series";
 
 export interface OwnBucket {
   /** The namespace that uses it. */
@@ -33,8 +33,6 @@ const newerObjects = (bucket: string, lines: readonly string[]): readonly string
         .replace(/^object /, "    written  "),
     );
 
-const damageFix = (owner: string): string => `choose another --at from 'hybrid backups ${owner}'`;
-
 async function prepareRestore(
   app: Application,
   template: Json,
@@ -50,7 +48,7 @@ async function prepareRestore(
       sizeBytes: backup.sizeBytes,
       title: `verifying the backup of the bucket ${bucket}`,
       script: bucketVerifyScript,
-      fix: damageFix(owner),
+      fix: anotherBackup(owner),
       givesUp: true,
     });
   return {
@@ -113,7 +111,7 @@ export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boo
         variables: { BUCKET: bucket, SNAPSHOT: backup.id },
         title: `restoring the bucket ${bucket} into a scratch directory`,
         script: bucketTestScript,
-        fix: damageFix(owner),
+        fix: anotherBackup(owner),
         givesUp: true,
       });
     },

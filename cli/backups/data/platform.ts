@@ -1,19 +1,12 @@
-import type { Json } from "../../../config/json";
 import { Application } from "../../stack/cluster/application";
 import { runStep } from "../../stack/cluster/job";
-import { namespaceOf } from "../../stack/cluster/objects";
 import { type PlatformJob, platformJobs } from "../jobs";
 import { bucketFiles } from "./bucketFiles";
-import type { BackupContext, Holder, HolderSearch, Log } from "./holder";
+import type { BackupContext, Holder, HolderSearch } from "./holder";
 
 /* etcd, the objects, Vault and the DNS database. Each backup is one file. */
 
 const fix = "'hybrid doctor --only copies' checks the bucket";
-
-async function runJob(context: BackupContext, template: Json, log: Log): Promise<void> {
-  const namespace = new Application(context, namespaceOf(template), log);
-  await runStep(namespace, { title: "taking a snapshot", template, fix, givesUp: true });
-}
 
 async function holderOf(
   context: BackupContext,
@@ -22,14 +15,17 @@ async function holderOf(
 ): Promise<readonly Holder[]> {
   const bucket = job.bucketOf(context.settings);
   const path = `/apis/batch/v1/namespaces/${job.namespace}/cronjobs/${job.name}`;
-  const schedule = bucket && (await context.cluster.find(path));
-  if (!bucket || !schedule) return [];
+  const template = bucket && (await context.cluster.find(path));
+  if (!bucket || !template) return [];
   return [
     {
       owner,
       kind: "snapshot",
       list: () => bucketFiles(context, bucket, job.pattern),
-      backUp: (log) => runJob(context, schedule, log),
+      backUp: async (log) => {
+        const app = new Application(context, job.namespace, log);
+        await runStep(app, { title: "taking a snapshot", template, fix, givesUp: true });
+      },
     },
   ];
 }

@@ -7,8 +7,8 @@ import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
 import { annotationOf, claimNamesOf, nameOf } from "../../stack/cluster/objects";
-import { waitUntilGone } from "../../stack/cluster/waits";
-import { volumesOf } from "../leftovers/volumes";
+import { removeAndWait } from "../../stack/cluster/waits";
+import { claimInUse, volumesOf } from "../leftovers/volumes";
 
 /** The name is always the same, so that the next test finds what a killed one has left. */
 export const scratchClaim = "hybrid--backup-test";
@@ -39,8 +39,7 @@ async function removeScratchVolume(context: Application): Promise<void> {
     if (claimNamesOf(objectAt(job, "spec", "template")).includes(scratchClaim))
       await context.removeJob(nameOf(job));
   }
-  await context.cluster.remove(path);
-  await waitUntilGone(context, path, "a pod still uses it, perhaps on a node that is down");
+  await removeAndWait(context, path, claimInUse);
   for (const disk of await disks()) await disk.delete();
 }
 

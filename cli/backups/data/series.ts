@@ -46,3 +46,7 @@ export function saveForUndo(
   const variables = { ...step.variables, SERIES: undoHost(kind) };
   return saveSnapshot(app, { ...step, variables });
 }
+
+/** The fix for a backup that cannot be read. */
+export const anotherBackup = (owner: string): string =>
+  `choose another --at from 'hybrid backups ${owner}'`;

@@ -1,9 +1,12 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import type { ClusterWork } from "../../stack/cluster/application";
-import { waitUntilGone } from "../../stack/cluster/waits";
+import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
 import type { Leftover, LeftoverSearch } from "./leftover";
 
 const volumesPath = "/api/v1/persistentvolumes";
+
+/** Why the deletion of a claim can last. */
+export const claimInUse = "a pod still uses it, perhaps on a node that is down";
 
 /** No driver deletes a volume that was created by hand, such as an NFS export. */
 const isProvisioned = (volume: JsonObject): boolean =>
@@ -18,12 +21,7 @@ function leftoverOf(context: ClusterWork, volume: JsonObject): Leftover {
   return {
     what: `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`,
     delete: async () => {
-      await context.cluster.remove(claimPath);
-      await waitUntilGone(
-        context,
-        claimPath,
-        "a pod still uses it, perhaps on a node that is down",
-      );
+      await removeAndWait(context, claimPath, claimInUse);
       const body = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
       await context.cluster.patch(path, body);
       await waitUntilGone(
@@ -54,14 +52,8 @@ export const leftoverVolumes: LeftoverSearch = {
     const path = `/api/v1/namespaces/${context.name}`;
     const namespace: Leftover = {
       what: `namespace ${context.name}, with all objects in it`,
-      delete: async () => {
-        await context.cluster.remove(path);
-        await waitUntilGone(
-          context,
-          path,
-          "it waits for its pods, and for every API of the cluster",
-        );
-      },
+      delete: () =>
+        removeAndWait(context, path, "it waits for its pods, and for every API of the cluster"),
     };
     const exists = (await context.cluster.find(path)) !== undefined;
     return [...(exists ? [namespace] : []), ...(await volumesOf(context, context.name))];

@@ -6,10 +6,10 @@ import {
   verifyScript,
 } from "../../../components/apps/backupScripts";
 import { volumeName } from "../../../components/apps/names";
-import { type Json, mergeJson, objectAt, objectsAt } from "../../../config/json";
+import { type Json, mergeJson, objectsAt } from "../../../config/json";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
-import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
 import { claimsOfCronJob, runStep, type JobStep } from "../../stack/cluster/job";
 import { namespaceOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
@@ -49,10 +49,10 @@ function selectClaims(all: readonly string[], volume = ""): readonly string[] {
   );
 }
 
-export const differenceLine = /^(differs|updated|deleted) /;
+const differenceLine = /^(differs|updated|deleted) /;
 
 /** Describes the results of `compareScript`. */
-export const differencesIn = (lines: readonly string[]): readonly string[] =>
+const differencesIn = (lines: readonly string[]): readonly string[] =>
   lines
     .filter((line) => !line.startsWith("differs 0 "))
     .map((line) =>
@@ -61,6 +61,39 @@ export const differencesIn = (lines: readonly string[]): readonly string[] =>
         .replace(/^updated +(.*) with size .*/, "    changed  $1")
         .replace(/^deleted +(\/volumes\/[^/]+)?/, "    new      "),
     );
+
+/** @param what such as `the volumes` @returns lines about the files that differ from the backup */
+export const compareFiles = async (app: Application, target: Target, what: string) =>
+  differencesIn(
+    await runStep(app, {
+      ...target,
+      title: `comparing ${what} with the backup`,
+      script: compareScript,
+      fix: "--replace saves the current files and replaces them without a comparison",
+      results: differenceLine,
+    }),
+  );
+
+/** Restores a claim into a scratch volume, and compares the result with the backup. */
+export const testClaim = (
+  app: Application,
+  claim: string,
+  { id, sizeBytes }: Backup,
+  stepFor: (scratch: string) => Promise<Pick<JobStep, "template" | "claims" | "fix">>,
+): Promise<void> =>
+  withScratchVolume(app, { like: claim, sizeBytes }, async (scratch) => {
+    const lines = await runStep(app, {
+      ...(await stepFor(scratch)),
+      variables: { SNAPSHOT: id, OVERWRITE: "always", REQUIRED: "1" },
+      title: `restoring ${claim} into a scratch volume`,
+      script: testScript,
+      results: differenceLine,
+      givesUp: true,
+    });
+    if (lines.join() === `differs 0 ${claim}`) return;
+    const title = `${app.name}: the restored files differ from the backup`;
+    throw new Error([title, ...differencesIn(lines)].join("\n"));
+  });
 
 /** @returns the id of the snapshot */
 const save = (app: Application, target: Target): Promise<string> =>
@@ -116,16 +149,7 @@ async function prepareRestore(
       fix: `if a download has failed, check the bucket; otherwise choose another --at from 'hybrid app backups ${app.name}', or one volume with --volume <path>`,
     });
   return {
-    compare: async () =>
-      differencesIn(
-        await runStep(app, {
-          ...target,
-          title: "comparing the volumes with the backup",
-          script: compareScript,
-          fix: "--replace saves the current files and replaces them without a comparison",
-          results: differenceLine,
-        }),
-      ),
+    compare: () => compareFiles(app, target, "the volumes"),
     save: () => save(app, target),
     write: async (replaces, restoreId) => {
       await runStep(app, {
@@ -143,8 +167,7 @@ async function prepareRestore(
 
 /** The template with another claim in place of each of its own. */
 function withClaim(template: Json, claimName: string): Json {
-  const spec = objectAt(template, "spec", "jobTemplate", "spec", "template", "spec");
-  const volumes = objectsAt(spec, "volumes").map((volume) =>
+  const volumes = objectsAt(podOfCronJob(template), "spec", "volumes").map((volume) =>
     "persistentVolumeClaim" in volume
       ? { ...volume, persistentVolumeClaim: { claimName } }
       : volume,
@@ -157,26 +180,11 @@ function withClaim(template: Json, claimName: string): Json {
 async function test(app: Application, backup: Backup): Promise<void> {
   const template = await app.cronJob("restore");
   const id = await readableId(app, backup);
+  const fix = `if the volume is newer than the backup, run 'hybrid backup ${app.name}'; otherwise ${bucketFix}`;
   for (const claim of claimsOfCronJob(template)) {
-    const request = { like: claim, sizeBytes: backup.sizeBytes };
-    await withScratchVolume(app, request, async (scratch) => {
-      const lines = await runStep(app, {
-        template: withClaim(template, scratch),
-        claims: [claim],
-        variables: { SNAPSHOT: id, OVERWRITE: "always", REQUIRED: "1" },
-        title: `restoring ${claim} into a scratch volume`,
-        script: testScript,
-        fix: `if the volume is newer than the backup, run 'hybrid backup ${app.name}'; otherwise ${bucketFix}`,
-        results: differenceLine,
-        givesUp: true,
-      });
-      if (lines.join() === `differs 0 ${claim}`) return;
-      throw new Error(
-        [`${app.name}: the restored files differ from the backup`, ...differencesIn(lines)].join(
-          "\n",
-        ),
-      );
-    });
+    await testClaim(app, claim, { ...backup, id }, (scratch) =>
+      Promise.resolve({ template: withClaim(template, scratch), claims: [claim], fix }),
+    );
   }
 }
 

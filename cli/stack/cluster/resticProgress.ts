@@ -1,4 +1,4 @@
-import { type Json, textAt } from "../../../config/json";
+import { textAt, tryParseJson } from "../../../config/json";
 import { ageText, sizeText } from "../../base/terminal/amounts";
 
 /** How far a run of restic is. It counts the bytes that it has processed, also those that need no transfer. */
@@ -61,11 +61,7 @@ export function progressIn(log: string, sizeBytes = 0): ResticProgress | undefin
 /** A line of a log. With `--json`, restic prints its last error as an object, with the stack below its first line. */
 export function plainLine(line: string): string {
   if (!line.startsWith('{"message_type":"exit_error"')) return line;
-  try {
-    return textAt(JSON.parse(line) as Json, "message").replace(/\n.*/s, "");
-  } catch {
-    return line;
-  }
+  return textAt(tryParseJson(line), "message").replace(/\n.*/s, "") || line;
 }
 
 export function progressText({

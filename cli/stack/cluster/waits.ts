@@ -21,3 +21,9 @@ export async function waitUntilGone(
     seconds: 300,
   });
 }
+
+/** Deletes an object, if it exists, and waits until it is gone. */
+export async function removeAndWait(...[context, path, reason]: Parameters<typeof waitUntilGone>) {
+  await context.cluster.remove(path);
+  await waitUntilGone(context, path, reason);
+}

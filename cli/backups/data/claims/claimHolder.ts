@@ -1,9 +1,4 @@
-import {
-  compareScript,
-  restoreScript,
-  testScript,
-  verifyScript,
-} from "../../../../components/apps/backupScripts";
+import { restoreScript, verifyScript } from "../../../../components/apps/backupScripts";
 import { type ClaimAccess, claimPod, nobody } from "../../../../components/backup/claims/pods";
 import {
   claimBackupScript,
@@ -21,17 +16,10 @@ import {
 import { runStep } from "../../../stack/cluster/job";
 import { claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
-import {
-  differenceLine,
-  differencesIn,
-  filesFix,
-  writeFix,
-  writeVariables,
-} from "../../volumes/volumes";
+import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
-import { withScratchVolume } from "../scratchVolume";
 import { regularOf } from "../selection";
-import { listSeries, saveForUndo, type TaggedBackup } from "../series";
+import { anotherBackup, listSeries, saveForUndo, type TaggedBackup } from "../series";
 import type { ClaimJobs } from "./jobs";
 
 const valueIn = (tags: readonly string[], key: string): string | undefined =>
@@ -80,7 +68,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   const { found, context } = jobs;
   const { namespace, name } = found;
   const unmounted = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
-  const anotherBackup = `choose another --at from 'hybrid backups ${namespace}'`;
+
   let listed: readonly TaggedBackup[] | undefined;
 
   const list = async (log: Log): Promise<readonly TaggedBackup[]> => {
@@ -149,7 +137,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
             variables: { ...variables, CLAIMS: verifies ? name : "" },
             title: `${verifies ? "verifying" : "looking at"} the backup of ${name}`,
             script: `${verifyScript}\n${listGroupsScript}`,
-            fix: anotherBackup,
+            fix: anotherBackup(namespace),
             results: /^group \d{1,9}$/,
             givesUp: true,
             verifies: true,
@@ -160,16 +148,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     const target = { template, variables, givesUp: true } as const;
     const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
     return {
-      compare: async () =>
-        differencesIn(
-          await runStep(app, {
-            ...target,
-            title: `comparing ${name} with the backup`,
-            script: compareScript,
-            fix: "--replace saves the current files and replaces them without a comparison",
-            results: differenceLine,
-          }),
-        ),
+      compare: () => compareFiles(app, target, name),
       save: () =>
         saveForUndo(app, "claim", {
           ...target,
@@ -193,23 +172,10 @@ export function claimHolder(jobs: ClaimJobs): Holder {
 
   async function test(backup: Backup, log: Log): Promise<void> {
     await existingClaim(log);
-    const request = { like: name, sizeBytes: backup.sizeBytes };
-    await withScratchVolume(jobs.app(log), request, async (claimName) => {
-      const lines = await runStep(jobs.app(log), {
-        template: await writable(log, true, { claimName }),
-        variables: { SNAPSHOT: backup.id, OVERWRITE: "always", REQUIRED: "1" },
-        title: `restoring ${name} into a scratch volume`,
-        script: testScript,
-        fix: anotherBackup,
-        results: differenceLine,
-        givesUp: true,
-      });
-      const differences = differencesIn(lines);
-      if (lines.length > 0 && differences.length === 0) return;
-      throw new Error(
-        [`${namespace}: the restored files differ from the backup`, ...differences].join("\n"),
-      );
-    });
+    await testClaim(jobs.app(log), name, backup, async (claimName) => ({
+      template: await writable(log, true, { claimName }),
+      fix: anotherBackup(namespace),
+    }));
   }
 
   return {

@@ -11,7 +11,7 @@ import { runStep, type JobStep } from "../../../stack/cluster/job";
 import { isActive } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import type { Backup, Holder, Log } from "../holder";
-import { listSeries, saveForUndo } from "../series";
+import { anotherBackup, listSeries, saveForUndo } from "../series";
 import type { ClaimJobs } from "./jobs";
 
 /** The database of a cluster of CloudNativePG that the program does not manage, such as a tenant's. */
@@ -41,7 +41,7 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
       ...target,
       title: `verifying the dump of ${name}`,
       script: databaseVerifyScript,
-      fix: `choose another --at from 'hybrid backups ${namespace}'`,
+      fix: anotherBackup(namespace),
     });
     return target;
   }
