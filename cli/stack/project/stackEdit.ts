@@ -16,6 +16,15 @@ function lineEnd(text: string, end: number): number {
   return last + text.slice(last).search(/\n|$/);
 }
 
+/** Where a line is added to a block. A text in block style may end with empty lines, which belong to it. */
+const blockEnd = (text: string, end: number): number =>
+  text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
+
+const pairOf = (map: unknown, name: string): Pair | undefined =>
+  isMap(map)
+    ? map.items.find(({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey(name))
+    : undefined;
+
 const rangeOf = (node: unknown): readonly [number, number, number] =>
   (isNode(node) ? node.range : undefined) ?? [0, 0, 0];
 
@@ -45,8 +54,7 @@ function withEntries(
   const block = (added: readonly string[], spaces: number): string =>
     ["", ...indentedLines(added, spaces)].join("\n");
   if (isSeq(value) && value.flow !== true) {
-    // A text in block style may end with empty lines, which belong to it.
-    const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
+    const at = blockEnd(text, end);
     return text.slice(0, at) + block([...gap, ...lines], columnOf(text, start)) + text.slice(at);
   }
   const kept = isSeq(value) ? asBlock(text, value) : [];
@@ -68,6 +76,12 @@ const canonical = (config: object): string =>
       : value,
   );
 
+/** An edited text with the line ends of the written one; undefined unless it has the expected settings. */
+function verified(written: string, edited: string, expected: object): string | undefined {
+  const result = written.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+  return canonical(configOf(result)) === canonical(expected) ? result : undefined;
+}
+
 export interface Additions {
   /** The entries as the engine must read them. */
   readonly entries: readonly unknown[];
@@ -87,14 +101,12 @@ export function withAdditions(
   if (!isMap(config) || config.flow === true) return undefined;
   const [start, end] = rangeOf(config);
   const column = columnOf(text, start);
-  const apps = config.items.find(
-    ({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey("apps"),
-  );
+  const apps = pairOf(config, "apps");
   const appended = [
     ...(apps === undefined ? [`${fullKey("apps")}:`, ...indentedLines(lines, 2)] : []),
     ...[...secrets].flatMap(([key, secure]) => [`${key}:`, `  secure: ${secure}`]),
   ];
-  const at = text[end - 1] === "\n" ? end - 1 : lineEnd(text, end);
+  const at = blockEnd(text, end);
   const longer =
     text.slice(0, at) + ["", ...indentedLines(appended, column)].join("\n") + text.slice(at);
   const edited = apps === undefined ? longer : withEntries(longer, apps, lines, column);
@@ -105,17 +117,12 @@ export function withAdditions(
     [fullKey("apps")]: [old, entries].flat(),
     ...Object.fromEntries([...secrets].map(([key, secure]) => [key, { secure }])),
   };
-  const result = file.text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
-  return canonical(configOf(result)) === canonical(expected) ? result : undefined;
+  return verified(file.text, edited, expected);
 }
 
 /** @param line a value in YAML */
 function withListLine(file: ParsedStackFile, section: string, list: string, line: string): string {
   const { text, yaml } = file;
-  const pairOf = (map: unknown, name: string): Pair | undefined =>
-    isMap(map)
-      ? map.items.find(({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey(name))
-      : undefined;
   const outer = pairOf(yaml.nodeAt(["config"]), section);
   if (outer === undefined) return text;
   const map = outer.value;
@@ -159,8 +166,7 @@ export function withListEntry(
   const old = file.config[fullKey(section)] ?? {};
   const entries = [valueAt(old, list) ?? [], entry].flat();
   const expected = { ...file.config, [fullKey(section)]: { ...old, [list]: entries } };
-  if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
-  return text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+  return verified(text, edited, expected);
 }
 
 /**
@@ -177,10 +183,7 @@ export function withNode(
   lines: readonly string[],
 ): string | undefined {
   const { text, yaml, config } = parseStackFile(written.replaceAll("\r\n", "\n"), features);
-  const map = yaml.nodeAt(["config"]);
-  const pair =
-    isMap(map) &&
-    map.items.find(({ key }) => isScalar(key) && fullKey(String(key.value)) === fullKey("nodes"));
+  const pair = pairOf(yaml.nodeAt(["config"]), "nodes");
   if (!pair) return undefined;
   const old = isSeq(pair.value) ? pair.value.items[index] : undefined;
   const [start, end] = rangeOf(old);
@@ -200,8 +203,7 @@ export function withNode(
     ...config,
     [fullKey("nodes")]: index < 0 ? [...nodes, entry] : nodes.with(index, entry),
   };
-  if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
-  return written.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+  return verified(written, edited, expected);
 }
 
 /** @returns the text unchanged if the key is in no map */
@@ -242,8 +244,7 @@ export function withValues(
     Object.assign(map, { [String(keys.at(-1))]: value });
   }
   const edited = values.reduce((last, [keys, value]) => withValue(last, keys, value), original);
-  if (canonical(configOf(edited)) !== canonical(expected)) return undefined;
-  return text.includes("\r\n") ? edited.replaceAll("\n", "\r\n") : edited;
+  return verified(text, edited, expected);
 }
 
 export function indentedLines(lines: readonly string[], spaces: number): readonly string[] {
