@@ -1,9 +1,8 @@
 import { isMachineResource, resourceType } from "../../../config/resourceTypes";
+import { bootstrapType } from "../../stack/state/resources";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";
 import { restartCause, staysOff } from "./restarts";
-
-const bootstrapType = "talos:machine/bootstrap:Bootstrap";
 
 /** A control plane with its server or VM and the resource that applies its machine config. */
 export interface ControlPlane {

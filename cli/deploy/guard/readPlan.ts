@@ -6,6 +6,7 @@ import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { groupBy } from "../../base/groupBy";
 import { maskedSecret } from "../../stack/state/engineValues";
+import { partsOfUrn } from "../../stack/state/resources";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, planCommand } from "./planError";
 
@@ -170,12 +171,9 @@ function plannedResource(steps: readonly [Step, ...Step[]]): PlannedResource {
   ];
   // The step after a refresh has what that has found.
   const outputs = steps.findLast(({ oldState }) => oldState !== undefined)?.oldState?.outputs;
-  // urn:pulumi:<stack>::<project>::<parent type>$<type>::<name>. A name can contain colons.
-  const [, , types = "", ...name] = urn.split("::");
   return {
     urn,
-    type: types.slice(types.lastIndexOf("$") + 1),
-    name: name.join("::"),
+    ...partsOfUrn(urn),
     action,
     isImported: ops.includes("import"),
     before:

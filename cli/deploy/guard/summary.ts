@@ -1,3 +1,4 @@
+import { partsOfUrn } from "../../stack/state/resources";
 import { versionChanges, versionLines } from "../preview/versionChanges";
 import type { GuardVerdict } from "./overrides";
 import { isRefused } from "./overrides";
@@ -99,8 +100,8 @@ function changeLines({ resources }: Plan, { refused }: GuardVerdict): readonly s
 
 /** The shortest name that an override accepts: type and name, without the types of the parents. */
 const shortName = (urn: string): string => {
-  const [, , types = "", ...name] = urn.split("::");
-  return [types.slice(types.lastIndexOf("$") + 1), ...name].join("::");
+  const { type, name } = partsOfUrn(urn);
+  return `${type}::${name}`;
 };
 
 /** Overrides for all refused changes in YAML, without their reasons. */

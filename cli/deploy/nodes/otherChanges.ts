@@ -1,3 +1,4 @@
+import { partsOfUrn } from "../../stack/state/resources";
 import type { NodeContext } from "./context";
 
 /** The engine's errors for changes outside the targets of a run. Pulumi has no option that leaves them pending. */
@@ -10,7 +11,7 @@ const urnsIn = (output: string, pattern: RegExp): readonly string[] => [
 
 /** Such as `App lab-app-web`. */
 function describeResource(urn: string): string {
-  const [, , type = "", name = ""] = urn.split("::");
+  const { type, name } = partsOfUrn(urn);
   return `${type.slice(type.lastIndexOf(":") + 1)} ${name}`;
 }
 

@@ -12,12 +12,11 @@ import {
   type PreviewStep,
 } from "../../stack/state/candidates";
 import { jsonOf, RecoveryError } from "../../stack/state/engine";
-import { refresh } from "../../stack/state/stateEdits";
+import { refresh, withResources } from "../../stack/state/stateEdits";
 import { isBootstrap, withBootstrap } from "./bootstrap";
 import { findId } from "./findId";
 import { incompleteResources, readIncomplete } from "./incomplete";
 import { kubernetesAuthority } from "./machineSecrets";
-import { withProgramInputs } from "./programInputs";
 import { completeServers } from "./servers";
 import type { FindNumber } from "./vendors";
 import { incompleteVms, isVm, type ReadVms, readVms, withVms } from "./vms";
@@ -165,10 +164,7 @@ class OrphanImport {
   async #removeForeignVms(state: ExportedState, foreign: ReadVms["foreign"]): Promise<void> {
     const { resources } = state.deployment;
     const others = resources.filter(({ urn }) => !foreign.some(({ vm }) => vm.urn === urn));
-    await this.pulumi.importState({
-      ...state,
-      deployment: { ...state.deployment, resources: others },
-    });
+    await this.pulumi.importState(withResources(state, others));
     for (const { vm, name } of foreign) {
       this.problems.add(
         `${vm.urn}: the VM ID is in use by another VM, '${name}'. Fix: choose another vmId for ` +
@@ -215,7 +211,12 @@ class OrphanImport {
 
   /** `ignoreChanges` keeps the old inputs, so they must be those of the program. Providers compare the outputs. */
   async #setProgramInputs(imported: readonly Candidate[]): Promise<ExportedState> {
-    const state = withProgramInputs(await this.pulumi.state(), imported);
+    const current = await this.pulumi.state();
+    const resources = current.deployment.resources.map((one) => {
+      const candidate = imported.find(({ urn }) => urn === one.urn);
+      return candidate ? { ...one, inputs: { ...one.inputs, ...candidate.inputs } } : one;
+    });
+    const state = withResources(current, resources);
     await this.pulumi.importState(state);
     return state;
   }

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { withNewLine } from "../../stack/state/generation";
+import { withResources } from "../../stack/state/stateEdits";
 
 const claimSchema = z.object({
   /** `namespace/name` */
@@ -44,7 +45,7 @@ export function withDestruction(state: ExportedState, destroying?: Destruction):
         }
       : one,
   );
-  return withNewLine({ ...state, deployment: { ...state.deployment, resources } });
+  return withNewLine(withResources(state, resources));
 }
 
 /** The state no longer has the content of the cluster, so a deployment would bootstrap nodes that still run. */

@@ -1,6 +1,7 @@
 import type { ExportedState } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { isProvider, referenceOf, type Resource } from "../../stack/state/resources";
+import { withResources } from "../../stack/state/stateEdits";
 
 /** The engine refuses a link to a resource that the state lacks, and the deletion of one that another needs. */
 function linkedOnlyTo(urns: ReadonlySet<string>, resource: Resource, root?: string): Resource {
@@ -32,15 +33,11 @@ export function without(
   removed: readonly Resource[],
   kept: readonly Resource[] = [],
 ): ExportedState {
-  const [removedKeys, keptKeys] = [
-    new Set(removed.map(referenceOf)),
-    new Set(kept.map(referenceOf)),
-  ];
+  const removedKeys = new Set(removed.map(referenceOf));
+  const keptKeys = new Set(kept.map(referenceOf));
   const left = state.deployment.resources.filter((one) => !removedKeys.has(referenceOf(one)));
-  const [urns, keptUrns] = [
-    new Set(left.map(({ urn }) => urn)),
-    new Set(kept.map(({ urn }) => urn)),
-  ];
+  const urns = new Set(left.map(({ urn }) => urn));
+  const keptUrns = new Set(kept.map(({ urn }) => urn));
   const root = left.find(({ type }) => type === resourceType.stack)?.urn;
   const resources = left.map((one) =>
     linkedOnlyTo(keptKeys.has(referenceOf(one)) ? keptUrns : urns, one, root),
@@ -65,5 +62,5 @@ export function withHosts(state: ExportedState, hosts: ReadonlyMap<string, strin
     if (nodeName === undefined) return one;
     return { ...one, inputs: { ...one.inputs, nodeName }, outputs: { ...one.outputs, nodeName } };
   });
-  return { ...state, deployment: { ...state.deployment, resources } };
+  return withResources(state, resources);
 }

@@ -1,22 +1,21 @@
 import { changeCommand } from "../../../config/fix";
 import type { ExportedState } from "../../../config/pulumi/state";
-import { isMachineResource, resourceType } from "../../../config/resourceTypes";
+import { isMachineResource } from "../../../config/resourceTypes";
 import { ageRows, type StoredData, storedData, unreadableBuckets } from "../../backups/data/stored";
 import { table } from "../../base/terminal/table";
+import { bootstrapOf } from "../../stack/state/resources";
+import { hasMachineSecrets } from "../recovery/machineSecrets";
 import type { UpContext } from "./context";
 import { hasGateway } from "./verification";
 
 /* A new cluster starts empty. In the folder of an earlier one, its empty backups would become the newest. */
-
-const hasType = ({ deployment }: ExportedState, ...types: readonly string[]): boolean =>
-  deployment.resources.some(({ type }) => types.includes(type));
 
 /** What the buckets have from before the cluster of the state. Nothing is read for a complete cluster. */
 export async function earlierData(
   context: UpContext,
   state: ExportedState,
 ): Promise<readonly StoredData[]> {
-  const bootstrap = state.deployment.resources.find(({ type }) => type.endsWith(":Bootstrap"));
+  const bootstrap = bootstrapOf(state.deployment.resources);
   // `hybrid recover` adds the bootstrap of a running cluster without a time.
   if (hasGateway(state) || (bootstrap && bootstrap.created === undefined)) return [];
   return storedData(context, bootstrap && Date.parse(bootstrap.created ?? ""));
@@ -26,7 +25,7 @@ function restoreAdvice(stack: string, state: ExportedState): string {
   const restore = `hybrid restore --stack ${stack}`;
   if (state.deployment.resources.some(isMachineResource))
     return `if the unfinished cluster has no data of its own: hybrid destroy --stack ${stack} && ${restore}`;
-  return hasType(state, resourceType.machineSecrets)
+  return hasMachineSecrets(state)
     ? restore
     : "run 'hybrid restore' in an empty folder, with the sheet of that cluster";
 }

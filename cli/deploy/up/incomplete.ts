@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { machineKeysOf } from "../../../config/planning/deployedNodes";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
-import type { Resource } from "../../stack/state/resources";
+import { bootstrapOf, type Resource } from "../../stack/state/resources";
 import {
   type DeployedMachine,
   deployedMachines,
@@ -39,7 +39,7 @@ async function obstacleOf(
     return isOwnMachine(node) && isDeepStrictEqual(machineKeysOf(node.machine), keys)
       ? undefined
       : resourceType.ownMachine;
-  if (resources.some(({ type }) => type.endsWith(":Bootstrap"))) return undefined;
+  if (bootstrapOf(resources)) return undefined;
   // It is in maintenance mode again, and the engine would not send its machine config twice.
   const answer = await new Machines(context, resources).read(address);
   return hasMac(answer, keys.mac) && !answer.isNode ? resourceType.configurationApply : undefined;

@@ -11,6 +11,7 @@ import type { CheckResult } from "../../health/checks/runChecks";
 import { extended } from "../../stack/context";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
+import { hasMachineSecrets } from "../recovery/machineSecrets";
 import { refuseDuringDestruction } from "../removal/record";
 import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
@@ -46,8 +47,7 @@ function firstOverview({ state, stack }: UpContext): Promise<ExportedState> {
 
 /** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
-  const isDeployed = (): boolean =>
-    state.deployment.resources.some(({ type }) => type === resourceType.machineSecrets);
+  const isDeployed = (): boolean => hasMachineSecrets(state);
   const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
   if (problems.length > 0) throw new ConfigError(problems, stack);
 }

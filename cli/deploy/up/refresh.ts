@@ -6,7 +6,7 @@ import type { PulumiCli } from "../../../config/pulumi/cli";
 import { pendingOperations, type StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
-import { isRepeated, withRepeatedUpdates } from "../../stack/state/stateEdits";
+import { isRepeated, refreshArguments, withRepeatedUpdates } from "../../stack/state/stateEdits";
 import { additionWarnings } from "./additions";
 import type { UpContext } from "./context";
 import { describeResource, resourcesIn, type Unrecorded } from "./unrecorded";
@@ -18,9 +18,8 @@ export async function refreshTargets(
   urns: readonly string[],
   fix: string,
 ): Promise<void> {
-  const targets = urns.flatMap((urn) => ["--target", urn]);
   const result = await context.progress.phase(title, () =>
-    runEngine(context, ["refresh", "--yes", "--skip-preview", ...targets]),
+    runEngine(context, refreshArguments(urns)),
   );
   if (result.code !== 0) {
     throw new Error(

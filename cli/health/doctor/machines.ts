@@ -5,6 +5,7 @@ import {
   type Refusal,
 } from "../../../components/machines/own/installation";
 import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
+import { bootstrapOf } from "../../stack/state/resources";
 import { deployedMachines, type MachineAnswer, Machines } from "../../stack/vendors/machines";
 import { type Check, type CheckContext, type Finding, ok, problem, warning } from "../checks/check";
 
@@ -44,7 +45,7 @@ function otherVersion(
 async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { stack, settings, state } = context;
   const { resources } = (await state.decrypted()).deployment;
-  const isBootstrapped = resources.some(({ type }) => type.endsWith(":Bootstrap"));
+
   const findings = settings.nodes
     .filter(isOwnMachine)
     .map(async (node): Promise<readonly Finding[]> => {
@@ -52,7 +53,7 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
       const isConfigured = deployedMachines(resources).some(
         ({ name, address }) => name === node.name && address !== "",
       );
-      if (!isConfigured || !isBootstrapped)
+      if (!isConfigured || !bootstrapOf(resources))
         return [
           ...installationFindings(node, answer),
           ...otherVersion(node, answer, settings.cluster.talosVersion),
@@ -61,13 +62,8 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
       if ("cause" in answer) return [];
       if (answer.isNode) return installationFindings(node, answer);
       const fix = `hybrid restore --stack ${stack}. With other control planes: hybrid replace-node ${node.name} --stack ${stack}`;
-      return [
-        problem(
-          node.name,
-          `Talos at ${node.address} is in maintenance mode, and has no machine config`,
-          fix,
-        ),
-      ];
+      const seen = `Talos at ${node.address} is in maintenance mode, and has no machine config`;
+      return [problem(node.name, seen, fix)];
     });
   return (await Promise.all(findings)).flat();
 }

@@ -49,17 +49,15 @@ export function clusterFromState(
   readonly authorities: ClientAuthorities;
 } {
   const { resources } = state.deployment;
-  const outputsOf = (type: string): readonly unknown[] =>
-    resources
-      .filter((resource) => resource.type === type)
-      .map(({ outputs }) => unwrapSecrets(outputs));
+
   const authorities = authoritiesIn(resources);
   if (authorities === undefined) {
     throw notDeployed(stack, "no machine secrets");
   }
   const addresses = new Map(
-    outputsOf("hybrid:cluster:TalosNode")
-      .flatMap((outputs) => nodeSchema.safeParse(outputs).data ?? [])
+    resources
+      .filter(({ type }) => type === resourceType.talosNode)
+      .flatMap(({ outputs }) => nodeSchema.safeParse(unwrapSecrets(outputs)).data ?? [])
       .map(({ hostname, address }) => [hostname, address]),
   );
   // A run with `--target` gives every component the address of the stack file, also before its node has it.

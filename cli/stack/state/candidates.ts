@@ -1,5 +1,6 @@
 import { resourceType } from "../../../config/resourceTypes";
 import { maskedSecret, unknownValue } from "./engineValues";
+import { bootstrapType } from "./resources";
 
 /** The used part of a step of `pulumi preview --json`. Secrets are masked. */
 export interface PreviewStep {
@@ -88,7 +89,7 @@ const lookups: Readonly<Record<string, (inputs: Inputs) => Lookup | undefined>> 
   "proxmoxve:index/roleLegacy:RoleLegacy": byId("", "roleId"),
   "proxmoxve:index/userLegacy:UserLegacy": byId("", "userId"),
   "proxmoxve:user/token:Token": byId("!", "userId", "tokenName"),
-  "talos:machine/bootstrap:Bootstrap": ({ node }) => {
+  [bootstrapType]: ({ node }) => {
     const known = text(node);
     return known === undefined ? undefined : { by: "bootstrap", node: known };
   },

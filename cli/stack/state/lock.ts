@@ -2,10 +2,11 @@ import { rmSync } from "node:fs";
 import { hostname } from "node:os";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { ExportedState } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
 import { tryReadJson } from "../../base/files/tryRead";
 import { backendFiles } from "./backendFiles";
 import { RecoveryError } from "./engine";
-import { withRepeatedUpdates } from "./stateEdits";
+import { refreshArguments, withRepeatedUpdates } from "./stateEdits";
 
 /**
  * Removes attribute files that a killed engine wrote incompletely. With such a file the engine cannot read the
@@ -106,16 +107,10 @@ export async function unlock(
   );
   const { deployment } = await pulumi.state();
   const creations = (deployment.pending_operations ?? []).filter(({ type }) => type === "creating");
-  const root = deployment.resources.find(({ type }) => type === "pulumi:pulumi:Stack");
+  const root = deployment.resources.find(({ type }) => type === resourceType.stack);
   // The refresh is limited to the stack resource, because other resources may not respond. An empty state has
   // no stack resource. The refresh then only detects a lock.
-  const refresh = [
-    "refresh",
-    "--yes",
-    "--skip-preview",
-    "--clear-pending-creates",
-    ...(root === undefined ? [] : ["--target", root.urn]),
-  ];
+  const refresh = [...refreshArguments(root ? [root.urn] : []), "--clear-pending-creates"];
   let refreshed = await pulumi.run(refresh);
   if (refreshed.code !== 0 && /currently locked|in progress/.test(refreshed.output)) {
     await removeLock(pulumi, refreshed.output, isDead);

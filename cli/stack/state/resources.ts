@@ -14,7 +14,19 @@ export interface Resource extends StateResource {
 
 export const packages: Readonly<Record<Site, string>> = { vps: "hcloud", home: "proxmoxve" };
 
-export const resourceNameOf = ({ urn }: Resource): string => urn.split("::").slice(3).join("::");
+/** Of `urn:pulumi:<stack>::<project>::<parent type>$<type>::<name>`. A name can contain colons. */
+export function partsOfUrn(urn: string): { readonly type: string; readonly name: string } {
+  const [, , types = "", ...name] = urn.split("::");
+  return { type: types.slice(types.lastIndexOf("$") + 1), name: name.join("::") };
+}
+
+export const resourceNameOf = ({ urn }: Resource): string => partsOfUrn(urn).name;
+
+export const bootstrapType = "talos:machine/bootstrap:Bootstrap";
+
+/** Undefined until a deployment has bootstrapped etcd. */
+export const bootstrapOf = (resources: readonly Resource[]): Resource | undefined =>
+  resources.find(({ type }) => type === bootstrapType);
 
 /** A replaced resource can have the URN of its successor. */
 export const referenceOf = ({ urn, id = "" }: Resource): string => `${urn}::${id}`;

@@ -1,4 +1,4 @@
-import type { PulumiCli, PulumiResult } from "../../../config/pulumi/cli";
+import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { isPlaceholder, type PreviewStep } from "./candidates";
 
@@ -14,6 +14,11 @@ export function withoutPlaceholders(value: unknown): unknown {
   );
 }
 
+export const withResources = (
+  state: ExportedState,
+  resources: readonly StateResource[],
+): ExportedState => ({ ...state, deployment: { ...state.deployment, resources } });
+
 /** Adds a resource of a preview, and its missing parent components, to a state. */
 export function withResource(
   state: ExportedState,
@@ -27,8 +32,7 @@ export function withResource(
   const { type, parent, provider, custom = false } = planned;
   const { deployment } = parent === undefined ? state : withResource(state, steps, parent);
   const links = { ...(parent && { parent }), ...(provider && { provider }) };
-  const resources = [...deployment.resources, { urn, type, custom, ...links, ...entry }];
-  return { ...state, deployment: { ...deployment, resources } };
+  return withResources(state, [...deployment.resources, { urn, type, custom, ...links, ...entry }]);
 }
 
 /** Changes fields of resources, by URN. */
@@ -36,11 +40,8 @@ export function withChanges(
   state: ExportedState,
   changes: ReadonlyMap<string, Partial<StateResource>>,
 ): ExportedState {
-  const resources = state.deployment.resources.map((one) => ({
-    ...one,
-    ...changes.get(one.urn),
-  }));
-  return { ...state, deployment: { ...state.deployment, resources } };
+  const resources = state.deployment.resources.map((one) => ({ ...one, ...changes.get(one.urn) }));
+  return withResources(state, resources);
 }
 
 /** The plugins start the error of a failed update with the same word. */
@@ -54,13 +55,12 @@ export const isRepeated = ({ initErrors = [] }: StateResource): boolean =>
   initErrors.includes(unrecordedUpdate);
 
 /** Reads only these resources, because another site may not respond. */
-export const refresh = (
-  pulumi: PulumiCli,
-  resources: readonly { readonly urn: string }[],
-): Promise<PulumiResult> =>
-  pulumi.run([
-    "refresh",
-    "--yes",
-    "--skip-preview",
-    ...resources.flatMap(({ urn }) => ["--target", urn]),
-  ]);
+export const refreshArguments = (urns: readonly string[]): readonly string[] => [
+  "refresh",
+  "--yes",
+  "--skip-preview",
+  ...urns.flatMap((urn) => ["--target", urn]),
+];
+
+export const refresh = (pulumi: PulumiCli, resources: readonly { readonly urn: string }[]) =>
+  pulumi.run(refreshArguments(resources.map(({ urn }) => urn)));
