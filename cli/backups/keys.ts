@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { decodeText } from "../../config/yamlText";
 import { UsageError } from "../base/command/exitCodes";
 import { createFile } from "../base/files/newFile";
 import { privateMode } from "../stack/keysFolder";
 import { identityFile, passphraseFile } from "../stack/passphrase";
+import { readText } from "../stack/texts";
 import { recipientOf } from "./state/identity";
 
 export interface Passphrase {
@@ -22,15 +22,12 @@ export function findPassphrase(
   stack: string,
   env: NodeJS.ProcessEnv,
 ): Passphrase | undefined {
-  const [text, named, own] = [
-    env[variable],
-    env[`${variable}_FILE`],
-    passphraseFile(directory, stack),
-  ];
+  const [text, named] = [env[variable], env[`${variable}_FILE`]];
+  const own = passphraseFile(directory, stack);
   if (named && text === undefined && !existsSync(named)) {
     throw new UsageError(`${variable}_FILE: names no file. Fix: unset ${variable}_FILE`);
   }
-  const read = (file: string): string => decodeText(readFileSync(file)).trim();
+
   const found =
     text !== undefined
       ? { text, source: variable }
@@ -40,7 +37,7 @@ export function findPassphrase(
             text: readFileSync(named, "utf8").replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, ""),
             source: `${variable}_FILE`,
           }
-        : existsSync(own) && { text: read(own), source: path.relative(directory, own) };
+        : existsSync(own) && { text: readText(own).trim(), source: path.relative(directory, own) };
   if (found === false) return undefined;
   if (found.text !== "") return found;
   throw new UsageError(

@@ -1,12 +1,13 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { PassphraseCipher } from "../../config/passphraseCipher";
 import { projectDirectory } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { stackNames } from "../../config/stackNames";
-import { decodeText, parseYaml } from "../../config/yamlText";
+import { parseYaml } from "../../config/yamlText";
 import type { Needs } from "../base/command/definition";
 import type { StackContext } from "./context";
+import { readText } from "./texts";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
 export const keysFolder = "keys";
@@ -26,7 +27,7 @@ export const keyFilesOf = (directory: string, stack: string): readonly string[] 
 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 
-const textOf = (file: string): string => decodeText(readFileSync(file)).trim();
+const textOf = (file: string): string => readText(file).trim();
 
 /** Whether a passphrase belongs to the `encryptionsalt` of a stack file. */
 export const isPassphraseOf = (encryptionSalt: string, passphrase: string): boolean =>

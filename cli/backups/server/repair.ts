@@ -11,6 +11,7 @@ import type { Terminal } from "../../base/terminal/terminal";
 import type { Application } from "../../stack/cluster/application";
 import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import { runStep, type JobStep } from "../../stack/cluster/job";
+import { firstNames } from "../../stack/texts";
 import { runBesideServer, serverTemplate } from "./jobs";
 import { recordRepair } from "./maintenance";
 
@@ -57,8 +58,7 @@ async function dropDamage(
   if (kinds.length > 0) {
     app.log(`the backups of ${app.name} are damaged:`);
     for (const { text, ids } of kinds) {
-      const first = ids.slice(0, 3).map((id) => id.slice(0, 8));
-      app.log(`  ${text}: ${ids.length} (${first.join(", ")}${ids.length > 3 ? ", …" : ""})`);
+      app.log(`  ${text}: ${ids.length} (${firstNames(ids.map((id) => id.slice(0, 8)))})`);
     }
     app.log("Intact parts stay, and the volumes upload again what they still have.");
     await consent("Drop the damaged files?");

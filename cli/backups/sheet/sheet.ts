@@ -179,18 +179,7 @@ export function sheetSources(client: BucketClient, sheet: Sheet): readonly Desti
   const { accessKeyId = "", secretKey = "" } = sheet;
   if (bucket === undefined)
     return remoteDestinations(client, { remote, keep: { count: 1, days: 0 } });
-  const settings = {
-    bucket,
-    endpoint,
-    region,
-    prefix: `${prefix}/state`,
-    cron: "",
-    retentionDays: 0,
-  };
-  return [
-    bucketDestination(client, {
-      settings: { ...settings, ...(ca && { ca }) },
-      keys: { accessKeyId, secretKey },
-    }),
-  ];
+  const folder = { bucket, endpoint, region, prefix: `${prefix}/state`, ...(ca && { ca }) };
+  const settings = { ...folder, cron: "", retentionDays: 0 };
+  return [bucketDestination(client, { settings, keys: { accessKeyId, secretKey } })];
 }

@@ -86,21 +86,12 @@ export function readArchive(text: string): Archive {
       `has an unknown format${details}. Fix: use the version of this project that created the backup`,
     );
   }
-  const { state, files, time, project, stack, pulumiVersion, content, hmac } = result.data;
+  const { format: _format, state, files, time, ...rest } = result.data;
   for (const [name, { sha256, text: written }] of Object.entries({ ...files, state })) {
     if (checksumOf(written) !== sha256) {
       throw new BackupError(`is corrupted: the checksum of ${name} differs`);
     }
   }
   const texts = Object.entries(files).map(([name, file]) => [name, file.text] as const);
-  return {
-    project,
-    stack,
-    pulumiVersion,
-    time: new Date(time),
-    state: state.text,
-    files: Object.fromEntries(texts),
-    ...(content && { content }),
-    ...(hmac !== undefined && { hmac }),
-  };
+  return { ...rest, time: new Date(time), state: state.text, files: Object.fromEntries(texts) };
 }

@@ -1,13 +1,13 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { textAt, tryParseJson } from "../../../config/json";
 import { deriveKey } from "../../../config/keys/derive";
 import { readSeed } from "../../../config/keys/seed";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import type { PulumiCli } from "../../../config/pulumi/cli";
-import { decodeText } from "../../../config/yamlText";
 import { BackupError } from "../../stack/bucket/backupError";
 import { passphraseFile } from "../../stack/passphrase";
+import { readText } from "../../stack/texts";
 import { type Archive, writeArchive } from "./archive";
 
 /*
@@ -27,7 +27,7 @@ export function passphrasesOf(directory: string, stack: string): readonly string
   const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: named } = process.env;
   const inFiles = [passphraseFile(directory, stack), named ?? ""]
     .filter((file) => existsSync(file))
-    .map((file) => decodeText(readFileSync(file)).trim());
+    .map((file) => readText(file).trim());
   // Everybody knows the empty one.
   return [...new Set([given ?? "", ...inFiles])].filter((text) => text !== "");
 }

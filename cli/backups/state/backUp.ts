@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { journalName } from "../../../config/backups/restoreRun";
 import { withFilesBeside } from "../../../config/filesBeside";
@@ -6,10 +6,10 @@ import { messageOf } from "../../../config/messageOf";
 import type { StackInfo } from "../../../config/pulumi/cli";
 import { isEmpty, parseState, pendingOperations } from "../../../config/pulumi/state";
 import { readStackFileAt } from "../../../config/stackFile";
-import { decodeText } from "../../../config/stackText";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
+import { firstNames, readText } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { authenticated, passphrasesOf } from "./authentication";
 import { consistentState } from "./consistentState";
@@ -68,7 +68,7 @@ export function stackFiles(directory: string, stack: string, log: (line: string)
   const stackFile = path.join(directory, stackFileOf(directory, stack));
   const journal = [journalName(stack)].filter((name) => existsSync(path.join(directory, name)));
   const texts = [...existing, ...journal].map(
-    (name) => [name, decodeText(readFileSync(path.join(directory, name)))] as const,
+    (name) => [name, readText(path.join(directory, name))] as const,
   );
   return {
     ...(existsSync(stackFile) && filesBeside(stackFile, log)),
@@ -85,9 +85,9 @@ function warningsOf({ stack, content }: Archive): readonly string[] {
   }
   const { omitted } = content;
   if (omitted.length === 0) return [];
-  const names = omitted.slice(0, 3).join(", ") + (omitted.length > 3 ? ", …" : "");
+
   return [
-    `${stack}: the backup lacks ${names}: it takes no links, and at most ${projectLimitBytes / 1e6} MB of the project. Fix: keep these files in Git`,
+    `${stack}: the backup lacks ${firstNames(omitted)}: it takes no links, and at most ${projectLimitBytes / 1e6} MB of the project. Fix: keep these files in Git`,
   ];
 }
 
@@ -145,10 +145,8 @@ export async function backUpStack(
   stack: StackInfo,
   request: StateBackupRequest,
 ): Promise<BackupOutcome | undefined> {
-  const [{ pulumi, directory }, { log, isElsewhere = false, supersedes = false }] = [
-    context,
-    request,
-  ];
+  const { pulumi, directory } = context;
+  const { log, isElsewhere = false, supersedes = false } = request;
   const project = projectName(directory);
   log(`${stack.name}: exporting …`);
   const [{ reached, stocks, isComplete, errors, noteError }, pulumiVersion] = await Promise.all([

@@ -1,11 +1,10 @@
-import { readFileSync } from "node:fs";
 import { messageOf } from "../../../config/messageOf";
 import { type ExportedState, parseState } from "../../../config/pulumi/state";
-import { decodeText } from "../../../config/yamlText";
 import type { StackContext } from "../../stack/context";
 import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
 import { creationOf } from "../../stack/state/generation";
+import { readText } from "../../stack/texts";
 import { readArchive } from "./archive";
 import { comparePositions, type Descent, digestOf, positionOf } from "./descent";
 import type { Destination } from "./destinations";
@@ -39,7 +38,7 @@ async function descentIn(
   { store }: Destination,
   { path }: StoredBackup,
 ): Promise<Descent> {
-  const identities = await readIdentities(decodeText(readFileSync(identityFile(directory))));
+  const identities = await readIdentities(readText(identityFile(directory)));
   const archive = readArchive(await decrypt(await store.download(path), identities));
   const state = parseState(archive.state);
   return { ...positionOf(state), parent: 0, digest: digestOf(state, archive) };

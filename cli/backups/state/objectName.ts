@@ -35,19 +35,15 @@ export function readDescentPath(path: string): readonly [prefix: string, Descent
   return [prefix, { ...position, parent: Number(parent), digest }];
 }
 
-const pattern =
-  /^([^/]+)\/([^/]+)\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-([0-9a-f]{64})\.age(\.unverified)?$/;
+const pattern = /^([^/]+)\/([^/]+)\/(\d{8}T\d{6}\.\d{3}Z)-([0-9a-f]{64})\.age(\.unverified)?$/;
 
 /** Parses a path below the remote. @returns undefined if it is not the path of a backup */
 export function readObjectPath(
   path: string,
 ): (BackupName & { readonly isVerified: boolean }) | undefined {
-  const [, project, stack, year, month, day, hour, minute, second, checksum, suffix] =
-    pattern.exec(path) ?? [];
+  const [, project, stack, compact = "", checksum, suffix] = pattern.exec(path) ?? [];
   if (project === undefined || stack === undefined || checksum === undefined) return undefined;
-  const time = new Date(
-    `${year ?? ""}-${month ?? ""}-${day ?? ""}T${hour ?? ""}:${minute ?? ""}:${second ?? ""}Z`,
-  );
+  const time = new Date(compact.replace(/^(.{4})(..)(..T..)(..)/, "$1-$2-$3:$4:"));
   if (Number.isNaN(time.getTime())) return undefined;
   return { project, stack, time, checksum, isVerified: suffix === undefined };
 }

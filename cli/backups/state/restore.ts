@@ -88,10 +88,8 @@ export async function restoreState(
   context: StateTarget,
   request: StateRestoreRequest,
 ): Promise<readonly string[]> {
-  const [{ directory, stack, terminal }, { sources, replaces, withProject = false }] = [
-    context,
-    request,
-  ];
+  const { directory, stack, terminal } = context;
+  const { sources, replaces, withProject = false } = request;
   const log = terminal.print;
   // The reason of a failed import has several lines.
   const pulumi = context.pulumi.with({ explain: (error) => error });

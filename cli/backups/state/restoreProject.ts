@@ -9,6 +9,7 @@ import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { keysFolder } from "../../stack/passphrase";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
+import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { stackFiles } from "./backUp";
 import { projectContent } from "./projectContent";
@@ -93,9 +94,8 @@ export function replaceProject(
   const shared = [...removed, ...written].filter((name) => !ofStack.includes(name));
   const others = stackNames(directory).filter((name) => name !== stack);
   if (shared.length > 0 && others.length > 0) {
-    const names = shared.slice(0, 3).join(", ") + (shared.length > 3 ? ", …" : "");
     terminal.warn(
-      `${names}: changed for the stack ${others.join(" and ")} too. Fix: if this machine had newer files, copy them back from ${keysFolder}/replaced/`,
+      `${firstNames(shared)}: changed for the stack ${others.join(" and ")} too. Fix: if this machine had newer files, copy them back from ${keysFolder}/replaced/`,
     );
   }
   return written;

@@ -1,11 +1,13 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { staysInside } from "../../../config/projectFile";
-import { decodeText, parseYaml } from "../../../config/yamlText";
+import { parseYaml } from "../../../config/yamlText";
+import { replaceFile } from "../../base/files/newFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
+import { readText } from "../../stack/texts";
 import type { Archive } from "./archive";
 
 /** Keys of a stack file that determine how its secrets are encrypted. */
@@ -18,18 +20,11 @@ function topLevelValues(name: string, text: string, keys: readonly string[]): re
   return keys.map((key) => document.get(key));
 }
 
-/** An interrupted restore must not leave an incomplete file. */
-function writeComplete(file: string, text: string): void {
-  mkdirSync(path.dirname(file), { recursive: true });
-  writeFileSync(`${file}.part`, text);
-  renameSync(`${file}.part`, file);
-}
-
 /** The secrets provider of a stack, such as `awskms://alias/state`; undefined for a passphrase. */
 export function secretsProviderOf(directory: string, stack: string): string | undefined {
   const file = path.join(directory, stackFileOf(directory, stack));
   if (!existsSync(file)) return undefined;
-  const [provider] = topLevelValues(file, decodeText(readFileSync(file)), ["secretsprovider"]);
+  const [provider] = topLevelValues(file, readText(file), ["secretsprovider"]);
   return typeof provider === "string" ? provider : undefined;
 }
 
@@ -47,11 +42,11 @@ export function restoreStackFile(
   if (text === undefined) return;
   const file = path.join(directory, name);
   if (!existsSync(file)) {
-    writeComplete(file, text);
+    replaceFile(file, text);
     log(`${name}: restored`);
     return;
   }
-  const current = decodeText(readFileSync(file));
+  const current = readText(file);
   if (current === text) return;
   const encryptionOf = (one: string): unknown => topLevelValues(name, one, encryptionKeys);
   if (!isDeepStrictEqual(encryptionOf(current), encryptionOf(text))) {
@@ -71,7 +66,7 @@ export function restoreFilesBeside(
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(directory, name);
     if (/^Pulumi\.(.+\.)?ya?ml$/.test(name) || !staysInside(name) || existsSync(file)) continue;
-    writeComplete(file, text);
+    replaceFile(file, text);
     log(`${name}: restored`);
   }
 }

@@ -1,18 +1,17 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory, projectDirectory } from "../../../config/root";
-import { decodeText, parseYaml } from "../../../config/yamlText";
+import { parseYaml } from "../../../config/yamlText";
 import { ensureIdentity } from "../../backups/keys";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
 import { createFile, isTaken } from "../../base/files/newFile";
 import { projectFiles } from "../../stack/project/templates";
-
-const textOf = (file: string): string => decodeText(readFileSync(file));
+import { readText } from "../../stack/texts";
 
 /** YAML includes JSON, so this reads `package.json` too. */
 const valueIn = (file: string, key: string): unknown =>
-  existsSync(file) ? parseYaml(textOf(file)).document.get(key) : undefined;
+  existsSync(file) ? parseYaml(readText(file)).document.get(key) : undefined;
 
 /** The folder in which npm has installed the package, or the project around the working directory. */
 export function findProject(typedIn: string): string {
@@ -46,7 +45,7 @@ export interface Written {
 
 function todoFor(directory: string, name: string, wanted: string): readonly string[] {
   const file = path.join(directory, name);
-  const text = existsSync(file) ? textOf(file).replaceAll("\r\n", "\n") : "";
+  const text = existsSync(file) ? readText(file).replaceAll("\r\n", "\n") : "";
   if (name === ".gitignore") {
     const present = text.split("\n").map((line) => line.trim());
     const lacking = wanted
@@ -76,7 +75,7 @@ export function writeProjectFiles(directory: string): Written {
 /** Generates the age identity, unless the backups have a recipient, and writes `backup.yaml`, unless it exists. */
 export async function writeBackupSettings(directory: string): Promise<void> {
   const file = path.join(directory, "backup.yaml");
-  if (existsSync(file) && /^[^#\n]*age1/m.test(textOf(file))) return;
+  if (existsSync(file) && /^[^#\n]*age1/m.test(readText(file))) return;
   const recipient = await ensureIdentity(directory);
   const remote = `remote: ${JSON.stringify(localRemote(directory))}`;
   const lines = [

@@ -9,6 +9,7 @@ import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";
 import { extended } from "../../stack/context";
+import { firstNames } from "../../stack/texts";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
 import { hasMachineSecrets } from "../recovery/machineSecrets";
@@ -64,9 +65,9 @@ async function requireSameInputs(
     ...(isSameState ? [] : ["the state"]),
   ];
   if (changed.length === 0) return;
-  const names = changed.slice(0, 3).join(", ") + (changed.length > 3 ? ", …" : "");
+
   throw new Error(
-    `${names}: changed during this run. Nothing was deployed. Fix: run the command again`,
+    `${firstNames(changed)}: changed during this run. Nothing was deployed. Fix: run the command again`,
   );
 }
 

@@ -7,6 +7,7 @@ import { pendingOperations, type StateResource } from "../../../config/pulumi/st
 import { resourceType } from "../../../config/resourceTypes";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import { isRepeated, refreshArguments, withRepeatedUpdates } from "../../stack/state/stateEdits";
+import { firstNames } from "../../stack/texts";
 import { additionWarnings } from "./additions";
 import type { UpContext } from "./context";
 import { describeResource, resourcesIn, type Unrecorded } from "./unrecorded";
@@ -76,8 +77,7 @@ export async function refreshObjects(
   refuseLostVersions(context, deleted);
   const names = [...changed, ...deleted].map(describeResource);
   if (names.length > 0) {
-    const shown = names.slice(0, 3).join(", ") + (names.length > 3 ? ", …" : "");
-    progress.say(`${shown}: the state lacks the last change, as after a cancelled run`);
+    progress.say(`${firstNames(names)}: the state lacks the last change, as after a cancelled run`);
   }
   try {
     if (read.length > 0)
