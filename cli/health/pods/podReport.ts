@@ -24,12 +24,16 @@ export interface PodProblem {
 export const reasonOf = (state: Json | undefined): string =>
   [textAt(state, "reason"), textAt(state, "message")].filter(Boolean).join(": ");
 
+/** Whether the reason for which a container waits names no fault of its own. */
+export const isOrdinaryWait = (reason: string): boolean =>
+  ["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(reason);
+
 function containerProblem(status: Json): Omit<PodProblem, "pod"> | undefined {
   const container = textAt(status, "name");
   const [waiting, ended] = ["waiting", "terminated"].map((key) => valueAt(status, "state", key));
   const reason = textAt(waiting, "reason");
   if (valueAt(status, "ready") === true) return undefined;
-  if (!["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(reason)) {
+  if (!isOrdinaryWait(reason)) {
     const kind = reason.replace("ImagePullBackOff", "ErrImagePull");
     return { kind, text: `container ${container}: ${reasonOf(waiting)}` };
   }

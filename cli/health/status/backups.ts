@@ -2,7 +2,6 @@ import { ownerLabel } from "../../../config/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { tenantLabel } from "../../../config/tenantLabel";
 import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { platformJobs } from "../../backups/jobs";
@@ -30,7 +29,6 @@ import {
   type ServiceStatus,
   worstOf,
 } from "./report";
-import type { Snapshot } from "./snapshot";
 
 /* The last backups, as the objects of the snapshot record them. It reads no bucket. */
 
@@ -50,11 +48,6 @@ const platformOwners: ReadonlyMap<string, string> = new Map(
 );
 
 const latest = (times: readonly string[]): string => times.toSorted().at(-1) ?? "";
-
-const isOfTenant = (cluster: Snapshot, namespace: string): boolean =>
-  cluster.lists.namespaces.some(
-    (one) => nameOf(one) === namespace && labelOf(one, tenantLabel) !== "",
-  );
 
 const limits = new Map<string, number>();
 
@@ -76,7 +69,7 @@ function subjectOf(
   if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
     return { owner: namespace, kind: maintenanceName };
   const owner = labelOf(cronJob, ownerLabel);
-  if (owner === "" || isOfTenant(cluster, namespace)) return undefined;
+  if (owner === "" || cluster.isOfTenant(namespace)) return undefined;
   return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
 }
 
@@ -110,14 +103,8 @@ function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
       const isOld =
         time !== undefined && cluster.secondsSince(time) > limitSeconds(cron, cluster.time);
       const state = error === undefined ? (isOld ? "overdue" : "ok") : "failed";
-      return {
-        owner,
-        kind,
-        name,
-        key: claimKey({ owner, kind, name }),
-        state,
-        ...(time && { time }),
-      };
+      const claim = { owner, kind, name };
+      return { ...claim, key: claimKey(claim), state, ...(time && { time }) };
     });
 }
 
@@ -168,7 +155,7 @@ function byRow(
   const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
   const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
   return groupBy(all, ({ owner, state, progress }) => {
-    if (rows.has(owner) || isOfTenant(cluster, owner)) return owner;
+    if (rows.has(owner) || cluster.isOfTenant(owner)) return owner;
     if (owner === "etcd") return "kubernetes";
     if (owner === "objects") return backupNamespace;
     const part = parts.find(({ namespaces }) => namespaces.includes(owner));

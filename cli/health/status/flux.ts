@@ -15,10 +15,7 @@ const kinds = [
 ] as const;
 
 /** The objects of Flux that have failed, or wait for another one. A suspended object keeps an old status. */
-export const judgeFlux = (
-  cluster: Snapshot,
-  isOfTenant: (namespace: string) => boolean,
-): readonly FluxStatus[] =>
+export const judgeFlux = (cluster: Snapshot): readonly FluxStatus[] =>
   kinds.flatMap(([list, kind, failure]) =>
     cluster.lists[list].flatMap((object): readonly FluxStatus[] => {
       const ready = conditionOf(object, "Ready");
@@ -35,7 +32,7 @@ export const judgeFlux = (
         namespace,
         next: `kubectl -n ${namespace} describe ${kind.toLowerCase()}.${group} ${nameOf(object)}`,
       };
-      const source = isOfTenant(namespace) ? "tenant" : "cluster";
+      const source = cluster.isOfTenant(namespace) ? "tenant" : "cluster";
       const name = `${kind} ${qualifiedName(object)}`;
       return [{ name, source, state: problem.state, problems: [problem] }];
     }),

@@ -46,6 +46,9 @@ function recordStep(context: StatusContext, name: string): string {
   return `create the record ${name}. ${type} ${values.join(", ")}`;
 }
 
+const lacksRecord =
+  /no such host|NXDOMAIN|not yet propagated|find the SOA record|determine authoritative/i;
+
 const hasExpired = ({ cluster }: StatusContext, certificate: Json): boolean =>
   textAt(certificate, "status", "notAfter") !== "" &&
   cluster.secondsSince(textAt(certificate, "status", "notAfter")) > 0;
@@ -73,11 +76,7 @@ function certificateProblems(
       const cause = `the certificate of ${name} has expired`;
       return [{ kind: "certificate", state: "down", cause, detail, next }];
     }
-    if (
-      /no such host|NXDOMAIN|not yet propagated|find the SOA record|determine authoritative/i.test(
-        detail,
-      )
-    ) {
+    if (lacksRecord.test(detail)) {
       const cause = "its DNS record is pending, and the certificate waits for it";
       return [{ kind: "dns", state: "pending", cause, next: recordStep(context, name) }];
     }

@@ -1,8 +1,6 @@
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
-import { tenantLabel } from "../../../config/tenantLabel";
 import { groupBy } from "../../base/groupBy";
-import { labelOf, nameOf } from "../../stack/cluster/objects";
 import { judgeEntry, judgeNamespace } from "./applications";
 import type { StatusContext } from "./context";
 import { judgeFlux } from "./flux";
@@ -15,14 +13,12 @@ import { workloadsOf } from "./workloads";
 /** Compares the stack file with the objects of a cluster. The texts of the result are not yet safe to print. */
 export function judge(context: StatusContext): Report {
   const { settings, cluster } = context;
-  const { namespaces } = cluster.lists;
-  const ofTenants = new Set(namespaces.filter((one) => labelOf(one, tenantLabel)).map(nameOf));
-  const isOfTenant = (namespace: string): boolean => ofTenants.has(namespace);
+  const { isOfTenant } = cluster;
   const workloads = workloadsOf(cluster);
   const entries = resolvedAppsOf(settings);
   const stated = new Set(entries.map(({ app }) => app.name));
   const rest = new Set([...workloads].flatMap(([name, own]) => (stated.has(name) ? [] : own)));
-  const platform = judgePlatform(context, rest, isOfTenant);
+  const platform = judgePlatform(context, rest);
 
   const others = groupBy([...rest], ({ namespace }) => namespace);
   const reserved = new Set([...stated, ...coreNamespaces, ...namespaceOwners(settings).keys()]);
@@ -46,7 +42,7 @@ export function judge(context: StatusContext): Report {
       ...entries.map((entry) => judgeEntry(context, entry, workloads.get(entry.app.name) ?? [])),
       ...withoutEntry,
     ],
-    flux: judgeFlux(cluster, isOfTenant),
+    flux: judgeFlux(cluster),
     disks: cluster.disks,
     notes: notesOf(context).filter(({ name }) => !isOfTenant(name)),
     unread: Object.entries(cluster.unread).map(([list, reason]) => `${list}: ${reason}`),

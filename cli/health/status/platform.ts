@@ -67,12 +67,10 @@ function versionOfPart({ name }: Part, image: string): string {
  * Judges the parts that have pods or a problem.
  *
  * @param rest the workloads of all namespaces without an entry. It takes out those of the platform
- * @param isOfTenant whether a namespace is a tenant's
  */
 export function judgePlatform(
   context: StatusContext,
   rest: Set<Workload>,
-  isOfTenant: (namespace: string) => boolean,
 ): readonly ServiceStatus[] {
   const parts = platformParts(context.settings);
   const matched = parts.map(({ expected }) => match(expected, rest));
@@ -80,7 +78,7 @@ export function judgePlatform(
     const { name, namespaces, expected, hostnames } = part;
     const found = matched[index];
     const others = [...rest].filter(
-      ({ namespace }) => namespaces.includes(namespace) && !isOfTenant(namespace),
+      ({ namespace }) => namespaces.includes(namespace) && !context.cluster.isOfTenant(namespace),
     );
     for (const one of others) rest.delete(one);
     const workloads = [...expected.flatMap((one) => found?.get(one) ?? []), ...others];

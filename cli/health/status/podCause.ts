@@ -19,7 +19,7 @@ import {
   nodeNameOf,
   uidOf,
 } from "../../stack/cluster/objects";
-import { hasUnknownSecrets } from "../pods/podReport";
+import { hasUnknownSecrets, isOrdinaryWait } from "../pods/podReport";
 import { entryOr, lastWarning, recreate, type StatusContext, timeOf, up } from "./context";
 import { shareOf } from "./disks";
 import { imageCause } from "./imageCause";
@@ -57,10 +57,22 @@ const containersIn = (pod: Json): readonly Container[] =>
     spec: containersOf(valueAt(pod, "spec")).find(({ name }) => name === status["name"]),
   }));
 
+/** How long a container has been running; undefined if it does not run. */
+function runningSeconds(
+  { cluster }: StatusContext,
+  { pod, status }: Container,
+): number | undefined {
+  const startedAt = textAt(status, "state", "running", "startedAt");
+  return startedAt === "" ? undefined : cluster.secondsSince(startedAt, nodeNameOf(pod));
+}
+
 const isMain = ({ appName }: StatusContext, { name }: Container): boolean => name === appName;
 
 const subjectOf = (context: StatusContext, container: Container): string =>
   isMain(context, container) ? "it" : `container ${container.name}`;
+
+const correctOr = (context: StatusContext, other: string): string =>
+  context.entry ? `correct ${entryOr(context, "")}` : other;
 
 export const startingCause = (cause: string, detail?: string): Cause => ({
   kind: "starting",
@@ -120,11 +132,10 @@ function secretCause(context: StatusContext, pod: Json, message: string): Cause 
 
 function waitingCause(context: StatusContext, container: Container): Cause | undefined {
   const { pod, status, spec } = container;
-  const { reason = "", message } = objectAt(status, "state", "waiting");
-  const detail = textAt(message);
-  if (["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(textAt(reason)))
-    return undefined;
-  if (textAt(reason).includes("Image"))
+  const waiting = objectAt(status, "state", "waiting");
+  const [reason, detail] = [textAt(waiting, "reason"), textAt(waiting, "message")];
+  if (isOrdinaryWait(reason)) return undefined;
+  if (reason.includes("Image"))
     return imageCause(context, textAt(spec, "image"), detail, nodeNameOf(pod));
   if (detail.includes("runAsNonRoot")) {
     const fault = detail.includes("non-numeric")
@@ -139,9 +150,7 @@ function waitingCause(context: StatusContext, container: Container): Cause | und
     };
   }
   const cause = `${subjectOf(context, container)} cannot be started`;
-  const next = context.entry
-    ? `correct hybrid:${context.entry.path}, then ${up(context)}`
-    : describePod(pod);
+  const next = correctOr(context, describePod(pod));
   return secretCause(context, pod, detail) ?? { kind: "refused", cause, detail, next };
 }
 
@@ -219,9 +228,7 @@ function endCause(context: StatusContext, container: Container): Cause | undefin
   const subject = subjectOf(context, container);
   const log = logOf(context, container, ended === undefined);
   if (reason === "StartError") {
-    const next = context.entry
-      ? `correct hybrid:${context.entry.path}, then ${up(context)}`
-      : log.next;
+    const next = correctOr(context, log.next);
     const detail = textAt(end, "message");
     return { kind: "crash", cause: `${subject} cannot run its command`, detail, next };
   }
@@ -246,8 +253,8 @@ function endCause(context: StatusContext, container: Container): Cause | undefin
 function runningCause(context: StatusContext, container: Container): Cause | undefined {
   const { cluster, entry, settings } = context;
   const { pod, status, spec } = container;
-  const startedAt = textAt(status, "state", "running", "startedAt");
-  if (startedAt === "") return undefined;
+  const age = runningSeconds(context, container);
+  if (age === undefined) return undefined;
   if (namespaceOf(pod) === vaultNamespace && settings.vault.unseal.by === "shamir") {
     const next = "unseal it: docs/runbooks/vault.md#vault-is-sealed";
     return { kind: "secret", cause: "Vault is not ready, and is probably sealed", next };
@@ -264,7 +271,7 @@ function runningCause(context: StatusContext, container: Container): Cause | und
     isStep ? stepSeconds : 0,
     numberAt(probe, "failureThreshold") * numberAt(probe, "periodSeconds"),
   );
-  const age = cluster.secondsSince(startedAt, nodeNameOf(pod));
+
   if (age < allowedSeconds) {
     const cause = `${subject} runs, and ${isStep ? "has not finished" : "is not ready"} yet`;
     return { ...startingCause(cause, log.log && probed), next: `wait, or: ${log.next}` };
@@ -275,21 +282,14 @@ function runningCause(context: StatusContext, container: Container): Cause | und
       cause: `${subject} has started ${ageText(age)}, and does not finish`,
       ...log,
     };
-  return probeCause(
-    context,
-    container,
-    `${subject} runs, but fails its health check`,
-    probed,
-    false,
-  );
+  const cause = `${subject} runs, but fails its health check`;
+  return probeCause(context, container, cause, probed, false);
 }
 
 function containerCause(context: StatusContext, container: Container): Cause | undefined {
   const { pod, status } = container;
   if (valueAt(status, "ready") === true) return undefined;
-  const startedAt = textAt(status, "state", "running", "startedAt");
-  const isLongAgo =
-    startedAt !== "" && context.cluster.secondsSince(startedAt, nodeNameOf(pod)) > recentSeconds;
+  const isLongAgo = (runningSeconds(context, container) ?? 0) > recentSeconds;
   const cause =
     waitingCause(context, container) ??
     (isLongAgo ? undefined : endCause(context, container)) ??
@@ -326,10 +326,7 @@ function preparationCause(context: StatusContext, pod: Json): Cause {
 export function recentRestart(context: StatusContext, pod: Json): Cause | undefined {
   return containersIn(pod).flatMap((container) => {
     const { status } = container;
-    const age = context.cluster.secondsSince(
-      textAt(status, "state", "running", "startedAt"),
-      nodeNameOf(pod),
-    );
+    const age = runningSeconds(context, container) ?? Infinity;
     const isOutOfMemory = textAt(status, "lastState", "terminated", "reason") === "OOMKilled";
     const isRecent = isOutOfMemory
       ? age < recentSeconds
@@ -345,11 +342,10 @@ export const lastFault = (
 ): (Cause & { readonly seconds: number }) | undefined =>
   containersIn(pod)
     .flatMap((container) => {
-      const since = textAt(container.status, "state", "running", "startedAt");
-      const cause = since === "" ? undefined : endCause(context, container);
-      return cause
-        ? { ...cause, seconds: context.cluster.secondsSince(since, nodeNameOf(pod)) }
-        : [];
+      const seconds = runningSeconds(context, container);
+      if (seconds === undefined) return [];
+      const cause = endCause(context, container);
+      return cause ? { ...cause, seconds } : [];
     })
     .toSorted((one, other) => one.seconds - other.seconds)[0];
 

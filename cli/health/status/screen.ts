@@ -58,7 +58,7 @@ function runningSection({ platform, applications }: Report): readonly string[] {
       progress ? [[row, `${kind} ${name}`.trim(), progressText(progress)]] : [],
     ),
   );
-  return rows.length === 0 ? [] : ["", "Running backups", table(rows)];
+  return titledTable("\nRunning backups", rows);
 }
 
 const problemText = ({ cause, detail, lastLines = [] }: Problem): string =>
@@ -94,14 +94,10 @@ function diskSection({ disks, nodes }: Report): readonly string[] {
   const unknown = nodes.filter(
     ({ name }) => !disks.some((one) => !one.namespace && one.name === name),
   );
-  return [
-    "",
-    "Disks",
-    table([
-      ...unknown.map(({ name }) => [name, "", "unknown"]),
-      ...withPartitions(disks).map(diskRow),
-    ]),
-  ];
+  return titledTable("\nDisks", [
+    ...unknown.map(({ name }) => [name, "", "unknown"]),
+    ...withPartitions(disks).map(diskRow),
+  ]);
 }
 
 const noteSection = ({ notes }: Report): readonly string[] => [

@@ -3,10 +3,17 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { tenantLabel } from "../../../config/tenantLabel";
 import { namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
-import { databasesPath, findNamed, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import {
+  databasesPath,
+  findNamed,
+  labelOf,
+  nameOf,
+  namespaceOf,
+} from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { type DiskUse, readDisks } from "./disks";
 
@@ -88,11 +95,13 @@ export class Snapshot {
     return this.#byNamespace(list).get(namespace) ?? [];
   }
 
+  public readonly isOfTenant = (namespace: string): boolean =>
+    labelOf(findNamed(this.lists.namespaces, namespace), tenantLabel) !== "";
+
   /** The seconds by which the clock of a ready node is ahead of this machine. 0 for a small difference. */
   public skewOf(name: string): number {
-    const [node, lease] = [this.lists.nodes, this.lists.heartbeats].map((list) =>
-      findNamed(list, name),
-    );
+    const node = findNamed(this.lists.nodes, name);
+    const lease = findNamed(this.lists.heartbeats, name);
     const skew = (Date.parse(textAt(lease, "spec", "renewTime")) - this.time) / 1_000;
     return isReady(node) && Math.abs(skew) > toleratedSkewSeconds ? skew : 0;
   }

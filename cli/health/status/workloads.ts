@@ -1,5 +1,6 @@
 import { containersOf } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
+import { databaseLabel } from "../../../config/backups/claims";
 import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
 import { sum } from "../../../config/planning/sum";
 import {
@@ -43,14 +44,7 @@ export function workloadsIn(cluster: Snapshot, namespace: string): readonly Work
     object: Json,
     wanted: number,
     own: readonly Json[],
-  ) => ({
-    kind,
-    name: nameOf(object),
-    namespace,
-    object,
-    wanted,
-    pods: own,
-  });
+  ) => ({ kind, name: nameOf(object), namespace, object, wanted, pods: own });
   const replicated = (kind: Workload["kind"], object: Json): Workload =>
     workload(kind, object, numberAt(object, "spec", "replicas"), selected(object));
   return [
@@ -71,8 +65,7 @@ export function workloadsIn(cluster: Snapshot, namespace: string): readonly Work
       .filter((pod) => textAt(controllerOf(pod), "kind") === "Node" && !isLost(pod))
       .map((pod) => workload("Pod", pod, 1, [pod])),
     ...cluster.in(namespace, "databases").map((one) => {
-      const selector = { matchLabels: { "cnpg.io/cluster": nameOf(one) } };
-      const own = pods.filter((pod) => selects(selector, pod));
+      const own = pods.filter((pod) => labelOf(pod, databaseLabel) === nameOf(one));
       return workload("Cluster", one, numberAt(one, "spec", "instances"), own);
     }),
   ];
@@ -119,7 +112,7 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   const ofJob = cluster
     .in(namespace, "pods")
     .filter((pod) => kind === "Cluster" && isOfJob(pod) && isActive(pod))
-    .find((pod) => labelOf(pod, "cnpg.io/cluster") === name);
+    .find((pod) => labelOf(pod, databaseLabel) === name);
   const ofItsJob = ofJob && podCause(context, ofJob);
   if (ofItsJob && ofItsJob.kind !== "starting") return ofItsJob;
   // The timestamp is the end of its grace period.
