@@ -1,10 +1,11 @@
 import { allRepositories } from "../../../components/backup/scripts";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, textAt } from "../../../config/json";
-import { maximumAgeHours } from "../../backups/age";
 import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
+import { createdAt } from "../../stack/cluster/objects";
 import { type Finding, ok, problem } from "../checks/check";
+import { hoursSince, limitOf } from "./otherBackups";
 
 const subject = "verification";
 const kubectl = `kubectl -n ${backupNamespace}`;
@@ -39,11 +40,10 @@ export async function checkMaintenance(
   });
   if (run?.isComplete === false)
     return [...findings, problem(subject, "the last run failed", logs)];
-  const since = run?.time ?? textAt(cronJob, "metadata", "creationTimestamp");
-  const ageHours = (now.getTime() - Date.parse(since)) / 3_600_000;
+  const ageHours = hoursSince(run?.time ?? createdAt(cronJob), now);
   const seen =
     run === undefined ? "no run yet" : `the last run is ${ageHours.toFixed(1)} hours old`;
-  if (ageHours > (maximumAgeHours(textAt(cronJob, "spec", "schedule"), now) ?? 0)) {
+  if (ageHours > limitOf(cronJob, now)) {
     const fix = `${kubectl} create job --from=cronjob/${maintenanceName} ${maintenanceName}-${now.getTime()}`;
     return [...findings, problem(subject, seen, fix)];
   }

@@ -10,6 +10,7 @@ const dayMilliseconds = 24 * 3_600_000;
 const minimumClientDays = 90;
 /** Leaves one year to plan the rotation of an authority. */
 const minimumAuthorityDays = 365;
+const rotation = "rotate the authority: docs/runbooks/rotate-secrets.md";
 
 const textAt = (file: unknown, ...keys: readonly (string | number)[]): string =>
   textOrEmpty(valueAtPath(file, keys));
@@ -31,61 +32,40 @@ const readers: Readonly<Record<string, (file: unknown) => Certificates>> = {
   }),
 };
 
-interface Limit {
-  readonly now: Date;
-  readonly minimumDays: number;
-  readonly fix: string;
-}
-
-function checkExpiry(
-  subject: string,
-  certificate: string,
-  { now, minimumDays, fix }: Limit,
-): Finding {
-  const end = new Date(new X509Certificate(Buffer.from(certificate, "base64")).validTo);
-  const days = Math.floor((end.getTime() - now.getTime()) / dayMilliseconds);
-  const date = end.toISOString().slice(0, 10);
-  if (days < 0) return problem(subject, `expired on ${date}`, fix);
-  const seen = `valid until ${date}, ${days} days`;
-  return days >= minimumDays ? ok(subject, seen) : problem(subject, seen, fix);
-}
+const expiryCheck =
+  (now: Date, minimumDays: number) =>
+  (subject: string, certificate: string, fix: string): Finding => {
+    const end = new Date(new X509Certificate(Buffer.from(certificate, "base64")).validTo);
+    const days = Math.floor((end.getTime() - now.getTime()) / dayMilliseconds);
+    const date = end.toISOString().slice(0, 10);
+    if (days < 0) return problem(subject, `expired on ${date}`, fix);
+    const seen = `valid until ${date}, ${days} days`;
+    return days >= minimumDays ? ok(subject, seen) : problem(subject, seen, fix);
+  };
 
 async function run({ directory, state, now, stack }: CheckContext): Promise<readonly Finding[]> {
   const stackOutputs = await state.outputs();
+  const checkClient = expiryCheck(now, minimumClientDays);
+  const checkAuthority = expiryCheck(now, minimumAuthorityDays);
   return Object.entries(readers).flatMap(([name, read]) => {
     const text = stackOutputs[name];
     if (typeof text !== "string") return [ok(name, "not deployed yet")];
     const { client, authority } = read(parse(text));
-    const limit = { now, minimumDays: minimumClientDays };
+
     const file = path.join(directory, name);
     const saved = existsSync(file)
       ? read(parseDocument(readFileSync(file, "utf8")).toJS())
       : undefined;
     return [
-      checkExpiry(`${name} of the stack`, client, {
-        ...limit,
-        fix: `hybrid up --stack ${stack}`,
-      }),
+      checkClient(`${name} of the stack`, client, `hybrid up --stack ${stack}`),
       // The saved file can be invalid, belong to another cluster, or have a token instead.
       ...(saved?.authority === authority && saved.client !== ""
-        ? [
-            checkExpiry(`file ${name}`, saved.client, {
-              ...limit,
-              fix: `hybrid credentials --stack ${stack}`,
-            }),
-          ]
+        ? [checkClient(`file ${name}`, saved.client, `hybrid credentials --stack ${stack}`)]
         : []),
-      checkExpiry(`authority of ${name}`, authority, {
-        now,
-        minimumDays: minimumAuthorityDays,
-        fix: "rotate the authority: docs/runbooks/rotate-secrets.md",
-      }),
+      checkAuthority(`authority of ${name}`, authority, rotation),
     ];
   });
 }
 
 /** Checks that client certificates and their authorities do not expire soon. */
-export const certificates: Check = {
-  name: "certificates",
-  run,
-};
+export const certificates: Check = { name: "certificates", run };

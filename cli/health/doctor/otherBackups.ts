@@ -14,10 +14,10 @@ import { claimKey, runningBackups } from "../runningBackups";
 
 /* The backups that only `hybrid:backup` takes: buckets, and the claims that no application declares. */
 
-const hoursSince = (time: string, now: Date): number =>
+export const hoursSince = (time: string, now: Date): number =>
   (now.getTime() - Date.parse(time)) / 3_600_000;
 
-const limitOf = (cronJob: Json, now: Date): number =>
+export const limitOf = (cronJob: Json, now: Date): number =>
   maximumAgeHours(textAt(cronJob, "spec", "schedule"), now) ?? 0;
 
 const ageText = (hours: number): string => `the newest backup is ${hours.toFixed(1)} hours old`;

@@ -6,6 +6,7 @@ import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { tcpError } from "../../base/tcp";
+import { decoded } from "../../stack/cluster/openAdministrator";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 const timeoutMilliseconds = 10_000;
@@ -40,9 +41,12 @@ const fixOf = (site: string, isOwn: boolean): string =>
 
 async function checkStage(subject: string, address: string, talosconfig: string): Promise<Finding> {
   const file = parse(talosconfig) as Json;
-  const pem = (key: string): string =>
-    Buffer.from(textAt(file, "contexts", textAt(file, "context"), key), "base64").toString();
-  const client = { authorityPem: pem("ca"), certificatePem: pem("crt"), privateKeyPem: pem("key") };
+  const own = (key: string): string => textAt(file, "contexts", textAt(file, "context"), key);
+  const client = decoded({
+    caCertificate: own("ca"),
+    clientCertificate: own("crt"),
+    clientKey: own("key"),
+  });
   const fix = `talosctl -n ${address} services, then docs/talos.md#a-node-reboots-every-70-minutes`;
   try {
     const stage = await machineStage(address, client);
@@ -63,26 +67,20 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
       apisOf(role).map(async (api) => {
         const subject = `${name} ${address}:${api.port}`;
         const error = await connectionError(address, api.port);
-        if (error === undefined && api.port === talosPort && typeof talosconfig === "string") {
-          return { ...(await checkStage(subject, address, talosconfig)), node: name };
+        if (error !== undefined) {
+          const fix = fixOf(
+            site,
+            isOwnMachine(context.settings.nodes.find((one) => one.name === name)),
+          );
+          return { ...problem(subject, `${api.name}: ${error}`, fix), node: name };
         }
-        return error === undefined
-          ? ok(subject, `${api.name} accepts connections`)
-          : {
-              ...problem(
-                subject,
-                `${api.name}: ${error}`,
-                fixOf(site, isOwnMachine(context.settings.nodes.find((one) => one.name === name))),
-              ),
-              node: name,
-            };
+        return api.port === talosPort && typeof talosconfig === "string"
+          ? { ...(await checkStage(subject, address, talosconfig)), node: name }
+          : ok(subject, `${api.name} accepts connections`);
       }),
     ),
   );
 }
 
 /** Checks that the Talos and Kubernetes APIs of all nodes accept connections, and that Talos has finished its boot. */
-export const reachability: Check = {
-  name: "nodes",
-  run,
-};
+export const reachability: Check = { name: "nodes", run };

@@ -47,10 +47,8 @@ async function roomGiB(
     const taken = Math.min(datastore.used, sum(disks.map(({ size }) => size)));
     rooms.set(datastore.shared ? "" : host, [datastore.avail / gib, taken / gib]);
   }
-  return [
-    sum([...rooms.values()].map(([free]) => free)),
-    sum([...rooms.values()].map(([, taken]) => taken)),
-  ];
+  const all = [...rooms.values()];
+  return [sum(all.map(([free]) => free)), sum(all.map(([, taken]) => taken))];
 }
 
 async function datastoreFindings(context: CheckContext): Promise<readonly Finding[]> {

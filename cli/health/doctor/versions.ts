@@ -47,6 +47,13 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
   const { kubernetesVersion, etcd } = settings.cluster;
   const onPath = pathCommand(projectDirectory());
   const installTools = `hybrid tools && ${onPath}`;
+  const fromVersion = (name: string, minimum: string, ...args: readonly string[]): Tool => ({
+    name,
+    args,
+    required: `${minimum} or newer`,
+    isSupported: atLeast,
+    fix: installTools,
+  });
   const manifest = tryReadJson(path.join(packageDirectory, "package.json"));
   return [
     {
@@ -56,13 +63,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       isSupported: supportedNode.includes,
       fix: `install the newest Node.js 24, or: ${onPath}`,
     },
-    {
-      name: "pulumi",
-      args: ["version"],
-      required: `${textAt(manifest, "devDependencies", "@pulumi/pulumi")} or newer`,
-      isSupported: atLeast,
-      fix: installTools,
-    },
+    fromVersion("pulumi", textAt(manifest, "devDependencies", "@pulumi/pulumi"), "version"),
     {
       name: "talosctl",
       args: ["version", "--client"],
@@ -81,20 +82,8 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       isSupported: adjacentMinor,
       fix: installTools,
     },
-    {
-      name: "helm",
-      args: ["version", "--short"],
-      required: "3.14 or newer",
-      isSupported: atLeast,
-      fix: installTools,
-    },
-    {
-      name: "rclone",
-      args: ["version"],
-      required: "1.60 or newer",
-      isSupported: atLeast,
-      fix: installTools,
-    },
+    fromVersion("helm", "3.14", "version", "--short"),
+    fromVersion("rclone", "1.60", "version"),
     ...(etcd.snapshots === undefined ? [] : [age]),
   ];
 }

@@ -18,18 +18,11 @@ export async function persistentVolumes(context: CheckContext): Promise<readonly
   }
 }
 
-const loadDisks: Readonly<Record<keyof Disks, (context: CheckContext) => Promise<Disks>>> = {
-  hetzner: async (context) => ({
-    hetzner: await context.hetzner
-      .withToken(await requireSecret(context, "hcloudCsiToken"))
-      .volumes(),
-    proxmox: [],
-  }),
-  proxmox: async (context) => ({
-    hetzner: [],
-    proxmox: await context.proxmox.volumeDisks(),
-  }),
-};
+async function disksAt(context: CheckContext, vendor: keyof Disks): Promise<Disks> {
+  if (vendor === "proxmox") return { hetzner: [], proxmox: await context.proxmox.volumeDisks() };
+  const project = context.hetzner.withToken(await requireSecret(context, "hcloudCsiToken"));
+  return { hetzner: await project.volumes(), proxmox: [] };
+}
 
 async function checkVendor(
   context: CheckContext,
@@ -37,7 +30,7 @@ async function checkVendor(
   used: readonly VolumeSource[],
 ): Promise<readonly Finding[]> {
   try {
-    const orphaned = orphanedVolumes(await loadDisks[vendor](context), used);
+    const orphaned = orphanedVolumes(await disksAt(context, vendor), used);
     if (orphaned.length === 0) return [ok(vendor, "no orphaned disks")];
     return orphaned.map(({ subject, seen, removal }) =>
       problem(
