@@ -12,10 +12,15 @@ export interface VerifyContext extends Pick<StackContext, "settings" | "run" | "
   readonly probes: () => Promise<Probes>;
 }
 
+export type Lack = readonly [subject: string, reason: string];
+
+export const lackingPeers = ({ nodes }: Settings): Lack | undefined =>
+  nodes.length > 1 ? undefined : ["nodes", "the stack has one node"];
+
 export interface ClusterCheck {
   /** For the progress display. */
   readonly title: string;
   /** The reason if the stack does not have the subject. It is reported only for `--only`. */
-  readonly lacking?: (settings: Settings) => Finding | undefined;
+  readonly lacking?: (settings: Settings) => Lack | undefined;
   readonly run: (context: VerifyContext) => Promise<readonly Finding[]>;
 }

@@ -137,19 +137,8 @@ export class Sandbox {
     const connection = Duplex.from({ readable, writable }).on("close", () => {
       closed.abort();
     });
-    const args = [
-      "exec",
-      "--stdin",
-      "--namespace",
-      this.name,
-      pod,
-      "--",
-      "nc",
-      "-w",
-      "10",
-      host,
-      port,
-    ];
+    const netcat = ["nc", "-w", "10", host, port];
+    const args = ["exec", "--stdin", "--namespace", this.name, pod, "--", ...netcat];
     this.context.cluster
       .kubectl(args, {
         stdio: "pipe",

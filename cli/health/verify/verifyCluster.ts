@@ -23,24 +23,17 @@ export interface Verification {
 }
 
 async function runChecks(
-  sandbox: Sandbox,
-  { settings, progress, interruption, run: runProgram }: Verifier,
-  { talosconfig, only }: Verification,
+  context: VerifyContext,
+  progress: Verifier["progress"],
+  only: readonly string[],
 ): Promise<readonly CheckResult[]> {
-  const context: VerifyContext = {
-    settings,
-    sandbox,
-    talosconfig,
-    interruption,
-    run: runProgram,
-    probes: once(() => startProbes(sandbox, settings.nodes)),
-  };
+  const { settings, interruption } = context;
   const results: CheckResult[] = [];
   for (const check of checkNames.filter((name) => only.length === 0 || only.includes(name))) {
     const { title, run, lacking } = checks[check];
-    const lack = lacking?.(settings);
+    const [lack, omit] = [lacking?.(settings), `omit --only ${check}`];
     if (lack !== undefined) {
-      if (only.length > 0) results.push({ check, ...lack });
+      if (only.length > 0) results.push({ check, ...notChecked(...lack, omit) });
       continue;
     }
     const findings = await progress
@@ -50,10 +43,7 @@ async function runChecks(
       ]);
     interruption.throwIfAborted();
     if (findings.length === 0 && only.length > 0)
-      results.push({
-        check,
-        ...notChecked(check, "found nothing to test", `omit --only ${check}`),
-      });
+      results.push({ check, ...notChecked(check, "found nothing to test", omit) });
     results.push(...findings.map((finding) => ({ check, ...finding })));
   }
   return results;
@@ -89,8 +79,16 @@ export async function verifyCluster(
   verification: Verification,
 ): Promise<readonly CheckResult[]> {
   // An invalid stack file ends the command before it creates anything.
-  const { settings, cluster, progress, wait, run, interruption } = context;
-  const sandbox = new Sandbox({ cluster, wait, interruption }, verification.timeoutSeconds);
+  const { settings, cluster, progress, interruption } = context;
+  const sandbox = new Sandbox(context, verification.timeoutSeconds);
+  const checkContext: VerifyContext = {
+    settings,
+    sandbox,
+    interruption,
+    talosconfig: verification.talosconfig,
+    run: context.run,
+    probes: once(() => startProbes(sandbox, settings.nodes)),
+  };
   const remove = (): Promise<void> =>
     sandbox.remove().catch((error: unknown) => {
       progress.say(
@@ -103,9 +101,7 @@ export async function verifyCluster(
     progress.say(`verifying ${await cluster.server()} in the namespace ${sandbox.name}`);
     const results = await sandbox
       .open()
-      .then(() =>
-        runChecks(sandbox, { settings, cluster, progress, wait, run, interruption }, verification),
-      )
+      .then(() => runChecks(checkContext, progress, verification.only))
       .finally(remove);
     const left = await progress.phase("removing the namespace", () => leftovers(sandbox));
     return [...results, ...left.map((finding) => ({ check: "cleanup", ...finding }))];

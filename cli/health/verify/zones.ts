@@ -1,8 +1,8 @@
 import { parseZones } from "../../../config/planning/zones/parseZones";
 import type { Settings } from "../../../config/schema";
 import type { Finding } from "../checks/check";
-import type { VerifyContext } from "./check";
-import { type Diagnosis, notChecked, notJoined } from "./diagnosis";
+import type { Lack, VerifyContext } from "./check";
+import { type Diagnosis, notJoined } from "./diagnosis";
 import { nodeAddresses } from "./nodeAddresses";
 
 export interface NameServer {
@@ -34,12 +34,8 @@ export async function zonesOf({ sandbox, settings }: VerifyContext): Promise<Zon
   };
 }
 
-export const lackingZones =
-  (check: string) =>
-  ({ dns }: Settings): Finding | undefined =>
-    dns.zones.length > 0
-      ? undefined
-      : notChecked("zones", "the stack has no dns.zones", `omit --only ${check}`);
+export const lackingZones = ({ dns }: Settings): Lack | undefined =>
+  dns.zones.length > 0 ? undefined : ["zones", "the stack has no dns.zones"];
 
 /** For a name server that responds, but not with a zone. */
 export const notServed = (status: string): Diagnosis =>

@@ -131,7 +131,7 @@ async function resolverProblem(
 
 export const delegation: ClusterCheck = {
   title: "following the delegation of the zones",
-  lacking: lackingZones("delegation"),
+  lacking: lackingZones,
   run: async (context) => {
     const { zones, servers, absent } = await zonesOf(context);
     if (absent.length > 0) return absent;

@@ -6,7 +6,7 @@ import { topologyOf } from "../../../../config/planning/topology";
 import { type Finding, ok } from "../../checks/check";
 import { announcingNode } from "../announcingNode";
 import type { ClusterCheck, VerifyContext } from "../check";
-import { failed, notChecked, restartCilium } from "../diagnosis";
+import { codeOf, failed, notChecked, restartCilium } from "../diagnosis";
 import { type Probe, type Probes, withoutPods } from "../probes";
 import type { Sandbox } from "../sandbox";
 
@@ -35,8 +35,8 @@ const hostOf = (sandbox: Sandbox, { pod }: Probe): string => `${pod}.${sandbox.n
 /** From this machine: the reported faults of Envoy affect clients outside of the cluster. */
 const send = (sandbox: Sandbox, { address, backend }: Request): Promise<Answer> =>
   new Promise((resolve) => {
-    const fail = (error: NodeJS.ErrnoException): void => {
-      resolve({ text: error.name === "AbortError" ? "timeout" : (error.code ?? error.message) });
+    const fail = (error: Error): void => {
+      resolve({ text: error.name === "AbortError" ? "timeout" : codeOf(error) });
     };
     const headers = { host: hostOf(sandbox, backend) };
     const options = {
@@ -102,13 +102,8 @@ async function findingOf(
         : { cause: "the network between the nodes fails", fix: "hybrid verify --only network" },
     );
   }
-  const command = [
-    "wget",
-    "-qO-",
-    "--header",
-    `Host: ${hostOf(sandbox, backend)}`,
-    `http://${address}`,
-  ];
+  const header = `Host: ${hostOf(sandbox, backend)}`;
+  const command = ["wget", "-qO-", "--header", header, `http://${address}`];
   const [inside] = await sandbox.exec(entry.hostPod, [command], 1);
   if (inside?.output === backend.node.name) {
     return failed(subject, `${seen}; the node itself is served`, {
@@ -139,11 +134,8 @@ export const gateway: ClusterCheck = {
   run: async (context) => {
     const { sandbox, settings } = context;
     const name = `${gatewayNamespace}/${gatewayName}`;
-    if (
-      (await sandbox.get(
-        `/apis/${gatewayApi}/namespaces/${gatewayNamespace}/gateways/${gatewayName}`,
-      )) === undefined
-    ) {
+    const path = `/apis/${gatewayApi}/namespaces/${gatewayNamespace}/gateways/${gatewayName}`;
+    if ((await sandbox.get(path)) === undefined) {
       return [notChecked(name, "the cluster has no Gateway", "hybrid up")];
     }
     const { nodes, address } = topologyOf(settings).entry;

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { type Json, textAt } from "../../../../config/json";
 import type { Settings } from "../../../../config/schema";
 import { type Finding, ok } from "../../checks/check";
-import type { ClusterCheck, VerifyContext } from "../check";
+import { type ClusterCheck, lackingPeers, type VerifyContext } from "../check";
 import { failed, notChecked, notJoined } from "../diagnosis";
 import { inBatches } from "../inBatches";
 import { nodeAddresses } from "../nodeAddresses";
@@ -84,10 +84,7 @@ async function fromNode(
 
 export const kubeSpan: ClusterCheck = {
   title: "reading the peers of KubeSpan",
-  lacking: ({ nodes }) =>
-    nodes.length > 1
-      ? undefined
-      : notChecked("nodes", "the stack has one node", "omit --only kubespan"),
+  lacking: lackingPeers,
   run: async (context) => {
     const { sandbox, settings, talosconfig } = context;
     if (!existsSync(talosconfig))

@@ -9,7 +9,7 @@ import type { LoginSettings } from "../../../../features/login/schema";
 import { printable } from "../../../base/terminal/printable";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck, VerifyContext } from "../check";
-import { type Diagnosis, failed, notChecked, useProduction } from "../diagnosis";
+import { type Diagnosis, failed, useProduction } from "../diagnosis";
 import { inBatches } from "../inBatches";
 import { withoutPods } from "../probes";
 import { type ServedCertificate, type Visit, visit } from "../visit";
@@ -135,7 +135,7 @@ export const login: ClusterCheck = {
   lacking: (settings) =>
     loginsOf(settings).length > 0
       ? undefined
-      : notChecked("login", "the stack has no client of hybrid:login", "omit --only login"),
+      : ["login", "the stack has no client of hybrid:login"],
   run: async (context) => {
     const logins = loginsOf(context.settings);
     const [first] = logins;

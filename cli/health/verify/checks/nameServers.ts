@@ -78,7 +78,7 @@ async function ask(
 /** One zone shows the path. The check `delegation` asks each name server for each zone. */
 export const nameServers: ClusterCheck = {
   title: "querying the name servers from each node",
-  lacking: lackingZones("nameservers"),
+  lacking: lackingZones,
   run: async (context) => {
     const {
       zones: [zone = ""],

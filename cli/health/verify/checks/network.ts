@@ -1,8 +1,8 @@
 import { clusterMtu } from "../../../../config/planning/mtuChain";
 import type { Settings } from "../../../../config/schema";
 import { type Finding, ok } from "../../checks/check";
-import type { ClusterCheck, VerifyContext } from "../check";
-import { type Diagnosis, failed, notChecked, restartCilium } from "../diagnosis";
+import { type ClusterCheck, lackingPeers, type VerifyContext } from "../check";
+import { type Diagnosis, failed, restartCilium } from "../diagnosis";
 import { download, largeKiB, namesOf, onEachNode, ports, type Probe } from "../probes";
 
 /** Of IPv4 and ICMP. */
@@ -81,10 +81,7 @@ async function fromNode(
 
 export const network: ClusterCheck = {
   title: "sending packets between all nodes",
-  lacking: ({ nodes }) =>
-    nodes.length > 1
-      ? undefined
-      : notChecked("nodes", "the stack has one node", "omit --only network"),
+  lacking: lackingPeers,
   run: async (context) => {
     const probes = await context.probes();
     return onEachNode(probes, async (from) => {

@@ -3,7 +3,7 @@ import { isStopped } from "../../../../config/apps/stopped";
 import { registryOf } from "../../../../config/planning/readyMade";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
-import { failed, noSocketPrograms, notChecked } from "../diagnosis";
+import { failed, noSocketPrograms } from "../diagnosis";
 import { image } from "../pods";
 import { download, onEachNode } from "../probes";
 
@@ -17,8 +17,7 @@ export const registry: ClusterCheck = {
   lacking: ({ apps }) => {
     const entry = registryOf(apps);
     if (entry !== undefined && !isStopped(entry)) return undefined;
-    const reason = entry ? "the registry is stopped" : "the stack has no registry";
-    return notChecked("caches", reason, "omit --only registry");
+    return ["caches", entry ? "the registry is stopped" : "the stack has no registry"];
   },
   run: async ({ sandbox, settings, probes }) => {
     const { name = "registry" } = registryOf(settings.apps) ?? {};
@@ -31,19 +30,10 @@ export const registry: ClusterCheck = {
       if (silent.length > 0) {
         const seen = `no cache of ${silent.map(({ upstream }) => upstream).join(", ")} on the loopback address`;
         const atNodeAddress = await sandbox.exec(hostPod, callsAt(nodeAddress, silent));
-        return [
-          failed(
-            node.name,
-            seen,
-            atNodeAddress.some(({ isOk }) => isOk)
-              ? noSocketPrograms
-              : {
-                  cause:
-                    "if the check 'services' passes, the cache does not run, or does not reach its upstream",
-                  fix: logs,
-                },
-          ),
-        ];
+        const cause =
+          "if the check 'services' passes, the cache does not run, or does not reach its upstream";
+        const isServed = atNodeAddress.some(({ isOk }) => isOk);
+        return [failed(node.name, seen, isServed ? noSocketPrograms : { cause, fix: logs })];
       }
       const { port } = registryCaches.find(({ upstream }) => upstream === "docker.io") ?? {};
       const url = `http://127.0.0.1:${String(port)}/v2/${manifestPath}`;
@@ -51,13 +41,8 @@ export const registry: ClusterCheck = {
       if (manifest?.isOk === true)
         return [ok(node.name, "the caches respond on the loopback address, and serve a manifest")];
       const cause = "the cache does not reach Docker Hub, or its volume is full";
-      return [
-        failed(
-          node.name,
-          `the cache of docker.io serves no manifest: ${(manifest?.output ?? "") || "timeout"}`,
-          { cause, fix: logs },
-        ),
-      ];
+      const seen = `the cache of docker.io serves no manifest: ${(manifest?.output ?? "") || "timeout"}`;
+      return [failed(node.name, seen, { cause, fix: logs })];
     });
   },
 };

@@ -40,17 +40,11 @@ function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
     cause: "the node's volume local-path is full or not mounted",
     fix: podsOf(charts.localPath),
   };
+  const machine = { ...local, cause: "the machine's partition for volumes is full or not mounted" };
   return new Map([
     ...(hasSite(settings, "vps") ? [[hcloudStorageClass, hetzner] as const] : []),
     ...Object.entries(atHome).map(([name, datastore]) => [name, proxmox(datastore)] as const),
-    ...(machinesWithVolumes(settings).length > 0
-      ? [
-          [
-            machineStorageClass,
-            { ...local, cause: "the machine's partition for volumes is full or not mounted" },
-          ] as const,
-        ]
-      : []),
+    ...(machinesWithVolumes(settings).length > 0 ? [[machineStorageClass, machine] as const] : []),
     ["local-path", local],
   ]);
 }
