@@ -3,6 +3,7 @@ import { imageVersion } from "../../../config/apps/version";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
 import { diskName } from "../../../config/planning/machineSchema";
 import { locationOf } from "../../../config/nodeLabels";
+import { sum } from "../../../config/planning/sum";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
@@ -50,12 +51,10 @@ function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewE
   );
   const hostnames = own.flatMap(({ after }) => toStrings(valueAt(after, "spec", "hostnames")));
   // The claim of the shared directories names its volume.
-  const sizeGiB = own
-    .filter(
-      ({ kind, after }) =>
-        kind === "PersistentVolumeClaim" && !valueAt(after, "spec", "volumeName"),
-    )
-    .reduce((sum, { after }) => sum + sizeOf(after), 0);
+  const claims = own.filter(
+    ({ kind, after }) => kind === "PersistentVolumeClaim" && !valueAt(after, "spec", "volumeName"),
+  );
+  const sizeGiB = sum(claims.map(({ after }) => sizeOf(after)));
   const hasDatabase = all.changes.some(
     ({ kind, after }) => kind === "Database" && textAt(after, "metadata", "name") === name,
   );
@@ -89,13 +88,8 @@ function valueText({ kind, operation, before, after }: PreviewedChange): string 
   if (kind === "Release") return step(`${textAt(after, "name")} `, "version");
   if (kind === "Server") return step("", "serverType");
   if (kind !== "PersistentVolumeClaim") return "";
-  return step(
-    `volume ${textAt(after, "metadata", "name")} `,
-    "spec",
-    "resources",
-    "requests",
-    "storage",
-  );
+  const name = textAt(after, "metadata", "name");
+  return step(`volume ${name} `, "spec", "resources", "requests", "storage");
 }
 
 function changeText(
@@ -148,12 +142,8 @@ export function editLines(all: PreviewEvents, settings?: Settings): readonly str
     const { name, kind, operation } = subject;
     if (operation === "update") return ["~", name, changeText(subject, own, all)];
     if (operation === "delete") return ["-", name, "is removed"];
-    const text = {
-      app: () => newAppText(name, own, all),
-      node: () => newNodeText(name, settings),
-      part: () => "",
-    }[kind];
-    return ["+", name, text()];
+    if (kind === "app") return ["+", name, newAppText(name, own, all)];
+    return ["+", name, kind === "node" ? newNodeText(name, settings) : ""];
   });
   const followers = rows.filter(([, , text]) => text === "network rules");
   const others = rows.filter((row) => !followers.includes(row));
@@ -218,17 +208,17 @@ export function restartLines({ changes }: PreviewEvents): readonly string[] {
     !isStopped(one.after) &&
     (one.operation === "replace" ||
       one.properties.some((path) => path.startsWith("spec.template")));
-  const mayRestart = ({ type, properties, after }: PreviewedChange): boolean =>
-    type === resourceType.release ||
-    type.endsWith("postgresql.cnpg.io/v1:Cluster") ||
-    ([resourceType.server, resourceType.homeVm, resourceType.configurationApply].some(
-      (one) => one === type,
-    ) &&
-      restartsBy(
-        type,
-        after,
-        properties.map((path) => path.replace(/[.[].*/, "")),
-      ).length > 0);
+  const ofNodes: readonly string[] = [
+    resourceType.server,
+    resourceType.homeVm,
+    resourceType.configurationApply,
+  ];
+  const mayRestart = ({ type, properties, after }: PreviewedChange): boolean => {
+    if (type === resourceType.release || type.endsWith("postgresql.cnpg.io/v1:Cluster"))
+      return true;
+    const inputs = properties.map((path) => path.replace(/[.[].*/, ""));
+    return ofNodes.includes(type) && restartsBy(type, after, inputs).length > 0;
+  };
   const namesOf = (some: readonly PreviewedChange[]) => bySubject(some).map(([{ name }]) => name);
   const certain = namesOf(updates.filter(restarts));
   const possible = namesOf(updates.filter(mayRestart)).filter((name) => !certain.includes(name));

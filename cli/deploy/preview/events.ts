@@ -104,6 +104,10 @@ const ownerKinds = new Map<string, Subject["kind"]>([
 
 const stateOf = (step: Json): Json => valueAt(step, "new") ?? valueAt(step, "old") ?? null;
 
+/** The new value of an input, or else the old one. */
+const inputOf = (step: Json, key: string): string =>
+  textAt(step, "new", "inputs", key) || textAt(step, "old", "inputs", key);
+
 /** The subject of each step. One that keeps any resource is updated. */
 function subjectsOf(
   steps: readonly Json[],
@@ -162,42 +166,32 @@ export function readEvents(log: string): PreviewEvents {
     .split("\n")
     .filter(Boolean)
     .map((line) => JSON.parse(line) as Json);
-  const steps = events
-    .map((event) => objectAt(event, "resourcePreEvent", "metadata"))
-    .filter((step) => textAt(step, "op") !== "");
+  const eventsAt = (...path: readonly string[]) => events.map((event) => objectAt(event, ...path));
+  const steps = eventsAt("resourcePreEvent", "metadata").filter(
+    (step) => textAt(step, "op") !== "",
+  );
   const siteOf = new Map(
     steps
-      .filter((step) => textAt(step, "type") === "hybrid:cluster:TalosNode")
-      .map((step) => {
-        const site = textAt(step, "new", "inputs", "site") || textAt(step, "old", "inputs", "site");
-        return [lastPart(textAt(step, "urn"), ":"), site] as const;
-      }),
+      .filter((step) => textAt(step, "type") === resourceType.talosNode)
+      .map((step) => [lastPart(textAt(step, "urn"), ":"), inputOf(step, "site")]),
   );
   // From the step, because a feature that is switched off has no plan.
   const featureTitles = new Map(
     steps
       .filter((step) => textAt(step, "type").startsWith("hybrid:feature:"))
-      .map((step) => {
-        const title =
-          textAt(step, "new", "inputs", "title") || textAt(step, "old", "inputs", "title");
-        return [textAt(step, "type"), title] as const;
-      })
+      .map((step) => [textAt(step, "type"), inputOf(step, "title")] as const)
       .filter(([, title]) => title !== ""),
   );
   const subjects = subjectsOf(steps, (urn) => groupOf(urn, siteOf, featureTitles));
   const [before, after] = [hostnamesAt(steps, "old"), hostnamesAt(steps, "new")];
   const changes = steps.flatMap((step): readonly PreviewedChange[] => {
-    const [urn, type, operation] = ["urn", "type", "op"].map((key) => textAt(step, key));
+    const [urn = "", type = "", operation = ""] = ["urn", "type", "op"].map((key) =>
+      textAt(step, key),
+    );
     const subject = subjects.get(step);
-    if (
-      urn === undefined ||
-      type === undefined ||
-      !subject ||
-      !Object.hasOwn(signs, operation ?? "")
-    )
-      return [];
+    if (!subject || !Object.hasOwn(signs, operation)) return [];
     // Components have no provider and change only in their inputs.
-    if (type.startsWith("hybrid:") || type === "pulumi:pulumi:Stack") return [];
+    if (type.startsWith("hybrid:") || type === resourceType.stack) return [];
     return [
       {
         group: groupOf(urn, siteOf, featureTitles),
@@ -213,14 +207,12 @@ export function readEvents(log: string): PreviewEvents {
       },
     ];
   });
-  const ofStack = events
-    .map((event) => objectAt(event, "resOutputsEvent", "metadata"))
-    .filter((step) => textAt(step, "type") === "pulumi:pulumi:Stack")
-    .at(-1);
+  const ofStack = eventsAt("resOutputsEvent", "metadata").findLast(
+    (step) => textAt(step, "type") === resourceType.stack,
+  );
   const diagnostics = (severity: string): readonly string[] => [
     ...new Set(
-      events
-        .map((event) => objectAt(event, "diagnosticEvent"))
+      eventsAt("diagnosticEvent")
         .filter((event) => textAt(event, "severity") === severity)
         .map((event) => textAt(event, "message").trim()),
     ),
@@ -235,8 +227,7 @@ export function readEvents(log: string): PreviewEvents {
         after: { inputs: objectAt(step, "new", "inputs") },
       })),
     ),
-    findings: events
-      .map((event) => objectAt(event, "policyEvent"))
+    findings: eventsAt("policyEvent")
       .filter((event) => textAt(event, "policyName") !== "")
       .map((event) => ({
         policy: textAt(event, "policyName"),

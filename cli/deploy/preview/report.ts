@@ -40,15 +40,15 @@ function groupLines(group: string, changes: readonly PreviewedChange[]): readonl
   const isLong = created.length > maxProperties;
   const listed = changes.filter((change) => !isLong || change.operation !== "create");
   return [
-    `  ${group}${isLong ? `: ${created.length} new resources` : ""}`,
-    ...(listed.length > 0 ? [table(listed.map(changeLine)).replaceAll(/^/gm, "  ")] : []),
+    `${group}${isLong ? `: ${created.length} new resources` : ""}`,
+    ...(listed.length > 0 ? [table(listed.map(changeLine))] : []),
   ];
 }
 
 const indented = (text: string): string => text.replaceAll(/^/gm, "  ");
 
 const section = (title: string, lines: readonly string[]): readonly string[] =>
-  lines.length === 0 ? [] : ["", title, ...lines];
+  lines.length === 0 ? [] : ["", title, ...lines.map(indented)];
 
 /** Where each new host name will point. A change of the nodes or of the zones can move all. */
 function hostnameSections(
@@ -64,20 +64,14 @@ function hostnameSections(
   const records = [
     ...section(
       "DNS records that the cluster manages",
-      managedLines(settings, outputs, routedHostnames, isShown).map(indented),
+      managedLines(settings, outputs, routedHostnames, isShown),
     ),
-    ...section(
-      "DNS records to create",
-      recordLines(settings, outputs, routedHostnames, isShown).map(indented),
-    ),
+    ...section("DNS records to create", recordLines(settings, outputs, routedHostnames, isShown)),
   ];
   return [
     ...records,
     ...(records.length === 0 ? [] : entryNodeLines(settings, outputs).map(indented)),
-    ...section(
-      "Names to create in your router",
-      homeLines(settings, homeHostnames, isShown).map(indented),
-    ),
+    ...section("Names to create in your router", homeLines(settings, homeHostnames, isShown)),
   ];
 }
 
@@ -102,18 +96,16 @@ function backupSection(
   const apps = ofData
     .flatMap(({ subject, after }) => [subject.name, textAt(after, "metadata", "name")])
     .filter(Boolean);
-  return section("Backups", backupLines(settings, isAll ? undefined : apps).map(indented));
+  return section("Backups", backupLines(settings, isAll ? undefined : apps));
 }
 
 /** Findings below the name of their policy. The engine starts each message with the policy's description. */
 const findingLines = (findings: readonly PolicyFinding[]): readonly string[] =>
   [...groupBy(findings, ({ policy }) => policy)].flatMap(([name, own]) =>
-    own
-      .flatMap(({ message }, index) => {
-        const [description = "", ...lines] = splitOffer(message).text.split("\n");
-        return [...(index === 0 ? [`${name}: ${description}`] : []), ...lines.map(indented)];
-      })
-      .map(indented),
+    own.flatMap(({ message }, index) => {
+      const [description = "", ...lines] = splitOffer(message).text.split("\n");
+      return [...(index === 0 ? [`${name}: ${description}`] : []), ...lines.map(indented)];
+    }),
   );
 
 /** Rewords a value of the stack output `survival`, which must itself stay unchanged. */
@@ -192,30 +184,30 @@ export function previewReport(
         groupLines(group, groups.get(group) ?? []),
       ),
     ),
-    ...section("Becomes public", publicLines(preview).map(indented)),
-    ...section("Restarts", restartLines(preview).map(indented)),
-    ...section("Replaced or deleted", riskLines(preview).map(indented)),
+    ...section("Becomes public", publicLines(preview)),
+    ...section("Restarts", restartLines(preview)),
+    ...section("Replaced or deleted", riskLines(preview)),
     ...features
       .filter(({ title }) => isWhole || groups.has(title))
-      .flatMap(({ title, plan }) => section(title, plan.summary?.map(indented) ?? [])),
+      .flatMap(({ title, plan }) => section(title, plan.summary ?? [])),
     ...(settings ? hostnameSections(settings, preview, isWhole) : []),
     ...(settings ? backupSection(settings, preview, isWhole) : []),
-    ...section("Cost", isWhole || changes.some(canCost) ? (cost?.map(indented) ?? []) : []),
+    ...section("Cost", isWhole || changes.some(canCost) ? (cost ?? []) : []),
     ...section(
       "Failure impact",
       [...impact].flatMap(([effect, causes]) => [
-        `  if ${causes.join(" or ")} fails:`,
-        `    ${explainImpact(effect, members)}`,
+        `if ${causes.join(" or ")} fails:`,
+        `  ${explainImpact(effect, members)}`,
       ]),
     ),
     ...section("Advice", findingLines(advisory)),
-    ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)].map(indented)),
-    ...section("Errors", errors.map(indented)),
+    ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)]),
+    ...section("Errors", errors),
     ...section("Rejected by the policy pack", findingLines(mandatory)),
-    ...section("Fixes", fixes.map(indented)),
+    ...section("Fixes", fixes),
     ...section(
       `To allow it instead, ${Object.keys(policySection).length === 0 ? "add this section to" : "replace this section of"} Pulumi.${stack}.yaml`,
-      offered === "" ? [] : [indented(offered)],
+      offered === "" ? [] : [offered],
     ),
   ].join("\n");
 }

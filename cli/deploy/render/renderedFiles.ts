@@ -67,6 +67,9 @@ export interface RenderedFile {
   readonly text: string;
 }
 
+const yamlOf = (document: unknown): string =>
+  stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 });
+
 /** Placeholder for the digest of a secret, which is known only during a deployment. */
 const digestPlaceholder = "digest-of-the-secret";
 
@@ -172,7 +175,7 @@ function dnsFiles(settings: Settings): readonly RenderedFile[] {
   return [
     ...Object.entries(documents).map(([name, document]) => ({
       name: `dns/${name}.yaml`,
-      text: stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 }),
+      text: yamlOf(document),
     })),
     ...roles.map((role) => ({
       name: `dns/pdns-${role}.conf`,
@@ -187,9 +190,7 @@ const homeFiles = (settings: Settings): readonly RenderedFile[] =>
     .filter(([, objects]) => objects.length > 0)
     .map(([name, objects]) => ({
       name: `home/${name}.yaml`,
-      text: objects
-        .map((one) => stringify(one, { aliasDuplicateObjects: false, lineWidth: 0 }))
-        .join("---\n"),
+      text: objects.map(yamlOf).join("---\n"),
     }));
 
 /** The entry of each ready-made application, with the settings that `use` adds. */
@@ -198,7 +199,7 @@ const readyMadeFiles = (settings: Settings): readonly RenderedFile[] =>
     .filter(({ use }) => use !== undefined)
     .map((app) => ({
       name: `ready-made/${app.name}.yaml`,
-      text: stringify(withReadyMade(app, settings), { aliasDuplicateObjects: false, lineWidth: 0 }),
+      text: yamlOf(withReadyMade(app, settings)),
     }));
 
 /** All rendered documents of a stack. None contains a secret. */
