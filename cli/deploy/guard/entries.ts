@@ -88,23 +88,13 @@ function ofFeature(
   const section = `hybrid:${featureKeyOf(urn) ?? ""}`;
   const warnings = warningsFrom(plan, `${aboutRemovalIn(featureKeyOf(urn) ?? "")} `);
   const common = { rule: "removal", isHarmless: false } as const;
-  if (action === "delete") {
-    if (deletions.every(isHarmless)) return [];
-    return [{ ...common, resource: urn, name: section, deletions, warnings }];
-  }
+  const whole = { ...common, resource: urn, name: section, deletions, warnings };
+  if (action === "delete") return deletions.every(isHarmless) ? [] : [whole];
   // Such as the monitoring without Grafana.
   if (!deletions.some(isNamespace) && deletions.some(isVolume)) {
     const text = `${section} loses a part. Its volumes keep their data, and are used again when the part returns.`;
-    return [
-      {
-        ...common,
-        rule: "partial-removal",
-        resource: urn,
-        name: section,
-        deletions,
-        warnings: [text],
-      },
-    ];
+
+    return [{ ...whole, rule: "partial-removal", warnings: [text] }];
   }
   // A namespace that a feature gives up is one of its parts, such as a tenant.
   return deletions.filter(isNamespace).map((namespace) => {

@@ -15,7 +15,10 @@ export interface Outage {
 }
 
 /** Whether a step waits for the end of an outage. */
-type IsAfter = (later: string, span: { readonly begins: string; readonly ends: string }) => boolean;
+export type IsAfter = (
+  later: string,
+  span: { readonly begins: string; readonly ends: string },
+) => boolean;
 
 function endsBefore(one: Outage, other: Outage, isAfter: IsAfter): boolean {
   const { begins, ends } = one;

@@ -63,14 +63,10 @@ function billOf(
     const { billables, unknown } = hetznerBillables(hetznerResource(resource, state));
     const day =
       moment === "after" && isNewOrder(resource) ? today : orderedOn(resource.before ?? state);
-    return [
-      {
-        unknown,
-        billables: billables.map((billable) =>
-          billable.kind === "server" ? { ...billable, orderedOn: day } : billable,
-        ),
-      },
-    ];
+    const dated = billables.map((one) =>
+      one.kind === "server" ? { ...one, orderedOn: day } : one,
+    );
+    return { unknown, billables: dated };
   });
   const all = [...readings, ...requestedVolumes(plan, moment)];
   return {
@@ -92,17 +88,12 @@ export interface PlanCost {
   readonly staleness?: string;
 }
 
-function staleness(today: string): string | undefined {
-  const days = priceAgeDays(hetznerPrices, today);
-  return days > maximumPriceAgeDays ? `of ${hetznerPrices.asOf}, ${days} days old` : undefined;
-}
-
 /** @param today ISO 8601; new orders get the price of this day */
 export function planCost(plan: Plan, today: string): PlanCost {
   const [before, after] = [billOf(plan, "before", today), billOf(plan, "after", today)];
-  const stale = staleness(today);
+  const days = priceAgeDays(hetznerPrices, today);
   return {
-    ...(stale !== undefined && { staleness: stale }),
+    ...(days > maximumPriceAgeDays && { staleness: `of ${hetznerPrices.asOf}, ${days} days old` }),
     before: totalEuros(before.lines),
     after: totalEuros(after.lines),
     missing: [
@@ -129,11 +120,7 @@ export function priceLoss(
   const { type, before, after, action } = resource;
   if (type !== resourceType.server || before === undefined || action === "create") return undefined;
   if (!isNewOrder(resource) && action !== "delete") return undefined;
-  const monthly = (
-    state: ResourceState | undefined,
-    day: string | undefined,
-  ): number | undefined => {
-    if (state === undefined) return undefined;
+  const monthly = (state: ResourceState, day: string | undefined): number | undefined => {
     const order = {
       serverType: String(state.inputs["serverType"]),
       location: String(state.inputs["location"]),

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { stackSchemaOf } from "../../../config/features/stackSchema";
 import { signatureKey } from "../../../config/pulumi/state";
+import { isRecord } from "../../../config/values";
 import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { groupBy } from "../../base/groupBy";
@@ -71,9 +72,7 @@ function parseJson(text: string): unknown {
 
 /** Rejects other JSON documents of the engine. */
 function rejectOtherDocuments(value: unknown): void {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new PlanError(`is not a preview. Fix: ${planCommand}`);
-  }
+  if (!isRecord(value)) throw new PlanError(`is not a preview. Fix: ${planCommand}`);
   const documents = [
     [
       "resourcePlans",

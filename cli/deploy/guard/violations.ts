@@ -6,12 +6,12 @@ import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";
 import { consequencesOf, type EntryChange, entryChanges } from "./entries";
 import { fixedInputChanges } from "./fixedInputs";
 import { isHarmless } from "./harmless";
-import { largestOverlap, type Outage } from "./outages";
-import { isReplacedOrDeleted, isRetained, type Plan } from "./plan";
+import { type IsAfter, largestOverlap, type Outage } from "./outages";
+import { isReplacedOrDeleted, isRetained, type Plan, type PlannedResource } from "./plan";
 import { priceLoss } from "./prices";
 import { isVolume, protectedLoss, volumeLoss } from "./protectedTypes";
 import { proxmoxDevices } from "./restarts";
-import { StepOrder } from "./stepOrder";
+import { stepOrder } from "./stepOrder";
 
 /** The rules that an override can name, the most severe first. */
 export const overridableRules = [
@@ -41,23 +41,29 @@ export interface Violation {
   readonly parts?: readonly Violation[];
 }
 
+const violationOf = (rule: Rule, { urn, name }: PlannedResource, message: string): Violation => ({
+  rule,
+  resource: urn,
+  name,
+  message,
+});
+
 function losses({ resources }: Plan): readonly Violation[] {
   return resources.flatMap((resource): readonly Violation[] => {
-    const { urn, name, type, action, changed } = resource;
+    const { type, action, changed } = resource;
     const verb = action === "delete" ? "deletes" : "replaces";
     const describe = (loss: string): string =>
       isRetained(resource) ? `stops managing ${loss}; nothing is deleted` : `${verb} ${loss}`;
     if (type === resourceType.homeVm && action === "update" && changed.includes("disks")) {
       const message =
         "changes the disks of a VM: a disk that is removed or gets another interface is deleted";
-      return [{ rule: "volume", resource: urn, name, message }];
+      return [violationOf("volume", resource, message)];
     }
     if (isReplacedOrDeleted(resource) && isVolume(resource)) {
-      return [{ rule: "volume", resource: urn, name, message: describe(volumeLoss(resource)) }];
+      return [violationOf("volume", resource, describe(volumeLoss(resource)))];
     }
     const loss = protectedLoss(resource);
-    if (loss === undefined) return [];
-    return [{ rule: "protected", resource: urn, name, message: describe(loss) }];
+    return loss === undefined ? [] : [violationOf("protected", resource, describe(loss))];
   });
 }
 
@@ -139,34 +145,28 @@ const removedHardware = ({ resources }: Plan): readonly Violation[] =>
 
 const fixedSettings = ({ resources }: Plan): readonly Violation[] =>
   resources.flatMap((resource) =>
-    fixedInputChanges(resource).map((message): Violation => ({
-      rule: "fixed-setting",
-      resource: resource.urn,
-      name: resource.name,
-      message,
-    })),
+    fixedInputChanges(resource).map((message) => violationOf("fixed-setting", resource, message)),
   );
 
 function priceLosses(plan: Plan, today: string): readonly Violation[] {
   return plan.resources.flatMap((resource): readonly Violation[] => {
     const loss = priceLoss(resource, today);
     if (loss === undefined) return [];
-    const { urn, name, action } = resource;
-    const violation = { rule: "held-price", resource: urn, name } as const;
+
     if (loss === "unknown") {
       const message =
         "may lose the price of an older order: the price table lacks its old or its new price";
-      return [{ ...violation, message }];
+      return [violationOf("held-price", resource, message)];
     }
     const { heldEuros, newEuros } = loss;
     const [held, next, more] = [heldEuros, newEuros, newEuros - heldEuros].map((euros) =>
       euros.toFixed(2),
     );
     const message =
-      action === "delete"
+      resource.action === "delete"
         ? `loses the price of an older order, ${held} EUR a month; a new order costs ${next} EUR`
         : `loses the price of an older order: ${held} EUR a month become ${next} EUR, ${more} EUR more`;
-    return [{ ...violation, message }];
+    return [violationOf("held-price", resource, message)];
   });
 }
 
@@ -180,27 +180,21 @@ const isChangedWithoutGate = ({ controlPlane, outages }: Member): boolean =>
 
 function controlPlaneViolations(
   members: readonly Member[],
-  order: StepOrder,
+  isAfter: IsAfter,
 ): readonly Violation[] {
-  const violation = (rule: Rule, { machine, name }: ControlPlane, message: string): Violation => ({
-    rule,
-    name,
-    message,
-    resource: machine.urn,
-  });
   const ungated = members.filter(isChangedWithoutGate);
   const restarts = ungated
     .filter(({ controlPlane }) => !isReplacedOrDeleted(controlPlane.machine))
     .map(({ controlPlane, outages }) => {
       const causes = outages.filter(({ isGated }) => !isGated).map(({ cause }) => cause);
       const message = `stops a control plane without a gate that waits for it: ${causes.join(", ")}`;
-      return violation("ungated-restart", controlPlane, message);
+      return violationOf("ungated-restart", controlPlane.machine, message);
     });
   const names = ungated.map(({ controlPlane }) => controlPlane.name).join(", ");
   const several = ungated.map(({ controlPlane }) =>
-    violation(
+    violationOf(
       "several-control-planes",
-      controlPlane,
+      controlPlane.machine,
       `the plan replaces, deletes or restarts several control planes without a gate: ${names}`,
     ),
   );
@@ -209,7 +203,7 @@ function controlPlaneViolations(
   const unavailable = largestOverlap(
     // The only member has no quorum to keep. Its gate waits until it is ready again.
     voters.flatMap(({ outages }) => outages).filter(({ isGated }) => voters.length > 1 || !isGated),
-    (later, span) => order.isAfter(later, span),
+    isAfter,
   );
   const [available, required] = [voters.length - unavailable.length, majorityOf(voters)];
   const losesQuorum = unavailable.length > 0 && available < required;
@@ -217,9 +211,9 @@ function controlPlaneViolations(
   const quorum = voters
     .filter(({ controlPlane }) => unavailable.some(({ voter }) => voter === controlPlane.name))
     .map(({ controlPlane }) =>
-      violation(
+      violationOf(
         "quorum",
-        controlPlane,
+        controlPlane.machine,
         `etcd can lose its quorum: ${available} of ${voters.length} voting members stay available, ` +
           `${required} are required. Unavailable at the same time: ${causes}`,
       ),
@@ -256,7 +250,7 @@ export const clusterOutages = (plan: Plan): readonly ClusterOutages[] =>
  */
 export function violations(planned: Plan, today: string): readonly Violation[] {
   const plan = withoutFailedCreations(planned);
-  const order = new StepOrder(plan);
+  const order = stepOrder(plan);
   const ofClusters = [...membersByCluster(plan).values()].flatMap((members) =>
     controlPlaneViolations(members, order),
   );
