@@ -59,9 +59,7 @@ export async function changeAdminRules(
       ),
     ),
   );
-  await project.request("POST", `firewalls/${id}/actions/set_rules`, {
-    body: { rules: sent },
-  });
+  await project.request("POST", `firewalls/${id}/actions/set_rules`, { body: { rules: sent } });
 }
 
 /** The same change in the state. A refresh would reorder the rules, and the plan would show them all as changed. */

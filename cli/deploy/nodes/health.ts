@@ -18,7 +18,7 @@ import {
 import type { NodeContext } from "./context";
 
 /** Problems of etcd and of the API servers, except for those of one node. */
-export async function controlPlaneProblems(
+async function controlPlaneProblems(
   context: NodeContext,
   except?: string,
 ): Promise<readonly string[]> {

@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import { databaseLabel } from "../../../config/backups/claims";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
 import {
@@ -20,14 +21,13 @@ import { kubectl } from "./programs";
  * another standby has confirmed can then be lost. A cordon is enough to start such a switchover.
  */
 
-const clusterLabel = "cnpg.io/cluster";
 const roleLabel = "cnpg.io/instanceRole";
 /** Has the usual number of synchronous standbys while it is raised, so that a later run can restore it. */
 const usualNumber = "hybrid.cluster/synchronous-number";
 
 /** `<namespace>/<name>` of the CloudNativePG cluster of which a pod is an instance; otherwise undefined. */
-export const postgresClusterOf = (pod: Json): string | undefined =>
-  labelOf(pod, roleLabel) === "" ? undefined : `${namespaceOf(pod)}/${labelOf(pod, clusterLabel)}`;
+const postgresClusterOf = (pod: Json): string | undefined =>
+  labelOf(pod, roleLabel) === "" ? undefined : `${namespaceOf(pod)}/${labelOf(pod, databaseLabel)}`;
 
 const isPrimary = (pod: Json): boolean => labelOf(pod, roleLabel) === "primary";
 
@@ -49,7 +49,7 @@ class PostgresCluster {
     private readonly context: NodeContext,
     private readonly primary: Json,
   ) {
-    this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, clusterLabel)}`;
+    this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, databaseLabel)}`;
   }
 
   public read(): Promise<Json> {

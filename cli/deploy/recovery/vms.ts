@@ -12,9 +12,6 @@ import { withoutPlaceholders, withResource } from "../../stack/state/stateEdits"
 
 export const isVm = ({ type }: Candidate): boolean => type === resourceType.homeVm;
 
-/** The ID in the state is the VM ID. An import would also need the name of the host. */
-const idOf = ({ inputs }: Candidate): string => String(inputs["vmId"]);
-
 /**
  * Adds VMs and their missing parent components to a state. Before the refresh, a VM counts as incompletely
  * created. Otherwise the next deployment could regard it as unchanged.
@@ -28,12 +25,9 @@ export function withVms(
     const planned = steps.find(({ urn }) => urn === vm.urn)?.newState;
     const inputs = withoutPlaceholders(planned?.inputs ?? {}) as Candidate["inputs"];
     const initErrors = ["'hybrid recover' has not read this VM"];
-    return withResource(current, steps, vm.urn, {
-      id: idOf(vm),
-      inputs,
-      outputs: inputs,
-      initErrors,
-    });
+    // The ID in the state is the VM ID. An import would also need the name of the host.
+    const id = String(vm.inputs["vmId"]);
+    return withResource(current, steps, vm.urn, { id, inputs, outputs: inputs, initErrors });
   }, state);
 }
 

@@ -16,10 +16,11 @@ export interface BackupResult {
 
 const risk = "The keys of the cluster exist only in the state, which has no current backup.";
 
-async function isCurrent(context: UpContext): Promise<boolean> {
-  const checked = checkDestinations(context);
-  const { findings } = await checked.catch(() => ({ findings: undefined }));
-  return findings?.every(({ outcome }) => outcome === "ok") ?? false;
+function isCurrent(context: UpContext): Promise<boolean> {
+  return checkDestinations(context).then(
+    ({ findings }) => findings.every(({ outcome }) => outcome === "ok"),
+    () => false,
+  );
 }
 
 /** What still ties a restore to this machine. */
@@ -54,20 +55,13 @@ export async function backUpAfterRun(
     });
   } catch (error) {
     const isInterrupted = interruption.aborted && !wasInterrupted;
-    return {
-      tasks: [
-        isInterrupted
-          ? `${risk} Fix: hybrid state backup --stack ${stack}`
-          : task(messageOf(error)),
-      ],
-      hasFailed: true,
-    };
+    const text = isInterrupted
+      ? `${risk} Fix: hybrid state backup --stack ${stack}`
+      : task(messageOf(error));
+    return { tasks: [text], hasFailed: true };
   }
   const { all } = await destinationsOf(context, settings);
   const isLocal = all.every((one) => isOnThisMachine(one, directory));
   tasks.push(...(await remainingTasks(context, isLocal)));
-  return {
-    remote: all.map(({ store }) => store.root).join(" and "),
-    tasks,
-  };
+  return { remote: all.map(({ store }) => store.root).join(" and "), tasks };
 }

@@ -40,12 +40,10 @@ export async function backUpInNewPlace(
   const earlier = await list(log).catch(() => undefined);
   const isNew = ({ id }: { readonly id: string }): boolean =>
     !earlier?.some((one) => one.id === id);
-  let hasPaused = false;
+  let looks = 0;
   const attempt = async (): Promise<true | NotYet> => {
-    if (!hasPaused) {
-      hasPaused = true;
-      return new NotYet();
-    }
+    // The first look is a pause.
+    if (looks++ === 0) return new NotYet();
     await backUp(log);
     const isThere = earlier === undefined || (await list(log)).some(isNew);
     return isThere || new NotYet("the base backup is not there");

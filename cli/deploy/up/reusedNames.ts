@@ -9,7 +9,7 @@ import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 
 /** The applications that a plan adds. */
-export const addedApps = ({ resources }: Plan): readonly string[] =>
+const addedApps = ({ resources }: Plan): readonly string[] =>
   resources
     .filter(({ urn }) => urn.includes(`${resourceType.app}$kubernetes:core/v1:Namespace::`))
     .filter(({ action }) => action === "create")

@@ -15,7 +15,6 @@ import type { Settings } from "../../../config/schema";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
 import { extended } from "../../stack/context";
 import { plannedSettings } from "../../stack/state/clusterVersions";
-import type { Hetzner } from "../../stack/vendors/hetzner";
 import type { UpContext } from "./context";
 import { idsOf, removeTemporaryServers, uploadLabel } from "./temporaryServers";
 
@@ -61,7 +60,7 @@ const lastStep = (output: string): string | undefined =>
   [...output.matchAll(/# Step \d+: ([\w ,]+)/g)].at(-1)?.[1]?.toLowerCase();
 
 /** Runs the uploader once. It leaves no server, whatever its end. */
-async function upload(context: UpContext, project: Hetzner, location: string): Promise<RunResult> {
+async function upload(context: UpContext, location: string): Promise<RunResult> {
   const { settings, progress, run, wait, interruption, logFile } = context;
   const { name, talosVersion } = settings.cluster;
   const { id } = nodeSchematic(settings, "vps");
@@ -73,7 +72,7 @@ async function upload(context: UpContext, project: Hetzner, location: string): P
   ].flat();
   appendFileSync(logFile, `$ ${uploader} ${args.join(" ")}\n`, { mode: 0o600 });
   const result = await run(uploader, args, {
-    variables: { HCLOUD_TOKEN: await project.token() },
+    variables: { HCLOUD_TOKEN: await context.hetzner.token() },
     interrupts: "nobody",
     signal: interruption,
     onOutput: (text) => {
@@ -87,7 +86,7 @@ async function upload(context: UpContext, project: Hetzner, location: string): P
   progress.status("cleaning up");
   const isOrdering = interruption.aborted && lastStep(result.output) === "creating server";
   if (isOrdering) await wait.clock.sleep(creationMilliseconds);
-  await removeTemporaryServers(context, project);
+  await removeTemporaryServers(context, context.hetzner);
   interruption.throwIfAborted();
   return result;
 }
@@ -101,11 +100,11 @@ const fixes = {
   "failed to download": "check hybrid:cluster.talosVersion and hybrid:sites.vps.extensions",
 };
 
-async function create(context: UpContext, project: Hetzner): Promise<void> {
+async function create(context: UpContext): Promise<void> {
   await register(nodeSchematic(context.settings, "vps"));
   let reason = "";
   for (const location of locations) {
-    const { code, stderr, stdout } = await upload(context, project, location);
+    const { code, stderr, stdout } = await upload(context, location);
     if (code === 0) return;
     reason =
       stripVTControlCharacters(stderr || stdout)
@@ -127,14 +126,13 @@ async function create(context: UpContext, project: Hetzner): Promise<void> {
  * @param isAgreed whether the owner has accepted a plan that names it
  */
 export async function ensureSnapshot(given: UpContext, isAgreed = false): Promise<void> {
-  const project = given.hetzner;
   const context = extended(given, { settings: await plannedSettings(given) });
   const { settings, progress, interruption } = context;
   const { talosVersion } = settings.cluster;
   const exists = await progress.phase("looking for the Talos snapshot", async () => {
     // After a killed run. The deletion also waits for a snapshot that is being created.
-    await removeTemporaryServers(context, project);
-    const ids = await idsOf(project, "images", {
+    await removeTemporaryServers(context, context.hetzner);
+    const ids = await idsOf(context.hetzner, "images", {
       label_selector: snapshotSelector(talosVersion, nodeSchematic(settings, "vps").id),
       architecture: "x86",
       status: "available",
@@ -150,6 +148,6 @@ export async function ensureSnapshot(given: UpContext, isAgreed = false): Promis
         "creates it in some minutes, and costs about 0.01 EUR. Create it?",
       context.consent,
     );
-  await progress.phase("creating the Talos snapshot", () => create(context, project));
+  await progress.phase("creating the Talos snapshot", () => create(context));
   progress.say(`created the snapshot of Talos ${talosVersion}`);
 }

@@ -1,14 +1,11 @@
-import {
-  type Connection,
-  isNotFound,
-  UnreachableError,
-} from "../../../components/kubernetes/connection";
+import { type Connection, UnreachableError } from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import { once } from "../../base/once";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import { isRepeated } from "../../stack/state/stateEdits";
 import type { Plan } from "../guard/plan";
@@ -48,11 +45,8 @@ export const describeResource = ({ type, id = "" }: StateResource): string =>
 
 /** Lists the metadata of all objects of a kind, such as `apps/v1 Deployment`, with one request. */
 function metadataLists(cluster: Cluster): (kind: string) => Promise<readonly JsonObject[]> {
-  const get = (path: string, accept?: string): Promise<Json> =>
-    cluster.ask({ method: "GET", path, accept }).catch((error: unknown) => {
-      if (isNotFound(error)) return null;
-      throw error;
-    });
+  const get = (path: string, accept?: string) =>
+    cluster.ask({ method: "GET", path, accept }).catch(ignoreMissing);
   const discover = once((path: string) => get(path));
   return once(async (key: string) => {
     const [apiVersion = "", kind] = key.split(" ");

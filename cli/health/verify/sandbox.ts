@@ -8,7 +8,7 @@ import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects"
 import type { StackContext } from "../../stack/context";
 
 /** Marks the namespaces of this command. */
-export const sandboxLabel = "hybrid.cluster/verify";
+const sandboxLabel = "hybrid.cluster/verify";
 /** Longer than any run. The pods of a killed run end then, and the next run removes its namespace. */
 export const lifetimeSeconds = 7_200;
 
