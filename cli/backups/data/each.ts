@@ -1,6 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
 import { groupBy } from "../../base/groupBy";
 import type { Progress } from "../../base/terminal/progress";
+import { inParallel } from "../../stack/inParallel";
 import type { Holder, Log } from "./holder";
 import { titleOf } from "./text";
 
@@ -23,17 +24,19 @@ export interface Task<Result> {
 
 const quotedLines = 15;
 
+type Group = readonly [Holder, ...Holder[]];
+
 /** The holders that share their backups are one group. */
-function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly (readonly Holder[])[] {
+function groupsOf(holders: readonly Holder[], isBackup: boolean): readonly Group[] {
   const keyOf = (holder: Holder): Holder | string =>
     isBackup || holder.name === undefined ? (holder.sharedAs ?? holder) : holder;
   return [...groupBy(holders, keyOf).values()];
 }
 
-const titlesOf = (first: Holder, group: readonly Holder[]): string =>
+const titlesOf = ([first, ...others]: Group): string =>
   [
     titleOf(first),
-    ...group.slice(1).map((one) => (one.name === undefined ? one.owner : titleOf(one))),
+    ...others.map((one) => (one.name === undefined ? one.owner : titleOf(one))),
   ].join(", ");
 
 /** Runs a task for each holder. A failure is printed with the end of its log, and does not stop the others. */
@@ -43,18 +46,17 @@ export async function forEachHolder<Result>(
   progress: Progress,
   interruption: AbortSignal,
 ): Promise<readonly HolderOutcome<Result>[]> {
-  const waiting = [...groupsOf(holders, isBackup === true)];
-  const total = waiting.length;
+  const groups = groupsOf(holders, isBackup === true);
+  let ended = 0;
   const outcomes: HolderOutcome<Result>[] = [];
   /** The last line of each that runs. */
   const running = new Map<string, string>();
   const show = (): void => {
-    const ended = total - waiting.length - running.size;
     const details = [...running].map(([name, line]) => (line ? `${name} (${line})` : name));
-    progress.status(`${ended} of ${total} done; ${details.join(", ")}`);
+    progress.status(`${ended} of ${groups.length} done; ${details.join(", ")}`);
   };
-  const runGroup = async (first: Holder, group: readonly Holder[]): Promise<void> => {
-    const titles = titlesOf(first, group);
+  const runGroup = async (group: Group): Promise<void> => {
+    const titles = titlesOf(group);
     const lines: string[] = [];
     const log: Log = (line) => {
       lines.push(line.trim());
@@ -65,7 +67,7 @@ export async function forEachHolder<Result>(
     running.set(titles, "");
     show();
     try {
-      const result = await work(first, log);
+      const result = await work(group[0], log);
       outcomes.push(...group.map((holder) => ({ holder, result })));
       if (done) progress.say(`  ${done(titles, result)}`);
     } catch (cause) {
@@ -76,17 +78,11 @@ export async function forEachHolder<Result>(
       progress.say([`  ${titles}: FAILED`, ...quoted, ...error.split("\n")].join("\n    "));
     } finally {
       running.delete(titles);
+      ended += 1;
     }
   };
-  const worker = async (): Promise<void> => {
-    while (!interruption.aborted) {
-      const group = waiting.shift();
-      if (group?.[0] === undefined) return;
-      await runGroup(group[0], group);
-    }
-  };
-  if (total > 0)
-    await progress.phase(title, () => Promise.all(Array.from({ length: width }, worker)));
+  const start = async (group: Group) => interruption.aborted || runGroup(group);
+  if (groups.length > 0) await progress.phase(title, () => inParallel(groups, width, start));
   interruption.throwIfAborted();
   return holders.flatMap((holder) => outcomes.filter((one) => one.holder === holder));
 }

@@ -5,6 +5,7 @@ import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { printable } from "../../base/terminal/printable";
+import { inParallel } from "../../stack/inParallel";
 import { maskedSecret, unknownValue } from "../../stack/state/engineValues";
 import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
@@ -101,21 +102,14 @@ export async function checkCharts(context: ChartContext, plan: Plan): Promise<re
   );
   if (releases.length === 0) return [];
   const findings: Finding[] = [];
-  const queue = releases.entries();
-  const work = async (): Promise<void> => {
-    for (const [index, release] of queue) {
+  await progress.phase("rendering the charts", () =>
+    inParallel(releases, parallelCharts, async (release, index) => {
       const name = `${textAt(release, "chart")} ${textAt(release, "version")}`.trim();
       progress.status(`${index + 1} of ${releases.length}, ${name}`);
       const finding = await check(context, release);
       if (finding) findings.push({ ...finding, text: `chart ${name}: ${finding.text}` });
-    }
-  };
-  await progress.phase("rendering the charts", async () => {
-    const workers = Array.from({ length: parallelCharts }, work);
-    // Each removes its files before an error ends the command.
-    await Promise.allSettled(workers);
-    await Promise.all(workers);
-  });
+    }),
+  );
   interruption.throwIfAborted();
   // The templates can ask a running cluster for its kinds and objects, which Helm lacks here.
   const isRunning = all.some(({ before }) => before !== undefined);

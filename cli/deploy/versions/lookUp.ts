@@ -6,6 +6,7 @@ import { tagOf } from "../../../config/versions";
 import { RegistryError } from "../../base/http/registryClient";
 import { printable } from "../../base/terminal/printable";
 import { UnavailableError } from "../../base/unavailableError";
+import { inParallel } from "../../stack/inParallel";
 import { hasLogin, type Logins } from "./logins";
 import { newerTags } from "./newer";
 import type { Pin } from "./pins";
@@ -136,14 +137,9 @@ export async function lookUp(
       return { ...known, state: "unknown", reason: messageOf(error) };
     }
   };
-  const results: PinResult[] = [];
-  const waiting = pins.entries();
-  const work = async (): Promise<void> => {
-    for (const [index, pin] of waiting) {
-      results[index] = await resultOf(pin);
-      onResult(pin, common.get(pin) ?? []);
-    }
-  };
-  await Promise.all(Array.from({ length: parallelPins }, work));
-  return results;
+  return inParallel(pins, parallelPins, async (pin) => {
+    const result = await resultOf(pin);
+    onResult(pin, common.get(pin) ?? []);
+    return result;
+  });
 }
