@@ -10,6 +10,7 @@ import { type Destinations, listBackups, type ListedBackup } from "./destination
 import { decrypt, WrongIdentityError } from "./encryption";
 import { LaterReleaseError, laterReleaseIn } from "./laterRelease";
 import { furthestAhead } from "./newest";
+import { objectPath } from "./objectName";
 import type { StoredBackup } from "./remote";
 
 export interface BackupChoice {
@@ -105,16 +106,11 @@ export async function readBackup(
       throw new BackupError("is corrupted: its checksum differs from the one in its name");
     }
     const archive = readSupported(await decrypt(ciphertext, identities), selection);
-    const { project, stack: archivedStack, time } = archive;
-    const matchesName =
-      project === backup.project &&
-      archivedStack === backup.stack &&
-      time.getTime() === backup.time.getTime();
-    if (!matchesName) {
+    const { project, stack, time } = archive;
+    if (objectPath({ ...backup, project, stack, time }) !== objectPath(backup))
       throw new BackupError(
-        `is corrupted: it contains ${project}/${archivedStack} of ${time.toISOString()}`,
+        `is corrupted: it contains ${project}/${stack} of ${time.toISOString()}`,
       );
-    }
     if (isAuthentic(archive, keys) || !store.isBucket) return archive;
     throw new BackupError(
       archive.hmac === undefined

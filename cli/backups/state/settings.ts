@@ -113,16 +113,14 @@ export async function loadBackupSettings(
   const file = path.join(directory, settingsFile);
   const yaml = existsSync(file) ? readYaml(readFileSync(file)) : emptyFile;
   const content = await withDefaults(directory, withoutEmptyKeys(yaml.value), command);
-  const override = options.remote === undefined || options.remote === "" ? [] : [options.remote];
-  const value =
-    isRecord(content) && override.length > 0 ? { ...content, remote: override[0] } : content;
-
-  const usesBucket = options.hasBucket === true && override.length === 0;
+  const { remote = "", hasBucket = false } = options;
+  const value = isRecord(content) && remote !== "" ? { ...content, remote } : content;
+  const usesBucket = hasBucket && remote === "";
   const schema = usesBucket ? besideBucketSchema : settingsSchema;
   const result = await schema.safeParseAsync(value, { error: expectedValue });
   const issues = result.error?.issues ?? [];
   const isOverride = ({ path: [key] }: z.core.$ZodIssue): boolean =>
-    key === "remote" && override.length > 0;
+    key === "remote" && remote !== "";
   const format = (some: readonly z.core.$ZodIssue[]): readonly string[] =>
     schemaProblems(settingsSchema, { ...yaml, value }, some, fixes);
   const recipients = isRecord(content) ? (content["recipients"] ?? []) : undefined;

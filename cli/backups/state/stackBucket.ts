@@ -24,9 +24,7 @@ const fileOf = (directory: string, stack: string): string =>
 /** Whether a stack file has `hybrid:backup`. */
 export function hasBucket(directory: string, stack: string): boolean {
   try {
-    return (
-      (readStackFileAt(fileOf(directory, stack)).sections["backup"] ?? undefined) !== undefined
-    );
+    return (readStackFileAt(fileOf(directory, stack)).sections["backup"] ?? null) !== null;
   } catch {
     return false;
   }

@@ -59,16 +59,12 @@ export async function removeExpired(
   const backups = (await remote.list()).filter(
     (backup) => backup.project === project && backup.stack === stack,
   );
-  const expired = expiredBackups(
-    backups.filter(({ isVerified }) => isVerified),
-    keep,
-    now,
-  );
+  const verified = backups.filter(({ isVerified }) => isVerified);
   const failedUploads = backups.filter(
     ({ isVerified, time }) =>
       !isVerified && now.getTime() - time.getTime() > failedUploadMilliseconds,
   );
-  const removed = [...expired, ...failedUploads];
+  const removed = [...expiredBackups(verified, keep, now), ...failedUploads];
   await remote.remove(
     removed.flatMap((one) => [one.path, ...(one.descent ? [descentPath(one, one.descent)] : [])]),
   );
