@@ -1,4 +1,4 @@
-import type { ClusterResource, Proxmox } from "../../stack/vendors/proxmox";
+import { type ClusterResource, isCsiDisk, type Proxmox } from "../../stack/vendors/proxmox";
 
 export interface Disk {
   readonly volid: string;
@@ -49,7 +49,7 @@ export async function proxmoxObjects(proxmox: Proxmox): Promise<ProxmoxObjects> 
     for (const { storage, content, active, shared } of await proxmox.datastores(host)) {
       if (!active || !content.includes("images")) continue;
       for (const disk of await proxmox.disks(host, storage)) {
-        if (!/[:/]vm-\d+-pvc-/.test(disk.volid)) continue;
+        if (!isCsiDisk(disk.volid)) continue;
         const usedBy = uses
           .filter(({ volid, node }) => volid === disk.volid && (shared || node === host))
           .map(({ vmid }) => `${vmid}`);

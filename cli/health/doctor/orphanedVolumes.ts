@@ -1,5 +1,5 @@
 import type { HetznerVolume } from "../../stack/vendors/hetzner";
-import type { ProxmoxDisk } from "../../stack/vendors/proxmox";
+import { isCsiDisk, type ProxmoxDisk } from "../../stack/vendors/proxmox";
 
 /** The disk of a PersistentVolume. */
 export interface VolumeSource {
@@ -26,10 +26,10 @@ const namespaceLabel = "pvc-namespace";
 /** CSI drivers create these names and labels. Disks that an owner created by hand have none. */
 const isFromHetznerDriver = ({ name, labels }: HetznerVolume): boolean =>
   name.startsWith("pvc-") || labels[claimLabel] !== undefined;
-const isFromProxmoxDriver = ({ volid }: ProxmoxDisk): boolean => /:vm-\d+-pvc-/.test(volid);
 
-/** Converts the handle `home/atlas/local-zfs/vm-9999-pvc-…` to the volume ID `local-zfs:vm-9999-pvc-…`. */
-const proxmoxVolumeId = (handle: string): string => handle.split("/").slice(-2).join(":");
+/** A handle is `region/zone/datastore/disk`, and the disk can have a folder. Its volume ID is `datastore:disk`. */
+const proxmoxVolumeId = (handle: string): string =>
+  handle.split("/").slice(2).join("/").replace("/", ":");
 
 const gib = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(0)} GiB`;
 
@@ -58,7 +58,7 @@ export function orphanedVolumes(
         removal: `hcloud volume delete ${id}`,
       })),
     ...proxmox
-      .filter((disk) => isFromProxmoxDriver(disk) && !used.proxmox.has(disk.volid))
+      .filter((disk) => isCsiDisk(disk.volid) && !used.proxmox.has(disk.volid))
       .map(({ volid, size, host }) => ({
         subject: `Proxmox disk ${volid}`,
         seen: `${gib(size)}, not used by a PersistentVolume`,

@@ -83,6 +83,9 @@ const diskSchema = z.object({ volid: z.string(), size: z.number().default(0) });
 /** `host` is set in a stack with several hosts. */
 export type ProxmoxDisk = z.infer<typeof diskSchema> & { readonly host?: string };
 
+/** Whether the CSI driver has created a disk: `local-zfs:vm-9999-pvc-…`, or as a file `local:9999/vm-9999-pvc-….raw`. */
+export const isCsiDisk = (volid: string): boolean => /[:/]vm-\d+-pvc-/.test(volid);
+
 export interface ProxmoxLogin {
   readonly endpoint: string;
   readonly insecure: boolean;

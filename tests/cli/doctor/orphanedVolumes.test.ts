@@ -59,6 +59,17 @@ describe("a disk is orphaned", () => {
     ]);
   });
 
+  it("also on a datastore that keeps disks as files", () => {
+    const proxmox = ["bound", "orphaned"].map((name) => ({
+      volid: `nas:9999/vm-9999-pvc-${name}.raw`,
+      size: 2 ** 30,
+    }));
+    const bound = [proxmoxVolume("home//nas/9999/vm-9999-pvc-bound.raw")];
+    expect(orphanedVolumes({ hetzner: [], proxmox }, bound).map(({ removal }) => removal)).toEqual([
+      "pvesm free nas:9999/vm-9999-pvc-orphaned.raw",
+    ]);
+  });
+
   it("if only a volume of another driver has the same handle", () => {
     const bound = [proxmoxVolume("1"), { driver: "rancher.io/local-path", handle: "1" }];
     expect(orphanedVolumes({ hetzner: [volume(1, "pvc-one")], proxmox: [] }, bound)).toHaveLength(
