@@ -60,7 +60,7 @@ it("keeps the trace of a cancelled update if the refresh fails or is interrupted
 it("does not write back the state of another run in progress", async () => {
   const operations = [{ type: "creating", resource: { urn: "other" } }];
   stored = { deployment: { ...state.deployment, pending_operations: operations } };
-  await expect(run({ changed: [release] })).rejects.toThrow("another run");
+  await expect(run({ changed: [release] })).rejects.toThrow("another command");
   expect(marked()).toEqual([]);
 });
 

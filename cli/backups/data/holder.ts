@@ -66,7 +66,7 @@ export interface Holder {
   readonly name?: string;
   /** Holders with the same value share each backup, so `backUp` runs for one of them. */
   readonly sharedAs?: string;
-  /** The data can return to any moment since its first backup. */
+  /** The data can be restored to any moment since its first backup. */
   readonly isContinuous?: true;
   /** It is the NFS export, to which others write too. */
   readonly isExport?: boolean;

@@ -62,7 +62,7 @@ function mounts({ object, isCronJob }: Workload, claim: string): boolean {
 
 /**
  * Stops and starts what must not run during a restore or a copy: Deployments, StatefulSets and CronJobs. An annotation
- * on each records what `start` sets back.
+ * on each records what `start` restores.
  */
 export class Workloads {
   public constructor(
@@ -129,7 +129,7 @@ export class Workloads {
       const isStopped = !isBackup && annotationOf(one.object, stoppedAnnotation) === "true";
       await this.#patch(one, isStopped ? 0 : Number(count), removed);
       const end = isStopped
-        ? "stays stopped, because its entry has 'stopped: true'"
+        ? "stays stopped, because it has 'stopped: true' in hybrid:apps"
         : "starts again";
       if (!isBackup) this.app.log(`${nameOf(one.object)} ${end}`);
     }

@@ -161,7 +161,9 @@ export async function backUpStack(
   }
   const pending = pendingOperations(state);
   if (pending.length > 0) {
-    log(`${stack.name}: the last run was interrupted. The backup contains its pending operations:`);
+    log(
+      `${stack.name}: the last deployment was interrupted. The backup contains its pending operations:`,
+    );
     for (const operation of pending) log(`  ${operation}`);
     log(`  Fix: hybrid recover --stack ${stack.name}`);
   }

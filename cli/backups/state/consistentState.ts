@@ -26,7 +26,7 @@ export async function consistentState(
         [
           `the stack '${name}' is being changed:`,
           ...(holders.length > 0 ? holders : ["  by an update in Pulumi Cloud"]),
-          "Fix: wait until this run ends, then run the command again. If its process no longer exists:",
+          "Fix: wait until that command ends, then run this one again. If its process no longer exists:",
           `  pulumi cancel --yes ${name}`,
         ].join("\n"),
       );

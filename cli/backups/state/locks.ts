@@ -120,7 +120,7 @@ export async function removeStaleLocks(
       [
         `the stack '${stack}' is locked by a run that may still be active:`,
         ...active.map((lock) => `  ${formatLock(lock)}`),
-        "Fix: wait until this run ends, then run the command again. If its process no longer exists:",
+        "Fix: wait until that command ends, then run this one again. If its process no longer exists:",
         ...active.map(({ file }) => `  rclone deletefile ${shellWord(file)}`),
       ].join("\n"),
     );

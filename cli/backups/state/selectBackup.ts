@@ -150,7 +150,7 @@ export function requireRestorable(
   if (pending.length === 0 || forgetsPending) return;
   throw new BackupError(
     [
-      "the backup contains pending operations of an interrupted run:",
+      "the backup contains pending operations of an interrupted deployment:",
       ...pending.map((operation) => `  ${operation}`),
       "'pulumi stack import' drops them. 'hybrid recover' then finds resources that exist, so run it before 'hybrid up'. Fix:",
       `  ${command} --forget-pending && hybrid recover --stack ${stack}`,

@@ -31,7 +31,7 @@ export function otherChanges(
     urns.length === 0
       ? []
       : [
-          `Pulumi.${stack}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a run for one node cannot apply. ` +
+          `Pulumi.${stack}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a deployment of one node cannot apply. ` +
             `Fix: undo that edit until '${command}' has ended, or first apply it alone: ` +
             `hybrid up --stack ${stack}`,
         ];

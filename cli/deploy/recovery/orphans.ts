@@ -110,7 +110,7 @@ class OrphanImport {
     for (const [{ urn, name, inputs, hasLostSecret }, id] of ids) {
       if (this.unfinished.includes(urn) && inputs["iso"] !== undefined) {
         this.log(
-          `${name}: the killed run may not have attached its ISO. Fix: docs/runbooks/interrupted-run.md#a-server-and-its-iso`,
+          `${name}: the killed deployment may not have attached its ISO. Fix: docs/runbooks/interrupted-run.md#a-server-and-its-iso`,
         );
       }
       const isReplaced = hasLostSecret || incomplete.includes(urn);

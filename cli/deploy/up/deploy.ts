@@ -20,7 +20,7 @@ async function saveIncompleteRun(context: UpContext, next: string): Promise<read
   // The state of a locked stack cannot be backed up.
   if (problems.some(({ subject }) => subject === "lock")) {
     return [
-      `The stack is locked, so its state has no current backup. Fix: unless another run is active, ${recover}; then ${next}`,
+      `The stack is locked, so its state has no current backup. Fix: unless another deployment is active, ${recover}; then ${next}`,
     ];
   }
   const fix = `Fix: ${problems.length > 0 ? `${recover}, then ` : ""}${next}`;

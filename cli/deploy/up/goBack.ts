@@ -30,7 +30,7 @@ export function formerVersions(
         !isDowngrade && !ways.some((one) => one.startsWith(`${opening(app)} `)),
     )
     .map((update) => `  ${update.app}: set ${editOf(settings, update)}`);
-  const title = `To go back to a former version, edit its entry, and run: hybrid up --stack ${stack}`;
+  const title = `To go back to a former version, edit the application in hybrid:apps, and run: hybrid up --stack ${stack}`;
   return lines.length === 0 ? [] : [[title, ...lines].join("\n")];
 }
 
@@ -50,8 +50,8 @@ export function goBackText(
   const edits = updates.map((update) => editOf(settings, update)).join(", ");
   const up = `hybrid up --stack ${stack}`;
   return [
-    `${opening(app)} to its version and its data from before this run:`,
-    `  1. In its entry, set ${edits} and 'stopped: true'. Then: ${up}`,
+    `${opening(app)} to its version and its data from before this deployment:`,
+    `  1. In hybrid:apps, set ${edits} and 'stopped: true'. Then: ${up}`,
     `  2. ${restore}`,
     `  3. Remove 'stopped: true'. Then: ${up}`,
   ].join("\n");

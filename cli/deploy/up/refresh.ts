@@ -48,7 +48,7 @@ async function repeatUpdates(pulumi: PulumiCli, urns: readonly string[]): Promis
   const state = await pulumi.state();
   if (pendingOperations(state).length > 0) {
     throw new Error(
-      "the state: another run is changing it. Nothing was deployed. Fix: wait until it ends, and run the command again",
+      "the state: another command is changing it. Nothing was deployed. Fix: wait until it ends, and run this one again",
     );
   }
   await pulumi.importState(withRepeatedUpdates(state, urns));
@@ -77,7 +77,9 @@ export async function refreshObjects(
   refuseLostVersions(context, deleted);
   const names = [...changed, ...deleted].map(describeResource);
   if (names.length > 0) {
-    progress.say(`${firstNames(names)}: the state lacks the last change, as after a cancelled run`);
+    progress.say(
+      `${firstNames(names)}: the state lacks the last change, as after a cancelled deployment`,
+    );
   }
   try {
     if (read.length > 0)

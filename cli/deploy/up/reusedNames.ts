@@ -38,7 +38,7 @@ export async function inheritance(
   return [
     `${aboutApp(name)} takes over what remains under its name, with any database and bucket, and gets the same generated secrets:`,
     ...found.flat().map(({ what }) => `  ${what}`),
-    `  If it is another application, choose another name, or first run without its entry: hybrid app purge ${name}`,
+    `  If it is another application, choose another name, or first remove it from hybrid:apps, and run: hybrid app purge ${name}`,
   ];
 }
 

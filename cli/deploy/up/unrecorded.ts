@@ -140,7 +140,7 @@ export async function findUnrecorded(
     // The checks report a cluster that does not respond.
     if (!(error instanceof UnreachableError) && !context.interruption.aborted)
       context.progress.say(
-        `warning: cannot look for cancelled updates: ${messageOf(error)}. Fix: if a run was cancelled, repeat this command`,
+        `warning: cannot look for cancelled updates: ${messageOf(error)}. Fix: if a deployment was cancelled, repeat this command`,
       );
     return nothing;
   }
@@ -161,7 +161,7 @@ function blockingRevisions(
 export const revisionNotes = (...of: Parameters<typeof blockingRevisions>): readonly string[] =>
   blockingRevisions(...of).map(
     (secret) =>
-      `note: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")} after a killed run, and this deployment deletes its record`,
+      `note: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")} after a killed deployment, and this one deletes its record`,
   );
 
 /** Helm refuses to install or upgrade a release while it has the record of a killed attempt. */

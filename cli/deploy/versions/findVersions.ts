@@ -16,7 +16,7 @@ export interface FoundVersions {
 }
 
 const withoutState =
-  "the state cannot be read, so an entry without 'version' shows the version of this release. Fix: run 'pulumi login'";
+  "the state cannot be read, so an application without 'version' shows the version of this release. Fix: run 'pulumi login'";
 
 /**
  * Asks the registries for the tags of each image of some applications.

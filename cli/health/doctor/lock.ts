@@ -17,7 +17,7 @@ async function checkLocks(
     return problem(
       "lock",
       `held by ${locks.map(formatLock).join(", ")}`,
-      `wait until this run ends. If its process no longer exists: hybrid recover --stack ${stack}`,
+      `wait until that command ends. If its process no longer exists: hybrid recover --stack ${stack}`,
     );
   } catch (error) {
     if (error instanceof BackupError) return unknown("lock", error.message, "pulumi whoami -v");
@@ -30,7 +30,7 @@ async function checkPendingOperations({ stack, state }: CheckContext): Promise<F
   if (operations.length === 0) return ok("state", "no pending operations");
   return problem(
     "state",
-    `a run was interrupted during ${operations.join(", ")}`,
+    `a deployment was interrupted during ${operations.join(", ")}`,
     `hybrid recover --stack ${stack}`,
   );
 }

@@ -191,12 +191,12 @@ export function databaseProblems(context: StatusContext, app: App): readonly Pro
   if (readyPods === 0 && state === "starting")
     return [{ ...startingCause("its database starts"), state }];
   if (readyPods === 0) {
-    const next = "mend postgres first. 'hybrid status' names its cause";
+    const next = "repair postgres first. 'hybrid status' names its cause";
     return [{ ...common, cause: "its database does not run", next }];
   }
   if (valueAt(database, "status", "applied") !== false) return [];
   const cause = "PostgreSQL has not applied the settings of its database";
-  const next = `correct 'database' in its entry of hybrid:apps (docs/postgres.md)`;
+  const next = "correct 'database' of the application in hybrid:apps (docs/postgres.md)";
   return [
     { ...common, state: "degraded", cause, detail: textAt(database, "status", "message"), next },
   ];

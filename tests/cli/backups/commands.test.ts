@@ -380,7 +380,7 @@ describe("hybrid up", () => {
       holder("wiki", "database", { isContinuous: true, flush, backUp: failing }),
     );
     expect(texts.join().split("\n").slice(1)).toEqual([
-      "  1. In its entry, set 'image: ghcr.io/me/wiki:1' and 'stopped: true'. Then: hybrid up --stack main",
+      "  1. In hybrid:apps, set 'image: ghcr.io/me/wiki:1' and 'stopped: true'. Then: hybrid up --stack main",
       "  2. hybrid app restore wiki --stack main --at a2 --replace --all",
       "  3. Remove 'stopped: true'. Then: hybrid up --stack main",
     ]);
