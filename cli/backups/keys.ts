@@ -27,7 +27,6 @@ export function findPassphrase(
   if (named && text === undefined && !existsSync(named)) {
     throw new UsageError(`${variable}_FILE: names no file. Fix: unset ${variable}_FILE`);
   }
-
   const found =
     text !== undefined
       ? { text, source: variable }

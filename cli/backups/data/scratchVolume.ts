@@ -21,7 +21,6 @@ const creationSeconds = 120;
 async function removeScratchVolume(context: Application): Promise<void> {
   const path = context.path("core", `persistentvolumeclaims/${scratchClaim}`);
   const disks = () => volumesOf(context, context.name, (claim) => claim === scratchClaim);
-
   // A disk that is created after the deletion of its claim would stay.
   const isBeingCreated = async (): Promise<boolean> =>
     (await disks()).length === 0 &&

@@ -85,7 +85,6 @@ function warningsOf({ stack, content }: Archive): readonly string[] {
   }
   const { omitted } = content;
   if (omitted.length === 0) return [];
-
   return [
     `${stack}: the backup lacks ${firstNames(omitted)}: it takes no links, and at most ${projectLimitBytes / 1e6} MB of the project. Fix: keep these files in Git`,
   ];

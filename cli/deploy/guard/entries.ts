@@ -93,7 +93,6 @@ function ofFeature(
   // Such as the monitoring without Grafana.
   if (!deletions.some(isNamespace) && deletions.some(isVolume)) {
     const text = `${section} loses a part. Its volumes keep their data, and are used again when the part returns.`;
-
     return [{ ...whole, rule: "partial-removal", warnings: [text] }];
   }
   // A namespace that a feature gives up is one of its parts, such as a tenant.

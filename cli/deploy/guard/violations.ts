@@ -152,7 +152,6 @@ function priceLosses(plan: Plan, today: string): readonly Violation[] {
   return plan.resources.flatMap((resource): readonly Violation[] => {
     const loss = priceLoss(resource, today);
     if (loss === undefined) return [];
-
     if (loss === "unknown") {
       const message =
         "may lose the price of an older order: the price table lacks its old or its new price";

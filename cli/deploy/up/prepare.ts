@@ -65,7 +65,6 @@ async function requireSameInputs(
     ...(isSameState ? [] : ["the state"]),
   ];
   if (changed.length === 0) return;
-
   throw new Error(
     `${firstNames(changed)}: changed during this run. Nothing was deployed. Fix: run the command again`,
   );

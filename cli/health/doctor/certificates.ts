@@ -51,7 +51,6 @@ async function run({ directory, state, now, stack }: CheckContext): Promise<read
     const text = stackOutputs[name];
     if (typeof text !== "string") return [ok(name, "not deployed yet")];
     const { client, authority } = read(parse(text));
-
     const file = path.join(directory, name);
     const saved = existsSync(file)
       ? read(parseDocument(readFileSync(file, "utf8")).toJS())

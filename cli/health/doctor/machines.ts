@@ -45,7 +45,6 @@ function otherVersion(
 async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { stack, settings, state } = context;
   const { resources } = (await state.decrypted()).deployment;
-
   const findings = settings.nodes
     .filter(isOwnMachine)
     .map(async (node): Promise<readonly Finding[]> => {

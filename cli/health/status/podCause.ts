@@ -271,7 +271,6 @@ function runningCause(context: StatusContext, container: Container): Cause | und
     isStep ? stepSeconds : 0,
     numberAt(probe, "failureThreshold") * numberAt(probe, "periodSeconds"),
   );
-
   if (age < allowedSeconds) {
     const cause = `${subject} runs, and ${isStep ? "has not finished" : "is not ready"} yet`;
     return { ...startingCause(cause, log.log && probed), next: `wait, or: ${log.next}` };

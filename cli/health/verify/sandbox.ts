@@ -63,7 +63,6 @@ export class Sandbox {
       metadata,
     });
     this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid: uidOf(created) };
-
     for (const other of await this.list(namespaces, { labelSelector: sandboxLabel })) {
       if (Date.parse(createdAt(created)) - Date.parse(createdAt(other)) > lifetimeSeconds * 1_000)
         await this.remove(nameOf(other));

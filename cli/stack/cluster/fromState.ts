@@ -49,7 +49,6 @@ export function clusterFromState(
   readonly authorities: ClientAuthorities;
 } {
   const { resources } = state.deployment;
-
   const authorities = authoritiesIn(resources);
   if (authorities === undefined) {
     throw notDeployed(stack, "no machine secrets");

@@ -342,7 +342,6 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   if (isCreated) app.log(`  continuing with the Job ${name} of an earlier command`);
   else await awaitEarlierJobs(app, step);
   const job = jobOf(step, name, await affinityOf(app, step));
-
   const create = async (): Promise<void> => {
     if (isCreated) return;
     const created = await app.cluster.create(app.path("batch", "jobs"), job);

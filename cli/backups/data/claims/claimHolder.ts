@@ -68,7 +68,6 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   const { found, context } = jobs;
   const { namespace, name } = found;
   const unmounted = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
-
   let listed: readonly TaggedBackup[] | undefined;
 
   const list = async (log: Log): Promise<readonly TaggedBackup[]> => {
