@@ -2,10 +2,12 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { stackSchemaOf } from "../../../config/features/stackSchema";
 import { signatureKey } from "../../../config/pulumi/state";
+import { isRecord } from "../../../config/values";
 import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { groupBy } from "../../base/groupBy";
 import { maskedSecret } from "../../stack/state/engineValues";
+import { partsOfUrn } from "../../stack/state/resources";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, planCommand } from "./planError";
 
@@ -70,9 +72,7 @@ function parseJson(text: string): unknown {
 
 /** Rejects other JSON documents of the engine. */
 function rejectOtherDocuments(value: unknown): void {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new PlanError(`is not a preview. Fix: ${planCommand}`);
-  }
+  if (!isRecord(value)) throw new PlanError(`is not a preview. Fix: ${planCommand}`);
   const documents = [
     [
       "resourcePlans",
@@ -170,12 +170,9 @@ function plannedResource(steps: readonly [Step, ...Step[]]): PlannedResource {
   ];
   // The step after a refresh has what that has found.
   const outputs = steps.findLast(({ oldState }) => oldState !== undefined)?.oldState?.outputs;
-  // urn:pulumi:<stack>::<project>::<parent type>$<type>::<name>. A name can contain colons.
-  const [, , types = "", ...name] = urn.split("::");
   return {
     urn,
-    type: types.slice(types.lastIndexOf("$") + 1),
-    name: name.join("::"),
+    ...partsOfUrn(urn),
     action,
     isImported: ops.includes("import"),
     before:

@@ -1,3 +1,4 @@
+import { partsOfUrn } from "../../stack/state/resources";
 import type { NodeContext } from "./context";
 
 /** The engine's errors for changes outside the targets of a run. Pulumi has no option that leaves them pending. */
@@ -10,7 +11,7 @@ const urnsIn = (output: string, pattern: RegExp): readonly string[] => [
 
 /** Such as `App lab-app-web`. */
 function describeResource(urn: string): string {
-  const [, , type = "", name = ""] = urn.split("::");
+  const { type, name } = partsOfUrn(urn);
   return `${type.slice(type.lastIndexOf(":") + 1)} ${name}`;
 }
 
@@ -30,7 +31,7 @@ export function otherChanges(
     urns.length === 0
       ? []
       : [
-          `Pulumi.${stack}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a run for one node cannot apply. ` +
+          `Pulumi.${stack}.yaml ${verb} ${urns.map(describeResource).sort().join(", ")}, which a deployment of one node cannot apply. ` +
             `Fix: undo that edit until '${command}' has ended, or first apply it alone: ` +
             `hybrid up --stack ${stack}`,
         ];

@@ -1,7 +1,9 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import { databaseLabel } from "../../../config/backups/claims";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
 import {
+  annotationOf,
   isActive,
   isOfTenant,
   labelOf,
@@ -19,14 +21,13 @@ import { kubectl } from "./programs";
  * another standby has confirmed can then be lost. A cordon is enough to start such a switchover.
  */
 
-const clusterLabel = "cnpg.io/cluster";
 const roleLabel = "cnpg.io/instanceRole";
 /** Has the usual number of synchronous standbys while it is raised, so that a later run can restore it. */
 const usualNumber = "hybrid.cluster/synchronous-number";
 
 /** `<namespace>/<name>` of the CloudNativePG cluster of which a pod is an instance; otherwise undefined. */
-export const postgresClusterOf = (pod: Json): string | undefined =>
-  labelOf(pod, roleLabel) === "" ? undefined : `${namespaceOf(pod)}/${labelOf(pod, clusterLabel)}`;
+const postgresClusterOf = (pod: Json): string | undefined =>
+  labelOf(pod, roleLabel) === "" ? undefined : `${namespaceOf(pod)}/${labelOf(pod, databaseLabel)}`;
 
 const isPrimary = (pod: Json): boolean => labelOf(pod, roleLabel) === "primary";
 
@@ -48,7 +49,7 @@ class PostgresCluster {
     private readonly context: NodeContext,
     private readonly primary: Json,
   ) {
-    this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, clusterLabel)}`;
+    this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, databaseLabel)}`;
   }
 
   public read(): Promise<Json> {
@@ -153,7 +154,7 @@ export async function movePrimaries(context: NodeContext, nodeName: string): Pro
     const object = await database.read();
     const synchronous = objectAt(object, "spec", "postgresql", "synchronous");
     if (!("number" in synchronous)) continue;
-    const left = textAt(object, "metadata", "annotations", usualNumber);
+    const left = annotationOf(object, usualNumber);
     const usual = left === "" ? numberAt(synchronous, "number") : Number(left);
     // A killed run has left it raised. The drain of a standby would stop all writes.
     if (left !== "") await database.setSynchronous(usual, null);

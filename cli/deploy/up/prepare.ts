@@ -9,8 +9,10 @@ import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";
 import { extended } from "../../stack/context";
+import { firstNames } from "../../stack/texts";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
+import { hasMachineSecrets } from "../recovery/machineSecrets";
 import { refuseDuringDestruction } from "../removal/record";
 import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
@@ -46,8 +48,7 @@ function firstOverview({ state, stack }: UpContext): Promise<ExportedState> {
 
 /** The program refuses them too, but only after the snapshot was created. */
 function refusePlaceholders({ settings, stack }: UpContext, state: ExportedState): void {
-  const isDeployed = (): boolean =>
-    state.deployment.resources.some(({ type }) => type === resourceType.machineSecrets);
+  const isDeployed = (): boolean => hasMachineSecrets(state);
   const problems = placeholderProblems(settings, isDeployed).filter(({ isWarning }) => !isWarning);
   if (problems.length > 0) throw new ConfigError(problems, stack);
 }
@@ -64,9 +65,8 @@ async function requireSameInputs(
     ...(isSameState ? [] : ["the state"]),
   ];
   if (changed.length === 0) return;
-  const names = changed.slice(0, 3).join(", ") + (changed.length > 3 ? ", …" : "");
   throw new Error(
-    `${names}: changed during this run. Nothing was deployed. Fix: run the command again`,
+    `${firstNames(changed)}: changed during this run. Nothing was deployed. Fix: run the command again`,
   );
 }
 

@@ -6,7 +6,8 @@ import type { PulumiCli } from "../../../config/pulumi/cli";
 import { pendingOperations, type StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
-import { isRepeated, withRepeatedUpdates } from "../../stack/state/stateEdits";
+import { isRepeated, refreshArguments, withRepeatedUpdates } from "../../stack/state/stateEdits";
+import { firstNames } from "../../stack/texts";
 import { additionWarnings } from "./additions";
 import type { UpContext } from "./context";
 import { describeResource, resourcesIn, type Unrecorded } from "./unrecorded";
@@ -18,9 +19,8 @@ export async function refreshTargets(
   urns: readonly string[],
   fix: string,
 ): Promise<void> {
-  const targets = urns.flatMap((urn) => ["--target", urn]);
   const result = await context.progress.phase(title, () =>
-    runEngine(context, ["refresh", "--yes", "--skip-preview", ...targets]),
+    runEngine(context, refreshArguments(urns)),
   );
   if (result.code !== 0) {
     throw new Error(
@@ -48,7 +48,7 @@ async function repeatUpdates(pulumi: PulumiCli, urns: readonly string[]): Promis
   const state = await pulumi.state();
   if (pendingOperations(state).length > 0) {
     throw new Error(
-      "the state: another run is changing it. Nothing was deployed. Fix: wait until it ends, and run the command again",
+      "the state: another command is changing it. Nothing was deployed. Fix: wait until it ends, and run this one again",
     );
   }
   await pulumi.importState(withRepeatedUpdates(state, urns));
@@ -77,8 +77,9 @@ export async function refreshObjects(
   refuseLostVersions(context, deleted);
   const names = [...changed, ...deleted].map(describeResource);
   if (names.length > 0) {
-    const shown = names.slice(0, 3).join(", ") + (names.length > 3 ? ", …" : "");
-    progress.say(`${shown}: the state lacks the last change, as after a cancelled run`);
+    progress.say(
+      `${firstNames(names)}: the state lacks the last change, as after a cancelled deployment`,
+    );
   }
   try {
     if (read.length > 0)

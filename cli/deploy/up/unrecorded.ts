@@ -1,15 +1,12 @@
-import {
-  type Connection,
-  isNotFound,
-  UnreachableError,
-} from "../../../components/kubernetes/connection";
+import { type Connection, UnreachableError } from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import { once } from "../../base/once";
-import { labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { ignoreMissing } from "../../stack/cluster/cluster";
+import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import { isRepeated } from "../../stack/state/stateEdits";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
@@ -48,11 +45,8 @@ export const describeResource = ({ type, id = "" }: StateResource): string =>
 
 /** Lists the metadata of all objects of a kind, such as `apps/v1 Deployment`, with one request. */
 function metadataLists(cluster: Cluster): (kind: string) => Promise<readonly JsonObject[]> {
-  const get = (path: string, accept?: string): Promise<Json> =>
-    cluster.ask({ method: "GET", path, accept }).catch((error: unknown) => {
-      if (isNotFound(error)) return null;
-      throw error;
-    });
+  const get = (path: string, accept?: string) =>
+    cluster.ask({ method: "GET", path, accept }).catch(ignoreMissing);
   const discover = once((path: string) => get(path));
   return once(async (key: string) => {
     const [apiVersion = "", kind] = key.split(" ");
@@ -75,7 +69,6 @@ function appliedAt(object: Json, resource: StateResource): string {
   return textAt(entry, "time");
 }
 
-const uidOf = (object: Json): string => textAt(object, "metadata", "uid");
 const lastApply = (object: Json, resource: StateResource): string =>
   `${uidOf(object)} ${appliedAt(object, resource)}`;
 
@@ -121,8 +114,7 @@ export async function compareWithCluster(
     if (live === undefined) return "same";
     const time = appliedAt(live, resource);
     // A restore creates claims and databases again.
-    const isNew =
-      uidOf(live) !== uidOf(recorded) && time <= textAt(live, "metadata", "creationTimestamp");
+    const isNew = uidOf(live) !== uidOf(recorded) && time <= createdAt(live);
     return time === "" || isNew || known.has(lastApply(live, resource)) ? "same" : "changed";
   };
   const results = await Promise.all(resources.map(judge));
@@ -148,7 +140,7 @@ export async function findUnrecorded(
     // The checks report a cluster that does not respond.
     if (!(error instanceof UnreachableError) && !context.interruption.aborted)
       context.progress.say(
-        `warning: cannot look for cancelled updates: ${messageOf(error)}. Fix: if a run was cancelled, repeat this command`,
+        `warning: cannot look for cancelled updates: ${messageOf(error)}. Fix: if a deployment was cancelled, repeat this command`,
       );
     return nothing;
   }
@@ -169,7 +161,7 @@ function blockingRevisions(
 export const revisionNotes = (...of: Parameters<typeof blockingRevisions>): readonly string[] =>
   blockingRevisions(...of).map(
     (secret) =>
-      `note: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")} after a killed run, and this deployment deletes its record`,
+      `note: Release ${namespaceOf(secret)}/${labelOf(secret, "name")}: revision ${labelOf(secret, "version")} is ${labelOf(secret, "status")} after a killed deployment, and this one deletes its record`,
   );
 
 /** Helm refuses to install or upgrade a release while it has the record of a killed attempt. */

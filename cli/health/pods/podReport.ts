@@ -2,7 +2,7 @@ import { charts } from "../../../catalog";
 import type { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { nameOf, namespaceOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { safeLogLine, safeMessage, secretForms, tellingLines } from "./podText";
 
 export interface ClusterReader extends Pick<Connection, "ask" | "askText"> {
@@ -24,12 +24,16 @@ export interface PodProblem {
 export const reasonOf = (state: Json | undefined): string =>
   [textAt(state, "reason"), textAt(state, "message")].filter(Boolean).join(": ");
 
+/** Whether the reason for which a container waits names no fault of its own. */
+export const isOrdinaryWait = (reason: string): boolean =>
+  ["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(reason);
+
 function containerProblem(status: Json): Omit<PodProblem, "pod"> | undefined {
   const container = textAt(status, "name");
   const [waiting, ended] = ["waiting", "terminated"].map((key) => valueAt(status, "state", key));
   const reason = textAt(waiting, "reason");
   if (valueAt(status, "ready") === true) return undefined;
-  if (!["", "ContainerCreating", "PodInitializing", "CrashLoopBackOff"].includes(reason)) {
+  if (!isOrdinaryWait(reason)) {
     const kind = reason.replace("ImagePullBackOff", "ErrImagePull");
     return { kind, text: `container ${container}: ${reasonOf(waiting)}` };
   }
@@ -71,7 +75,7 @@ export async function secretsIn(
 /** Such as a volume that cannot be mounted, which no status shows. */
 async function lastWarning(api: ClusterReader, pod: Json): Promise<string> {
   const path = `/api/v1/namespaces/${namespaceOf(pod)}/events`;
-  const fieldSelector = `type=Warning,involvedObject.uid=${textAt(pod, "metadata", "uid")}`;
+  const fieldSelector = `type=Warning,involvedObject.uid=${uidOf(pod)}`;
   const list = await api.ask({ method: "GET", path, query: { fieldSelector } }).catch(() => null);
   return reasonOf(objectsAt(list, "items").at(-1));
 }

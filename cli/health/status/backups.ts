@@ -2,7 +2,6 @@ import { ownerLabel } from "../../../config/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { tenantLabel } from "../../../config/tenantLabel";
 import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { platformJobs } from "../../backups/jobs";
@@ -12,6 +11,9 @@ import { isVolumeBackup } from "../../stack/cluster/cronJob";
 import {
   conditionOf,
   controllerOf,
+  createdAt,
+  findNamed,
+  hasCondition,
   labelOf,
   nameOf,
   namespaceOf,
@@ -27,7 +29,6 @@ import {
   type ServiceStatus,
   worstOf,
 } from "./report";
-import type { Snapshot } from "./snapshot";
 
 /* The last backups, as the objects of the snapshot record them. It reads no bucket. */
 
@@ -47,11 +48,6 @@ const platformOwners: ReadonlyMap<string, string> = new Map(
 );
 
 const latest = (times: readonly string[]): string => times.toSorted().at(-1) ?? "";
-
-const isOfTenant = (cluster: Snapshot, namespace: string): boolean =>
-  cluster.lists.namespaces.some(
-    (one) => nameOf(one) === namespace && labelOf(one, tenantLabel) !== "",
-  );
 
 const limits = new Map<string, number>();
 
@@ -73,7 +69,7 @@ function subjectOf(
   if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
     return { owner: namespace, kind: maintenanceName };
   const owner = labelOf(cronJob, ownerLabel);
-  if (owner === "" || isOfTenant(cluster, namespace)) return undefined;
+  if (owner === "" || cluster.isOfTenant(namespace)) return undefined;
   return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
 }
 
@@ -88,7 +84,7 @@ function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[
   const ends = (type: string): readonly string[] =>
     jobs.map((job) => textAt(conditionOf(job, type), "lastTransitionTime"));
   const time = latest([textAt(cronJob, "status", "lastSuccessfulTime"), ...ends("Complete")]);
-  const age = cluster.secondsSince(time || textAt(cronJob, "metadata", "creationTimestamp"));
+  const age = cluster.secondsSince(time || createdAt(cronJob));
   const isOld = age > limitSeconds(textAt(cronJob, "spec", "schedule"), cluster.time);
   const state = latest(ends("Failed")) > time ? "failed" : isOld ? "overdue" : "ok";
   // A maintenance that succeeds is no backup.
@@ -98,9 +94,7 @@ function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[
 
 /** One CronJob backs up the claims of many namespaces, and reports the result for each. */
 function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
-  const reports = reportsOf(
-    cluster.lists.backupReports.find((one) => nameOf(one) === reportsConfigMap),
-  );
+  const reports = reportsOf(findNamed(cluster.lists.backupReports, reportsConfigMap));
   const { cron } = settings.appBackups ?? {};
   if (cron === undefined || settings.backup === undefined) return [];
   return reports
@@ -109,14 +103,8 @@ function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
       const isOld =
         time !== undefined && cluster.secondsSince(time) > limitSeconds(cron, cluster.time);
       const state = error === undefined ? (isOld ? "overdue" : "ok") : "failed";
-      return {
-        owner,
-        kind,
-        name,
-        key: claimKey({ owner, kind, name }),
-        state,
-        ...(time && { time }),
-      };
+      const claim = { owner, kind, name };
+      return { ...claim, key: claimKey(claim), state, ...(time && { time }) };
     });
 }
 
@@ -126,7 +114,7 @@ function ofDatabase(object: Json | undefined, owner: string): readonly Found[] {
   const base = conditionOf(object, "LastBackupSucceeded");
   const hasFailed =
     textAt(base, "reason") === "LastBackupFailed" ||
-    textAt(conditionOf(object, "ContinuousArchiving"), "status") === "False";
+    hasCondition(object, "ContinuousArchiving", "False");
   const time = textAt(base, "status") === "True" && textAt(base, "lastTransitionTime");
   const state = hasFailed ? "failed" : base === undefined ? "ok" : "continuous";
   return [{ owner, kind: "database", state, ...(time && { time }) }];
@@ -136,10 +124,7 @@ function ofDatabases({ cluster, settings }: StatusContext): readonly Found[] {
   const clusters = cluster.in(databaseNamespace, "databases");
   if (clusters.length === 0) return [];
   return databasesOf(settings).flatMap(({ app, cluster: name }) =>
-    ofDatabase(
-      clusters.find((one) => nameOf(one) === name),
-      app,
-    ),
+    ofDatabase(findNamed(clusters, name), app),
   );
 }
 
@@ -170,7 +155,7 @@ function byRow(
   const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
   const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
   return groupBy(all, ({ owner, state, progress }) => {
-    if (rows.has(owner) || isOfTenant(cluster, owner)) return owner;
+    if (rows.has(owner) || cluster.isOfTenant(owner)) return owner;
     if (owner === "etcd") return "kubernetes";
     if (owner === "objects") return backupNamespace;
     const part = parts.find(({ namespaces }) => namespaces.includes(owner));

@@ -2,13 +2,13 @@ import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
 import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, textAt } from "../../../config/json";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
-import { nameOf } from "../../stack/cluster/objects";
+import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 
 /** Marks the namespaces of this command. */
-export const sandboxLabel = "hybrid.cluster/verify";
+const sandboxLabel = "hybrid.cluster/verify";
 /** Longer than any run. The pods of a killed run end then, and the next run removes its namespace. */
 export const lifetimeSeconds = 7_200;
 
@@ -62,12 +62,9 @@ export class Sandbox {
       kind: "Namespace",
       metadata,
     });
-    const uid = textAt(created, "metadata", "uid");
-    this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid };
-    const createdAt = (one: Json): number =>
-      Date.parse(textAt(one, "metadata", "creationTimestamp"));
+    this.owner = { apiVersion: "v1", kind: "Namespace", name: this.name, uid: uidOf(created) };
     for (const other of await this.list(namespaces, { labelSelector: sandboxLabel })) {
-      if (createdAt(created) - createdAt(other) > lifetimeSeconds * 1_000)
+      if (Date.parse(createdAt(created)) - Date.parse(createdAt(other)) > lifetimeSeconds * 1_000)
         await this.remove(nameOf(other));
     }
     // The API server refuses pods until it exists.
@@ -109,8 +106,7 @@ export class Sandbox {
     const timeOf = (event: Json): string =>
       textAt(event, "lastTimestamp") || textAt(event, "eventTime");
     const events = await this.list(this.path("v1", "events"), { fieldSelector });
-    const newest = events.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
-    return textAt(objectAt(newest), "message").replaceAll(/\s+/g, " ");
+    return textAt(newestBy(events, timeOf), "message").replaceAll(/\s+/g, " ");
   }
 
   /** Repeats `look` until its result is done, or the time is over. @returns the last result */
@@ -140,19 +136,8 @@ export class Sandbox {
     const connection = Duplex.from({ readable, writable }).on("close", () => {
       closed.abort();
     });
-    const args = [
-      "exec",
-      "--stdin",
-      "--namespace",
-      this.name,
-      pod,
-      "--",
-      "nc",
-      "-w",
-      "10",
-      host,
-      port,
-    ];
+    const netcat = ["nc", "-w", "10", host, port];
+    const args = ["exec", "--stdin", "--namespace", this.name, pod, "--", ...netcat];
     this.context.cluster
       .kubectl(args, {
         stdio: "pipe",

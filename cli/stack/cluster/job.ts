@@ -8,7 +8,6 @@ import {
   numberAt,
   objectAt,
   objectsAt,
-  templateText,
   textAt,
   valueAt,
 } from "../../../config/json";
@@ -17,14 +16,21 @@ import { checksumOf } from "../../base/files/checksum";
 import { printable } from "../../base/terminal/printable";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Application } from "./application";
+import { podOfCronJob } from "./cronJob";
 import {
   claimNamesOf,
   conditionOf,
   controllerOf,
+  createdAt,
   isActive,
+  isDeleted,
   isOfTenant,
   nameOf,
+  newestBy,
   nodeNameOf,
+  phaseOf,
+  selectorOf,
+  uidOf,
 } from "./objects";
 import { plainLine, progressIn, progressText } from "./resticProgress";
 import { endEarlierJobs, hasGivenUp, isWriter, writesAnnotation } from "./writingJobs";
@@ -82,11 +88,11 @@ const blindSeconds = 300;
 const jobSpec = (template: Json) => objectAt(template, "spec", "jobTemplate", "spec");
 
 export const claimsOfCronJob = (template: Json): readonly string[] =>
-  objectsAt(jobSpec(template), "template", "spec", "volumes")
+  objectsAt(podOfCronJob(template), "spec", "volumes")
     .filter((volume) => "persistentVolumeClaim" in volume)
     .map((volume) => textAt(volume, "name"));
 
-const podOf = ({ template }: JobStep): JsonObject => objectAt(jobSpec(template), "template");
+const podOf = ({ template }: JobStep): JsonObject => podOfCronJob(template);
 
 const isPlaced = (pod: Json): boolean => isActive(pod) && nodeNameOf(pod) !== "";
 
@@ -96,7 +102,7 @@ async function jobNameOf(app: Application, step: JobStep): Promise<string> {
   if (!writes && !verifies) return `${nameOf(template)}-${randomBytes(4).toString("hex")}`;
   const disks = (await app.cluster.list(app.path("core", "persistentvolumeclaims")))
     .filter((claim) => claimNamesOf(podOf(step)).includes(nameOf(claim)))
-    .map((claim) => textAt(claim, "metadata", "uid"));
+    .map((claim) => uidOf(claim));
   const work = JSON.stringify([script, variables, writes, claims, disks]);
   return `${nameOf(template)}-${checksumOf(work).slice(0, 8)}`;
 }
@@ -115,10 +121,7 @@ async function affinityOf(app: Application, step: JobStep): Promise<JsonObject> 
   const { podAffinity, ...others } = affinity;
   const [term] = objectsAt(podAffinity, "requiredDuringSchedulingIgnoredDuringExecution");
   if (term === undefined) return affinity;
-  const selector = Object.entries(objectAt(term, "labelSelector", "matchLabels"))
-    .map(([key, value]) => `${key}=${templateText(value)}`)
-    .join(",");
-  return (await app.pods(selector)).some(isPlaced) ? affinity : others;
+  return (await app.pods(selectorOf(term["labelSelector"]))).some(isPlaced) ? affinity : others;
 }
 
 function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
@@ -147,7 +150,7 @@ function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
       ],
     })),
   };
-  const [name, uid] = [textAt(template, "metadata", "name"), textAt(template, "metadata", "uid")];
+  const [name, uid] = [nameOf(template), uidOf(template)];
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true };
   const { writes, verifies } = step;
   const marks = writes ? { annotations: { [writesAnnotation]: writes.targets.join(" ") } } : {};
@@ -172,7 +175,7 @@ const obstacleOf = (pod: Json | undefined): string =>
   textAt(conditionOf(pod, "PodScheduled"), "message");
 
 const hasStarted = (pod: Json | undefined): boolean =>
-  ["Running", "Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) ||
+  ["Running", "Succeeded", "Failed"].includes(phaseOf(pod)) ||
   containerStatuses(pod).some((status) => valueAt(status, "state", "running") !== undefined);
 
 /** The container that has failed. Undefined selects the main one. */
@@ -223,10 +226,7 @@ async function watch(
     const job = await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) });
     const succeeded = numberAt(job, "status", "succeeded") > 0;
     const failed = isWriter(job) ? hasGivenUp(job) : numberAt(job, "status", "failed") > 0;
-    const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
-    const [pod] = (await app.pods(`batch.kubernetes.io/job-name=${name}`)).toSorted((a, b) =>
-      createdAt(b).localeCompare(createdAt(a)),
-    );
+    const pod = newestBy(await app.pods(`batch.kubernetes.io/job-name=${name}`), createdAt);
     const path = app.path("core", `pods/${nameOf(pod)}/log`);
     // The log of a backup grows for days.
     const query = {
@@ -288,9 +288,7 @@ async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> 
       (await app.pods(`batch.kubernetes.io/job-name=${name}`)).find(isActive);
     if (!pod) continue;
     if (!hasStarted(pod)) {
-      await app.cluster.remove(app.path("batch", `jobs/${name}`), {
-        propagationPolicy: "Background",
-      });
+      await app.removeJob(name);
     } else {
       app.log(
         `  waiting for the running Job ${name}. To end it: kubectl -n ${app.name} delete job ${name}`,
@@ -309,7 +307,7 @@ async function holdSchedule(app: Application, { template }: JobStep, job: Json):
     kind: "Job",
     namespace: app.name,
     name: nameOf(job),
-    uid: textAt(job, "metadata", "uid"),
+    uid: uidOf(job),
   };
   const path = app.path("batch", `cronjobs/${nameOf(template)}/status`);
   await app.cluster.patch(path, { status: { active: [active] } }).catch(() => undefined);
@@ -319,7 +317,7 @@ async function holdSchedule(app: Application, { template }: JobStep, job: Json):
 async function adopts(app: Application, { writes }: JobStep, name: string): Promise<boolean> {
   await endEarlierJobs(app, (job, targets) =>
     nameOf(job) === name
-      ? hasGivenUp(job) || textAt(job, "metadata", "deletionTimestamp") !== ""
+      ? hasGivenUp(job) || isDeleted(job)
       : targets.some((target) => writes?.targets.includes(target)),
   );
   return (await app.cluster.find(app.path("batch", `jobs/${name}`))) !== undefined;
@@ -344,9 +342,6 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
   if (isCreated) app.log(`  continuing with the Job ${name} of an earlier command`);
   else await awaitEarlierJobs(app, step);
   const job = jobOf(step, name, await affinityOf(app, step));
-  const path = app.path("batch", `jobs/${name}`);
-  const deleteJob = (): Promise<void> =>
-    app.cluster.remove(path, { propagationPolicy: "Background" });
   const create = async (): Promise<void> => {
     if (isCreated) return;
     const created = await app.cluster.create(app.path("batch", "jobs"), job);
@@ -362,7 +357,7 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
       if (interruption.aborted) {
         if (step.writes) app.log(`${state} in the cluster. Fix: ${toContinue}`);
         else
-          await deleteJob().catch(() => {
+          await app.removeJob(name).catch(() => {
             app.log(`the Job ${name} may go on. Fix: ${kubectl} delete job ${name}`);
           });
         throw error;
@@ -376,7 +371,7 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
         { cause: error },
       );
     });
-  if (step.script !== undefined || result instanceof StartError) await deleteJob();
+  if (step.script !== undefined || result instanceof StartError) await app.removeJob(name);
   if (result instanceof Error) throw result;
   return result;
 }

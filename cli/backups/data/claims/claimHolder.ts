@@ -1,9 +1,4 @@
-import {
-  compareScript,
-  restoreScript,
-  testScript,
-  verifyScript,
-} from "../../../../components/apps/backupScripts";
+import { restoreScript, verifyScript } from "../../../../components/apps/backupScripts";
 import { type ClaimAccess, claimPod, nobody } from "../../../../components/backup/claims/pods";
 import {
   claimBackupScript,
@@ -16,23 +11,15 @@ import {
   mergeJson,
   objectAt,
   objectsAt,
-  textAt,
   valueAt,
 } from "../../../../config/json";
 import { runStep } from "../../../stack/cluster/job";
-import { claimNamesOf } from "../../../stack/cluster/objects";
+import { claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
-import {
-  differenceLine,
-  differencesIn,
-  filesFix,
-  writeFix,
-  writeVariables,
-} from "../../volumes/volumes";
+import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
-import { withScratchVolume } from "../scratchVolume";
 import { regularOf } from "../selection";
-import { listSeries, saveForUndo, type TaggedBackup } from "../series";
+import { anotherBackup, listSeries, saveForUndo, type TaggedBackup } from "../series";
 import type { ClaimJobs } from "./jobs";
 
 const valueIn = (tags: readonly string[], key: string): string | undefined =>
@@ -81,7 +68,6 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   const { found, context } = jobs;
   const { namespace, name } = found;
   const unmounted = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
-  const anotherBackup = `choose another --at from 'hybrid backups ${namespace}'`;
   let listed: readonly TaggedBackup[] | undefined;
 
   const list = async (log: Log): Promise<readonly TaggedBackup[]> => {
@@ -130,7 +116,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   }: RestoreRequest): Promise<PreparedRestore> {
     const app = jobs.app(log);
     const claim = await existingClaim(log);
-    const isNew = textAt(claim, "status", "phase") !== "Bound" || isAfterLoss;
+    const isNew = phaseOf(claim) !== "Bound" || isAfterLoss;
     const verifies = !isNew && !isContinued;
     const variables = { SNAPSHOT: backup.id, REQUIRED: "1" };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
@@ -150,7 +136,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
             variables: { ...variables, CLAIMS: verifies ? name : "" },
             title: `${verifies ? "verifying" : "looking at"} the backup of ${name}`,
             script: `${verifyScript}\n${listGroupsScript}`,
-            fix: anotherBackup,
+            fix: anotherBackup(namespace),
             results: /^group \d{1,9}$/,
             givesUp: true,
             verifies: true,
@@ -161,16 +147,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     const target = { template, variables, givesUp: true } as const;
     const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
     return {
-      compare: async () =>
-        differencesIn(
-          await runStep(app, {
-            ...target,
-            title: `comparing ${name} with the backup`,
-            script: compareScript,
-            fix: "--replace saves the current files and replaces them without a comparison",
-            results: differenceLine,
-          }),
-        ),
+      compare: () => compareFiles(app, target, name),
       save: () =>
         saveForUndo(app, "claim", {
           ...target,
@@ -194,23 +171,10 @@ export function claimHolder(jobs: ClaimJobs): Holder {
 
   async function test(backup: Backup, log: Log): Promise<void> {
     await existingClaim(log);
-    const request = { like: name, sizeBytes: backup.sizeBytes };
-    await withScratchVolume(jobs.app(log), request, async (claimName) => {
-      const lines = await runStep(jobs.app(log), {
-        template: await writable(log, true, { claimName }),
-        variables: { SNAPSHOT: backup.id, OVERWRITE: "always", REQUIRED: "1" },
-        title: `restoring ${name} into a scratch volume`,
-        script: testScript,
-        fix: anotherBackup,
-        results: differenceLine,
-        givesUp: true,
-      });
-      const differences = differencesIn(lines);
-      if (lines.length > 0 && differences.length === 0) return;
-      throw new Error(
-        [`${namespace}: the restored files differ from the backup`, ...differences].join("\n"),
-      );
-    });
+    await testClaim(jobs.app(log), name, backup, async (claimName) => ({
+      template: await writable(log, true, { claimName }),
+      fix: anotherBackup(namespace),
+    }));
   }
 
   return {

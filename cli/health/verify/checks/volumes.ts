@@ -10,11 +10,11 @@ import {
 } from "../../../../config/planning/volumeClasses";
 import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
-import { nameOf } from "../../../stack/cluster/objects";
+import { nameOf, phaseOf } from "../../../stack/cluster/objects";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { type Diagnosis, failed } from "../diagnosis";
-import { lacksImage, noImage, obstacleOf, phaseOf, podOf, startPod } from "../pods";
+import { lacksImage, noImage, obstacleOf, podOf, startPod } from "../pods";
 import type { NewObject, Sandbox } from "../sandbox";
 
 const storageClasses = "/apis/storage.k8s.io/v1/storageclasses";
@@ -40,17 +40,11 @@ function classesOf(settings: Settings): ReadonlyMap<string, Diagnosis> {
     cause: "the node's volume local-path is full or not mounted",
     fix: podsOf(charts.localPath),
   };
+  const machine = { ...local, cause: "the machine's partition for volumes is full or not mounted" };
   return new Map([
     ...(hasSite(settings, "vps") ? [[hcloudStorageClass, hetzner] as const] : []),
     ...Object.entries(atHome).map(([name, datastore]) => [name, proxmox(datastore)] as const),
-    ...(machinesWithVolumes(settings).length > 0
-      ? [
-          [
-            machineStorageClass,
-            { ...local, cause: "the machine's partition for volumes is full or not mounted" },
-          ] as const,
-        ]
-      : []),
+    ...(machinesWithVolumes(settings).length > 0 ? [[machineStorageClass, machine] as const] : []),
     ["local-path", local],
   ]);
 }
