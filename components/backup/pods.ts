@@ -5,6 +5,7 @@ import { resourcesOf } from "../../catalog/values";
 import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/backups/server";
 import { bytesPerSecond } from "../../config/backups/uploadLimit";
 import type { BucketSettings } from "../../config/bucketSchema";
+import { nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { placementOf } from "../../config/planning/placement";
 import { isUntainted } from "../../config/planning/topology";
 import type { Settings, Site } from "../../config/schema";
@@ -29,12 +30,7 @@ type Nodes = Partial<Pick<Settings, "nodes" | "cluster" | "sites">>;
 const podBase = {
   automountServiceAccountToken: false,
   enableServiceLinks: false,
-  securityContext: {
-    runAsNonRoot: true,
-    runAsUser: 65_534,
-    runAsGroup: 65_534,
-    seccompProfile: { type: "RuntimeDefault" },
-  },
+  securityContext: nonRootPod(65_534, { runAsGroup: 65_534 }),
 };
 
 const scratch = { name: "tmp", mountPath: "/tmp" };

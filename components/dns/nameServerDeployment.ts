@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type ContainerResources, resourcesOf } from "../../catalog/values";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { parseVersion } from "../../config/versions";
@@ -100,13 +100,7 @@ function podTemplate(
       priorityClassName: "system-cluster-critical",
       automountServiceAccountToken: false,
       enableServiceLinks: false,
-      securityContext: {
-        runAsNonRoot: true,
-        runAsUser: 953,
-        runAsGroup: 953,
-        fsGroup: 953,
-        seccompProfile: { type: "RuntimeDefault" },
-      },
+      securityContext: nonRootPod(953, { runAsGroup: 953, fsGroup: 953 }),
       containers: [
         {
           name: "pdns",

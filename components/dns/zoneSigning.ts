@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { onSite } from "../../config/siteLabel";
 import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
 import { apiKeySecret, apiUrl } from "./names";
@@ -50,11 +50,7 @@ export function signingJobSpec(
         restartPolicy: "Never",
         nodeSelector: onSite(core),
         automountServiceAccountToken: false,
-        securityContext: {
-          runAsNonRoot: true,
-          runAsUser: 953,
-          seccompProfile: { type: "RuntimeDefault" },
-        },
+        securityContext: nonRootPod(953),
         containers: [
           {
             name: "sign",

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { homeNamespace } from "../../config/planning/homeAccess";
 import type { ClusterPlacement } from "../../config/planning/placement";
 import { labelsOf } from "../apps/names";
@@ -49,13 +49,7 @@ export function homeDaemon(daemon: HomeDaemon): readonly PlannedObject[] {
     affinity: onWorkloadNodes("home", placement) as object,
     priorityClassName: "system-cluster-critical",
     enableServiceLinks: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: user,
-      runAsGroup: user,
-      fsGroup: user,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(user, { runAsGroup: user, fsGroup: user }),
     containers: [
       {
         name,

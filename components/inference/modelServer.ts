@@ -9,7 +9,7 @@ import { gpuLabelKey } from "../../config/nodeLabels";
 import { gpuNodeToleration, runtimeClassName } from "./gpuChartValues";
 import { inferenceLabels, modelsClaim, modelServerPort } from "./names";
 import { images } from "../../catalog/images";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { proxyContainers, proxyVolumes } from "./proxyContainer";
 
 type Inference = Settings["inference"];
@@ -30,14 +30,11 @@ const sharedPodSpec: Partial<PodSpec> = {
   })),
   automountServiceAccountToken: false,
   enableServiceLinks: false,
-  securityContext: {
-    runAsNonRoot: true,
-    runAsUser: user,
+  securityContext: nonRootPod(user, {
     runAsGroup: user,
     fsGroup: user,
     fsGroupChangePolicy: "OnRootMismatch",
-    seccompProfile: { type: "RuntimeDefault" },
-  },
+  }),
 };
 
 const modelVolumes = [

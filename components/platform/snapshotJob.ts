@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { nonRootPod } from "../../config/kubernetes/containerSecurity";
 
 /**
  * A CronJob that uploads a backup. Only one runs at a time, with up to five attempts within the deadline.
@@ -29,10 +30,4 @@ export const snapshotJob = (
 });
 
 /** Security context of a pod whose containers pass a snapshot on as one user. */
-export const snapshotUser = {
-  runAsNonRoot: true,
-  runAsUser: 65_532,
-  runAsGroup: 65_532,
-  fsGroup: 65_532,
-  seccompProfile: { type: "RuntimeDefault" },
-} as const;
+export const snapshotUser = nonRootPod(65_532, { runAsGroup: 65_532, fsGroup: 65_532 });

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
+import { nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { configHashKey } from "../platform/storageSecrets";
 import { unprivileged } from "../platform/unprivileged";
 import { onSite } from "../../config/siteLabel";
@@ -51,13 +52,7 @@ export const clientVariables = (flavor: Flavor) => [
 ];
 
 /** The user of the Vault and OpenBao images. */
-export const clientUser = {
-  runAsNonRoot: true,
-  runAsUser: 100,
-  runAsGroup: 1_000,
-  fsGroup: 1_000,
-  seccompProfile: { type: "RuntimeDefault" },
-};
+export const clientUser = nonRootPod(100, { runAsGroup: 1_000, fsGroup: 1_000 });
 
 /** Volume with the CA certificate, but not the private key, of the Vault servers. */
 export const caVolume = (flavor: Flavor) => ({

@@ -22,3 +22,21 @@ export function containerSecurity({
     ...(Object.keys(capabilities).length > 0 && { capabilities }),
   };
 }
+
+interface PodGroups {
+  readonly runAsGroup?: number;
+  readonly fsGroup?: number;
+  readonly fsGroupChangePolicy?: "OnRootMismatch";
+}
+
+/** The security context of a pod under the Pod Security Standard `restricted`. Digests depend on the order of its keys. */
+export const nonRootPod = <const Groups extends PodGroups = object>(
+  runAsUser: number,
+  groups?: Groups,
+) =>
+  ({
+    runAsNonRoot: true,
+    runAsUser,
+    ...(groups as Groups),
+    seccompProfile: { type: "RuntimeDefault" },
+  }) as const;

@@ -1,7 +1,7 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
@@ -100,13 +100,7 @@ const container = (name: string, used: ContainerSize, env: Readonly<Record<strin
   securityContext: containerSecurity(),
 });
 
-const podSecurity = {
-  runAsNonRoot: true,
-  runAsUser: 1_000,
-  fsGroup: 1_000,
-  fsGroupChangePolicy: "OnRootMismatch",
-  seccompProfile: { type: "RuntimeDefault" },
-};
+const podSecurity = nonRootPod(1_000, { fsGroup: 1_000, fsGroupChangePolicy: "OnRootMismatch" });
 
 const dataVolumes = [
   { name: "tmp", emptyDir: { sizeLimit: "256Mi" } },

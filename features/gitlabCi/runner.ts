@@ -1,7 +1,7 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { onSite } from "../../config/siteLabel";
 import {
@@ -111,11 +111,7 @@ function deployment({ site }: RunnerFacts): PlannedObject {
           enableServiceLinks: false,
           // The stop signal of the image lets running jobs finish.
           terminationGracePeriodSeconds: 120,
-          securityContext: {
-            runAsNonRoot: true,
-            runAsUser: 65_532,
-            seccompProfile: { type: "RuntimeDefault" },
-          },
+          securityContext: nonRootPod(65_532),
           containers: [container],
           volumes: [
             { name: "config", configMap: { name: metadata.name } },

@@ -3,7 +3,7 @@ import { images } from "../../catalog/images";
 import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -123,11 +123,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
   const pod = {
     nodeSelector: onSite(site),
     automountServiceAccountToken: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 101,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(101),
     containers: [
       {
         ...container("proxy", proxyScript, { PORT: String(mirrorPort), TMPDIR: "/tmp" }),

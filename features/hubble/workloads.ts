@@ -1,7 +1,7 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject, type ContainerSpec, type PodSpec } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -55,13 +55,7 @@ const served = (
         spec: {
           nodeSelector: onSite(site),
           enableServiceLinks: false,
-          securityContext: {
-            runAsNonRoot: true,
-            runAsUser: user,
-            runAsGroup: user,
-            fsGroup: user,
-            seccompProfile: { type: "RuntimeDefault" },
-          },
+          securityContext: nonRootPod(user, { runAsGroup: user, fsGroup: user }),
           ...podSpec,
         },
       },

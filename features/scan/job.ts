@@ -1,6 +1,6 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { terminatesTls } from "../../config/planning/gatewayListeners";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
@@ -72,13 +72,7 @@ function podSpec(own: Scan, core: CoreSettings) {
     enableServiceLinks: false,
     // The network policy refuses the names of the search list, and musl stops at a refusal.
     dnsConfig: { options: [{ name: "ndots", value: "1" }] },
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65_534,
-      runAsGroup: 65_534,
-      fsGroup: 65_534,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(65_534, { runAsGroup: 65_534, fsGroup: 65_534 }),
     initContainers: [
       {
         ...container,

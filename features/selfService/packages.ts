@@ -1,7 +1,7 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject, PlannedPods } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { packages } from "./chart";
@@ -30,11 +30,7 @@ export const keycloakProvider: Package = {
 
 /** What the Pod Security Standard `restricted` requires. */
 export const restricted = {
-  pod: (runAsUser: number) => ({
-    runAsNonRoot: true,
-    runAsUser,
-    seccompProfile: { type: "RuntimeDefault" },
-  }),
+  pod: nonRootPod,
   container: containerSecurity({ writableRoot: true }),
 };
 

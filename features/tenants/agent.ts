@@ -1,7 +1,7 @@
 import { privateRoots } from "../../config/certificates/roots";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { dns, tcp } from "../../config/networkRules";
 import { isAddress } from "../../config/planning/hostnames";
@@ -99,11 +99,7 @@ function podOf(tenant: Tenant, server: string, hasRoots: boolean) {
     serviceAccountName: agentName,
     nodeSelector: onSite(tenant.site),
     enableServiceLinks: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65_532,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(65_532),
     containers: [container],
     volumes: [{ name: "files", projected: { sources } }],
   };

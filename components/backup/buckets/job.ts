@@ -4,6 +4,7 @@ import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
 import { bucketJobName, bucketRepository } from "../../../config/backups/buckets";
 import { backupDeadlineSeconds, spreadCron } from "../../../config/backups/schedule";
+import { nonRootPod } from "../../../config/kubernetes/containerSecurity";
 import type { Site } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { snapshotJob } from "../../platform/snapshotJob";
@@ -61,14 +62,11 @@ export function bucketJob(backup: BucketBackup): k8s.types.input.batch.v1.CronJo
     affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [besideServer] } },
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: user,
+    securityContext: nonRootPod(user, {
       runAsGroup: user,
       fsGroup: user,
       fsGroupChangePolicy: "OnRootMismatch",
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    }),
     initContainers: [
       {
         name: "rclone",

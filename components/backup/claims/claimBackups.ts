@@ -7,6 +7,7 @@ import { reportsConfigMap } from "../../../config/backups/reports";
 import { spreadCron } from "../../../config/backups/schedule";
 import { backupNamespace, backupSites } from "../../../config/backups/server";
 import type { PlannedObject } from "../../../config/features/plan";
+import { nonRootPod } from "../../../config/kubernetes/containerSecurity";
 import type { Settings, Site } from "../../../config/schema";
 import { PlannedResource } from "../../features/plannedResource";
 import { snapshotJob } from "../../platform/snapshotJob";
@@ -34,12 +35,7 @@ function cronJob(settings: Settings, site: Site, cron: string): PlannedObject {
     ...nodesOfServer(site, settings),
     serviceAccountName: accountName,
     enableServiceLinks: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: nobody,
-      runAsGroup: nobody,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(nobody, { runAsGroup: nobody }),
     containers: [
       {
         name: "claims",

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
-import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../../config/kubernetes/object";
 import { placementOf, withReplicas } from "../../../config/planning/placement";
 import type { CoreSettings } from "../../../config/schema";
@@ -38,12 +38,7 @@ const metricsMount = { name: "metrics", mountPath: "/metrics" };
 const reload = (...secrets: readonly string[]) => ({
   "secret.reloader.stakater.com/reload": secrets.join(","),
 });
-const podSecurity = {
-  runAsNonRoot: true,
-  runAsUser: 1_000,
-  runAsGroup: 1_000,
-  seccompProfile: { type: "RuntimeDefault" },
-};
+const podSecurity = nonRootPod(1_000, { runAsGroup: 1_000 });
 const unprivileged = containerSecurity({ writableRoot: true });
 
 const fromSecret = (name: string, secret: string, key: string) => ({
