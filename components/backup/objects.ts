@@ -14,6 +14,7 @@ import type { BucketSettings } from "../../config/bucketSchema";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject } from "../../config/kubernetes/object";
+import { boundRole, rbacGroup } from "../../config/kubernetes/roles";
 import { tcp } from "../../config/networkRules";
 import type { Settings } from "../../config/schema";
 import { tenantLabel } from "../../config/tenantLabel";
@@ -29,7 +30,6 @@ import { nodesOfMaintenance } from "./pods";
 import { backupServerOf } from "./server";
 
 const work = "/backup";
-const rbacGroup = "rbac.authorization.k8s.io";
 const metadata = { name: objectsJob, namespace: backupNamespace };
 const labels = { "app.kubernetes.io/name": "object-backups" };
 
@@ -96,32 +96,19 @@ function cronJob(settings: Settings, bucket: BucketSettings): PlannedObject {
 }
 
 function access(bucket: BucketSettings): readonly PlannedObject[] {
-  const [apiVersion, name] = [`${rbacGroup}/v1`, "hybrid-backup-objects"] as const;
   const toApi = { toEntities: ["kube-apiserver"], toPorts: [tcp(6_443)] } as const;
   return [
     kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata }),
-    kubernetesObject({
-      apiVersion,
-      kind: "ClusterRole",
-      metadata: { name },
-      rules: [
-        { apiGroups: [""], resources: ["namespaces", "persistentvolumeclaims"], verbs: ["list"] },
-        { apiGroups: ["postgresql.cnpg.io"], resources: ["clusters"], verbs: ["list"] },
-        {
-          apiGroups: [rbacGroup],
-          resources: ["clusterroles"],
-          resourceNames: [tenantObjectsRole],
-          verbs: ["get"],
-        },
-      ],
-    }),
-    kubernetesObject({
-      apiVersion,
-      kind: "ClusterRoleBinding",
-      metadata: { name },
-      roleRef: { apiGroup: rbacGroup, kind: "ClusterRole", name },
-      subjects: [{ kind: "ServiceAccount", ...metadata }],
-    }),
+    ...boundRole({ name: "hybrid-backup-objects" }, metadata, [
+      { apiGroups: [""], resources: ["namespaces", "persistentvolumeclaims"], verbs: ["list"] },
+      { apiGroups: ["postgresql.cnpg.io"], resources: ["clusters"], verbs: ["list"] },
+      {
+        apiGroups: [rbacGroup],
+        resources: ["clusterroles"],
+        resourceNames: [tenantObjectsRole],
+        verbs: ["get"],
+      },
+    ]),
     // The policy of the namespace has the bucket of the volumes, which can be another one.
     ciliumPolicy({
       metadata,

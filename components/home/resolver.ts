@@ -3,6 +3,7 @@ import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { boundRole } from "../../config/kubernetes/roles";
 import { type HomeAccess, homeNamespace } from "../../config/planning/homeAccess";
 import type { ClusterPlacement } from "../../config/planning/placement";
 import { labelsOf } from "../apps/names";
@@ -50,8 +51,6 @@ const resolverPorts = [
 /** The egress rule of its clients. */
 export const resolverRule = { toEndpoints: [homePods(resolverName)], toPorts: resolverPorts };
 
-const rbac = "rbac.authorization.k8s.io";
-
 /** The objects of the home resolver, in the order of their creation. */
 export const resolverObjects = (
   address: string,
@@ -73,22 +72,10 @@ export const resolverObjects = (
     },
   }),
   homeObject("v1", "ServiceAccount", resolverName, {}),
-  {
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRole",
-    metadata: { name: resolverName },
-    rules: [
-      { apiGroups: [""], resources: ["namespaces", "services"], verbs: ["list", "watch"] },
-      { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list", "watch"] },
-    ],
-  },
-  {
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRoleBinding",
-    metadata: { name: resolverName },
-    roleRef: { apiGroup: rbac, kind: "ClusterRole", name: resolverName },
-    subjects: [{ kind: "ServiceAccount", name: resolverName, namespace: homeNamespace }],
-  },
+  ...boundRole({ name: resolverName }, { name: resolverName, namespace: homeNamespace }, [
+    { apiGroups: [""], resources: ["namespaces", "services"], verbs: ["list", "watch"] },
+    { apiGroups: ["discovery.k8s.io"], resources: ["endpointslices"], verbs: ["list", "watch"] },
+  ]),
   ciliumPolicy({
     metadata: { name: resolverName, namespace: homeNamespace },
     spec: {

@@ -5,6 +5,7 @@ import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { boundRole } from "../../config/kubernetes/roles";
 import { PlannedResource } from "../features/plannedResource";
 import { installChart } from "../platform/charts";
 import { tlsSecret } from "../vault/certificates";
@@ -82,7 +83,6 @@ export function csiProviderObjects(
   external: ExternalVault | undefined,
 ): readonly PlannedObject[] {
   const metadata = { name: providerName, namespace: vaultNamespace };
-  const apiGroup = "rbac.authorization.k8s.io";
   const matchLabels = { "app.kubernetes.io/name": providerName };
   const secrets = { apiGroups: [""], resources: ["secrets"] };
   return [
@@ -90,22 +90,10 @@ export function csiProviderObjects(
       ? []
       : [{ apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": external.roots } }]),
     { apiVersion: "v1", kind: "ServiceAccount", metadata },
-    {
-      apiVersion: `${apiGroup}/v1`,
-      kind: "Role",
-      metadata,
-      rules: [
-        { ...secrets, verbs: ["get"], resourceNames: [hmacSecret] },
-        { ...secrets, verbs: ["create"] },
-      ],
-    },
-    {
-      apiVersion: `${apiGroup}/v1`,
-      kind: "RoleBinding",
-      metadata,
-      roleRef: { apiGroup, kind: "Role", name: providerName },
-      subjects: [{ kind: "ServiceAccount", ...metadata }],
-    },
+    ...boundRole(metadata, metadata, [
+      { ...secrets, verbs: ["get"], resourceNames: [hmacSecret] },
+      { ...secrets, verbs: ["create"] },
+    ]),
     {
       apiVersion: "apps/v1",
       kind: "DaemonSet",

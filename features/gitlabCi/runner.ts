@@ -3,6 +3,7 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
+import { boundRole } from "../../config/kubernetes/roles";
 import { onSite } from "../../config/siteLabel";
 import {
   configDirectory,
@@ -25,7 +26,6 @@ export const tokenSecret = { name: "gitlab-runner", key: "token" } as const;
 const metadata = { name: runnerNamespace, namespace: runnerNamespace };
 const inJobs = (name: string) => ({ name, namespace: jobsNamespace });
 const labels = { "app.kubernetes.io/name": runnerNamespace };
-const rbac = "rbac.authorization.k8s.io";
 
 /** What the Kubernetes executor needs, but for Services: only web terminals use them. */
 const verbs = {
@@ -46,23 +46,15 @@ const access: readonly PlannedObject[] = [
     metadata: inJobs(jobAccount),
     automountServiceAccountToken: false,
   }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "Role",
-    metadata: inJobs(metadata.name),
-    rules: Object.entries(verbs).map(([resource, allowed]) => ({
+  ...boundRole(
+    inJobs(metadata.name),
+    metadata,
+    Object.entries(verbs).map(([resource, allowed]) => ({
       apiGroups: [""],
       resources: [resource],
       verbs: allowed,
     })),
-  }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "RoleBinding",
-    metadata: inJobs(metadata.name),
-    roleRef: { apiGroup: rbac, kind: "Role", name: metadata.name },
-    subjects: [{ kind: "ServiceAccount", ...metadata }],
-  }),
+  ),
 ];
 
 /** A job can list any number of services. There is room for two in each job, and for a pod that is still stopping. */

@@ -3,6 +3,7 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject, type ContainerSpec, type PodSpec } from "../../config/kubernetes/object";
+import { boundRole } from "../../config/kubernetes/roles";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { ciliumCluster, clientSecret, namespace } from "./certificates";
@@ -113,36 +114,19 @@ export const serverBlock = `server {
 }
 `;
 
-const rbac = "rbac.authorization.k8s.io";
 const verbs = ["get", "list", "watch"];
-const role = `hybrid-${pageName}`;
+const account = { name: pageName, namespace };
 
 export const page = (site: Site): readonly PlannedObject[] => [
-  kubernetesObject({
-    apiVersion: "v1",
-    kind: "ServiceAccount",
-    metadata: { name: pageName, namespace },
-  }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRole",
-    metadata: { name: role },
-    rules: [
-      {
-        apiGroups: [""],
-        resources: ["componentstatuses", "namespaces", "nodes", "pods", "services"],
-        verbs,
-      },
-      { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs },
-    ],
-  }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRoleBinding",
-    metadata: { name: role },
-    roleRef: { apiGroup: rbac, kind: "ClusterRole", name: role },
-    subjects: [{ kind: "ServiceAccount", name: pageName, namespace }],
-  }),
+  kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: account }),
+  ...boundRole({ name: `hybrid-${pageName}` }, account, [
+    {
+      apiGroups: [""],
+      resources: ["componentstatuses", "namespaces", "nodes", "pods", "services"],
+      verbs,
+    },
+    { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs },
+  ]),
   kubernetesObject({
     apiVersion: "v1",
     kind: "ConfigMap",

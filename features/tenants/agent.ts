@@ -3,12 +3,13 @@ import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
+import { rbacGroup } from "../../config/kubernetes/roles";
 import { dns, tcp } from "../../config/networkRules";
 import { isAddress } from "../../config/planning/hostnames";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { inNamespace, type Tenant, writeVerbs } from "./requests";
-import { bindingOf, rbacGroup } from "./role";
+import { bindingOf } from "./role";
 
 /*
  * The GitLab agent of a tenant. Jobs act as its ServiceAccount. It runs in the tenant's namespace, because

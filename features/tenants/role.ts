@@ -1,9 +1,9 @@
 import type { PlannedObject } from "../../config/features/plan";
 import { kubernetesObject } from "../../config/kubernetes/object";
+import { rbacGroup } from "../../config/kubernetes/roles";
 import { readVerbs, type RoleRule, type Tenant, writeVerbs } from "./requests";
 
 export const roleName = "hybrid-tenant";
-export const rbacGroup = "rbac.authorization.k8s.io";
 
 /** The kinds that a tenant writes, by API group, each with the most objects that it can have. */
 const writable = {

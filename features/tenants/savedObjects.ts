@@ -2,8 +2,8 @@ import { objectsJob, tenantObjectsRole } from "../../config/backups/objects";
 import { backupNamespace } from "../../config/backups/server";
 import type { PlannedObject } from "../../config/features/plan";
 import { kubernetesObject } from "../../config/kubernetes/object";
+import { rbacGroup } from "../../config/kubernetes/roles";
 import type { RoleRule, Tenant } from "./requests";
-import { rbacGroup } from "./role";
 
 /** A restore must not run them again. */
 const passing = ["pods", "jobs"];

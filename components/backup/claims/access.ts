@@ -4,6 +4,7 @@ import { backupNamespace } from "../../../config/backups/server";
 import type { PlannedObject } from "../../../config/features/plan";
 import { ciliumPolicy, clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
+import { boundRole } from "../../../config/kubernetes/roles";
 import { dns, tcp } from "../../../config/networkRules";
 import { tenantLabel } from "../../../config/tenantLabel";
 import { clientRule } from "../client";
@@ -15,7 +16,6 @@ import { claimClientLabel, claimClientName, databaseSecretSuffix, readsAll } fro
 export const accountName = "claims";
 export const jobLabels = { "app.kubernetes.io/name": "claim-backups" } as const;
 
-const rbacGroup = "rbac.authorization.k8s.io";
 const admissionApi = "admissionregistration.k8s.io/v1";
 const clusterName = claimClientName;
 
@@ -26,19 +26,7 @@ const rule = (resource: string, verbs: readonly string[], names?: readonly strin
   ...(names && { resourceNames: names }),
 });
 
-function grant(
-  kind: "Role" | "ClusterRole",
-  metadata: { readonly name: string; readonly namespace?: string },
-  rules: readonly RoleRule[],
-): readonly PlannedObject[] {
-  const apiVersion = `${rbacGroup}/v1`;
-  const subjects = [{ kind: "ServiceAccount", name: accountName, namespace: backupNamespace }];
-  const roleRef = { apiGroup: rbacGroup, kind, name: metadata.name };
-  return [
-    { apiVersion, kind, metadata, rules },
-    { apiVersion, kind: `${kind}Binding`, metadata, roleRef, subjects },
-  ];
-}
+const account = { name: accountName, namespace: backupNamespace };
 
 const labels = { ...backupLabel, ...claimClientLabel };
 const isOwn = (object: string): string =>
@@ -144,13 +132,13 @@ const outsideTenants = {
 export const accessObjects = (): readonly PlannedObject[] => [
   ...guard(),
   kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: inNamespace }),
-  ...grant("ClusterRole", { name: clusterName }, [
+  ...boundRole({ name: clusterName }, account, [
     rule("namespaces", ["list"]),
     rule("persistentvolumeclaims", ["list"]),
     rule("pods", ["get", "list", "create", "delete"]),
     rule("secrets", ["create", "patch"], [claimClientName]),
   ]),
-  ...grant("Role", inNamespace, [
+  ...boundRole(inNamespace, account, [
     rule("configmaps", ["get", "patch"], [admittedConfigMap, reportsConfigMap]),
   ]),
   ciliumPolicy({

@@ -11,6 +11,7 @@ import {
   type ServiceSpec,
 } from "../../../config/kubernetes/object";
 import { steadyLimitMiB } from "../../../config/kubernetes/pods";
+import { boundRole } from "../../../config/kubernetes/roles";
 import { placementOf } from "../../../config/planning/placement";
 import { sum } from "../../../config/planning/sum";
 import { volumeClassOf } from "../../../config/planning/volumeClasses";
@@ -143,25 +144,11 @@ export type PodTemplate = ReturnType<typeof templateOf>;
 function accessOf(workload: Workload): readonly PlannedObject[] {
   const { name, namespace, access, namespaceAccess } = workload;
   if (access === undefined) return [];
-  const apiGroup = "rbac.authorization.k8s.io";
-  const granted = (
-    kind: "Role" | "ClusterRole",
-    metadata: PlannedObject["metadata"],
-    rules: readonly RoleRule[],
-  ): readonly PlannedObject[] => [
-    kubernetesObject({ apiVersion: `${apiGroup}/v1`, kind, metadata, rules }),
-    kubernetesObject({
-      apiVersion: `${apiGroup}/v1`,
-      kind: `${kind}Binding`,
-      metadata,
-      roleRef: { apiGroup, kind, name: metadata.name },
-      subjects: [{ kind: "ServiceAccount", name, namespace }],
-    }),
-  ];
+  const account = { name, namespace };
   return [
-    kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } }),
-    ...granted("ClusterRole", { name: `hybrid-${namespace}-${name}` }, access),
-    ...(namespaceAccess ? granted("Role", { name, namespace }, namespaceAccess) : []),
+    kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: account }),
+    ...boundRole({ name: `hybrid-${namespace}-${name}` }, account, access),
+    ...(namespaceAccess ? boundRole(account, account, namespaceAccess) : []),
   ];
 }
 
