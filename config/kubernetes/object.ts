@@ -36,6 +36,23 @@ export const kubernetesObject = <
   object: Value & NoInfer<ValidFields<Value, Kinds[Value["kind"]]>>,
 ): PlannedObject => object;
 
+/** A Deployment that selects its pods by their labels. */
+export const deploymentObject = <const Pod extends object>(
+  metadata: PlannedObject["metadata"],
+  labels: Readonly<Record<string, string>>,
+  pod: Pod & NoInfer<ValidFields<Pod, types.input.core.v1.PodSpec>>,
+  more: Part<Pick<types.input.apps.v1.DeploymentSpec, "replicas" | "strategy">> = {},
+): PlannedObject => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata,
+  spec: {
+    ...more,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: pod },
+  },
+});
+
 export type PodSpec = Part<types.input.core.v1.PodSpec>;
 export type ContainerSpec = Part<types.input.core.v1.Container>;
 export type LabelSelector = Part<types.input.meta.v1.LabelSelector>;

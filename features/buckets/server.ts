@@ -2,7 +2,7 @@ import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
@@ -154,16 +154,9 @@ export function serverObjects(server: Server): readonly PlannedObject[] {
   const metadata = { name: serverName, namespace };
   return [
     claimOf(serverName, server),
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata,
-      spec: {
-        replicas: 1,
-        strategy: { type: "Recreate" },
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: podOf(server) },
-      },
+    deploymentObject(metadata, labels, podOf(server), {
+      replicas: 1,
+      strategy: { type: "Recreate" },
     }),
     kubernetesObject({
       apiVersion: "v1",

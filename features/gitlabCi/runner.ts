@@ -2,7 +2,7 @@ import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
 import { boundRole } from "../../config/kubernetes/roles";
 import { onSite } from "../../config/siteLabel";
 import {
@@ -89,29 +89,18 @@ function deployment({ site }: RunnerFacts): PlannedObject {
     "secret.reloader.stakater.com/reload": tokenSecret.name,
     "configmap.reloader.stakater.com/reload": metadata.name,
   };
-  return kubernetesObject({
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { ...metadata, annotations },
-    spec: {
-      selector: { matchLabels: labels },
-      template: {
-        metadata: { labels },
-        spec: {
-          serviceAccountName: metadata.name,
-          nodeSelector: onSite(site),
-          enableServiceLinks: false,
-          // The stop signal of the image lets running jobs finish.
-          terminationGracePeriodSeconds: 120,
-          securityContext: nonRootPod(65_532),
-          containers: [container],
-          volumes: [
-            { name: "config", configMap: { name: metadata.name } },
-            { name: "tmp", emptyDir: { sizeLimit: "1Gi" } },
-          ],
-        },
-      },
-    },
+  return deploymentObject({ ...metadata, annotations }, labels, {
+    serviceAccountName: metadata.name,
+    nodeSelector: onSite(site),
+    enableServiceLinks: false,
+    // The stop signal of the image lets running jobs finish.
+    terminationGracePeriodSeconds: 120,
+    securityContext: nonRootPod(65_532),
+    containers: [container],
+    volumes: [
+      { name: "config", configMap: { name: metadata.name } },
+      { name: "tmp", emptyDir: { sizeLimit: "1Gi" } },
+    ],
   });
 }
 

@@ -4,7 +4,7 @@ import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { namespace, secretName } from "./chart";
@@ -134,16 +134,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
     volumes: [{ name: "tmp", emptyDir: { sizeLimit: "16Mi" } }],
   };
   return [
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata,
-      spec: {
-        replicas: 1,
-        selector: { matchLabels: mirrorLabels },
-        template: { metadata: { labels: mirrorLabels }, spec: pod },
-      },
-    }),
+    deploymentObject(metadata, mirrorLabels, pod, { replicas: 1 }),
     kubernetesObject({
       apiVersion: "v1",
       kind: "Service",

@@ -2,7 +2,12 @@ import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject, type ContainerSpec, type PodSpec } from "../../config/kubernetes/object";
+import {
+  type ContainerSpec,
+  deploymentObject,
+  kubernetesObject,
+  type PodSpec,
+} from "../../config/kubernetes/object";
 import { boundRole } from "../../config/kubernetes/roles";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -44,24 +49,17 @@ const served = (
   targetPort: number,
   podSpec: PodSpec,
 ): PlannedObject[] => [
-  kubernetesObject({
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name, namespace },
-    spec: {
-      replicas: 1,
-      selector: { matchLabels: labelsOf(name) },
-      template: {
-        metadata: { labels: labelsOf(name) },
-        spec: {
-          nodeSelector: onSite(site),
-          enableServiceLinks: false,
-          securityContext: nonRootPod(user, { runAsGroup: user, fsGroup: user }),
-          ...podSpec,
-        },
-      },
+  deploymentObject(
+    { name, namespace },
+    labelsOf(name),
+    {
+      nodeSelector: onSite(site),
+      enableServiceLinks: false,
+      securityContext: nonRootPod(user, { runAsGroup: user, fsGroup: user }),
+      ...podSpec,
     },
-  }),
+    { replicas: 1 },
+  ),
   kubernetesObject({
     apiVersion: "v1",
     kind: "Service",

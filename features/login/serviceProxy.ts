@@ -1,6 +1,6 @@
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -21,6 +21,7 @@ export function serviceProxy(
   const { labels } = proxyPodsOf(id);
   const name = `proxy-${id}`;
   const metadata = { name, namespace };
+  const annotations = { "secret.reloader.stakater.com/reload": files.secret };
   const sources = [{ configMap: { name: files.configMap } }, { secret: { name: files.secret } }];
   const pod = {
     nodeSelector: onSite(placementOf(core).core),
@@ -54,15 +55,7 @@ export function serviceProxy(
   const objects: readonly PlannedObject[] = [
     ingressPolicy(name, labels, port),
     { ...configMap, metadata: { ...configMap.metadata, namespace } },
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: {
-        ...metadata,
-        annotations: { "secret.reloader.stakater.com/reload": files.secret },
-      },
-      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
-    }),
+    deploymentObject({ ...metadata, annotations }, labels, pod),
     kubernetesObject({
       apiVersion: "v1",
       kind: "Service",

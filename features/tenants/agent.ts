@@ -2,7 +2,7 @@ import { privateRoots } from "../../config/certificates/roots";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
 import { rbacGroup } from "../../config/kubernetes/roles";
 import { dns, tcp } from "../../config/networkRules";
 import { isAddress } from "../../config/planning/hostnames";
@@ -136,16 +136,14 @@ export function agentOf(tenant: Tenant, core: CoreSettings): readonly PlannedObj
       metadata,
       spec: { endpointSelector: { matchLabels: labels }, egress: egressRules(server) },
     }),
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: { ...metadata, annotations },
-      spec: {
-        selector: { matchLabels: labels },
+    deploymentObject(
+      { ...metadata, annotations },
+      labels,
+      podOf(tenant, server, roots !== undefined),
+      {
         // The quota has room for one pod.
         strategy: { type: "Recreate" },
-        template: { metadata: { labels }, spec: podOf(tenant, server, roots !== undefined) },
       },
-    }),
+    ),
   ];
 }

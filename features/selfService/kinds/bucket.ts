@@ -2,7 +2,11 @@ import { createHash } from "node:crypto";
 import { size } from "../../../catalog/chart";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
-import { type ContainerSpec, kubernetesObject } from "../../../config/kubernetes/object";
+import {
+  type ContainerSpec,
+  deploymentObject,
+  kubernetesObject,
+} from "../../../config/kubernetes/object";
 import { podsOf, tcp } from "../../../config/networkRules";
 import {
   endpointVariables,
@@ -118,18 +122,11 @@ const labels = { "app.kubernetes.io/name": objectName };
 const site = [
   composed(
     "site",
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
+    deploymentObject(
       metadata,
-      spec: {
-        selector: { matchLabels: labels },
-        template: {
-          metadata: { labels },
-          spec: pod(siteScript, { readinessProbe: { tcpSocket: { port: sitePort } } }),
-        },
-      },
-    }),
+      labels,
+      pod(siteScript, { readinessProbe: { tcpSocket: { port: sitePort } } }),
+    ),
     `{{ ${condition("site", "Available")} }}`,
   ),
   composed(
