@@ -30,13 +30,12 @@ interface PodGroups {
 }
 
 /** The security context of a pod under the Pod Security Standard `restricted`. Digests depend on the order of its keys. */
-export const nonRootPod = <const Groups extends PodGroups = object>(
+export const nonRootPod = <Groups extends PodGroups = object>(
   runAsUser: number,
   groups?: Groups,
-) =>
-  ({
-    runAsNonRoot: true,
-    runAsUser,
-    ...(groups as Groups),
-    seccompProfile: { type: "RuntimeDefault" },
-  }) as const;
+) => ({
+  runAsNonRoot: true,
+  runAsUser,
+  ...(groups as Groups),
+  seccompProfile: { type: "RuntimeDefault" },
+});

@@ -28,22 +28,19 @@ export const keycloakProvider: Package = {
   size: size(20, 192, 1_024),
 };
 
-/** What the Pod Security Standard `restricted` requires. */
-export const restricted = {
-  pod: nonRootPod,
-  container: containerSecurity({ writableRoot: true }),
-};
+/** What the Pod Security Standard `restricted` requires of a container. */
+export const restricted = containerSecurity({ writableRoot: true });
 
 export function packageObjects(one: Package, site: Site): readonly PlannedObject[] {
   const { kind, name } = one;
   const container = {
     name: "package-runtime",
     resources: resourcesOf(one.size),
-    securityContext: restricted.container,
+    securityContext: restricted,
   };
   const pod = {
     nodeSelector: onSite(site),
-    securityContext: restricted.pod(2_000),
+    securityContext: nonRootPod(2_000),
     containers: [container],
   };
   return [

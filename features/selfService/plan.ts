@@ -2,6 +2,7 @@ import { savedByServer } from "../../config/backups/savedByServer";
 import type { EnabledSection } from "../../config/features/feature";
 import type { Plan, PlannedObject, PlannedRelease } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../config/kubernetes/object";
 import { tcp } from "../../config/networkRules";
 import { placementOf } from "../../config/planning/placement";
@@ -21,7 +22,7 @@ import type { SelfService } from "./schema";
 
 function release(site: Site): PlannedRelease {
   const nodeSelector = onSite(site);
-  const pod = restricted.pod(65_532);
+  const pod = nonRootPod(65_532);
   return {
     chart: crossplane,
     values: {
@@ -33,8 +34,8 @@ function release(site: Site): PlannedRelease {
       webhooks: { enabled: false },
       podSecurityContextCrossplane: pod,
       podSecurityContextRBACManager: pod,
-      securityContextCrossplane: restricted.container,
-      securityContextRBACManager: restricted.container,
+      securityContextCrossplane: restricted,
+      securityContextRBACManager: restricted,
     },
   };
 }

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { size } from "../../../catalog/chart";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
+import { nonRootPod } from "../../../config/kubernetes/containerSecurity";
 import {
   type ContainerSpec,
   deploymentObject,
@@ -36,14 +37,14 @@ const sitePort = 8_080;
 const pod = (script: string, container: ContainerSpec) => ({
   automountServiceAccountToken: false,
   enableServiceLinks: false,
-  securityContext: restricted.pod(101),
+  securityContext: nonRootPod(101),
   containers: [
     {
       name: "main",
       image: images.nginx,
       command: ["sh", "-ec", script],
       resources: resourcesOf(size(5, 16, 64)),
-      securityContext: { ...restricted.container, readOnlyRootFilesystem: true },
+      securityContext: { ...restricted, readOnlyRootFilesystem: true },
       volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
       ...container,
     },
