@@ -1,10 +1,9 @@
 // @lazyImports
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import { bucketBackups } from "../../components/backup/buckets/bucketBackups";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
+import { createSecret, generatePassword } from "../../components/features/secrets";
 import type { Requests } from "../../config/features/plan";
 import { appUsers, iamConfig, identityOf, usersOf } from "./access";
 import { appSecret, urlOf } from "./plan";
@@ -15,25 +14,14 @@ import { nodeStagingGiB, stagingClaimOf, volumeOf } from "./volumes";
 
 /** Generates the key of each user. No data depends on a key. */
 const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
-  const { name, own, settings, requests, opts } = context;
-  const generated = (id: string, length: number): pulumi.Output<string> =>
-    pulumi.secret(
-      new random.RandomPassword(`${name}-${id}`, { length, special: false }, opts).result,
-    );
-  const secret = (id: string, stringData: Record<string, pulumi.Input<string>>) =>
-    new k8s.core.v1.Secret(
-      `${name}-${id}`,
-      { metadata: { name: id, namespace }, stringData },
-      opts,
-    );
-
+  const { own, settings, requests } = context;
   const users = usersOf(settings, requests);
   const keys = users.map((user) => ({
     user: user.namespace,
     buckets: user.buckets,
     stringData: {
-      AWS_ACCESS_KEY_ID: generated(`id-${user.namespace}`, 20),
-      AWS_SECRET_ACCESS_KEY: generated(`key-${user.namespace}`, 40),
+      AWS_ACCESS_KEY_ID: generatePassword(context, `id-${user.namespace}`, 20),
+      AWS_SECRET_ACCESS_KEY: generatePassword(context, `key-${user.namespace}`, 40),
     },
   }));
   const identities = keys.map(({ user, stringData }) =>
@@ -45,7 +33,7 @@ const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
   const files = {
     "identities.json": pulumi.secret(pulumi.jsonStringify({ identities, accounts })),
     "iam.json": JSON.stringify(iamConfig(users, urlOf(own))),
-    "signing-key": generated("signing", 40),
+    "signing-key": generatePassword(context, "signing", 40),
   };
   const volume = volumeOf(own, settings);
   const store = {
@@ -65,8 +53,10 @@ const component: FeatureComponent<Buckets, Requests["buckets"]> = (context) => {
   const apps = new Set(appUsers(settings).map((user) => user.namespace));
   return {
     dependencies: [
-      secret(configSecret, files),
-      ...keys.flatMap(({ user, stringData }) => (apps.has(user) ? [] : secret(user, stringData))),
+      createSecret(context, { name: configSecret, namespace }, files),
+      ...keys.flatMap(({ user, stringData }) =>
+        apps.has(user) ? [] : createSecret(context, { name: user, namespace }, stringData),
+      ),
     ],
     sharedSecrets: keys.flatMap(({ user, stringData }) =>
       apps.has(user) ? { namespace: user, name: appSecret, stringData } : [],

@@ -1,15 +1,16 @@
 import { createHmac } from "node:crypto";
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
+import { createSecret } from "../../components/features/secrets";
 import { loginOf } from "../login/requests";
 import { adminPasswordKey, namespace, rootsSecret, secretName } from "./chart";
 import { client } from "./plan";
 import type { Harbor } from "./schema";
 
 /** Creates the secrets of Harbor. Those that its database depends on are the same when it is switched on again. */
-const component: FeatureComponent<Harbor> = ({ name, settings, seed, opts }) => {
+const component: FeatureComponent<Harbor> = (context) => {
+  const { name, settings, seed, opts } = context;
   if (seed === undefined) throw new pulumi.RunError("harbor: expected 'seed' in createFeatures");
   const derived = (use: string, length: number): pulumi.Output<string> =>
     pulumi
@@ -21,12 +22,6 @@ const component: FeatureComponent<Harbor> = ({ name, settings, seed, opts }) => 
           .replaceAll(/\W/g, "")
           .slice(0, length),
       );
-  const secret = (id: string, stringData: Record<string, pulumi.Input<string>>) =>
-    new k8s.core.v1.Secret(
-      `${name}-${id}`,
-      { metadata: { name: id, namespace }, stringData },
-      opts,
-    );
 
   const registry = new random.RandomPassword(
     `${name}-registry`,
@@ -34,22 +29,28 @@ const component: FeatureComponent<Harbor> = ({ name, settings, seed, opts }) => 
     opts,
   );
   const adminPassword = derived("admin", 32);
-  const generated = secret(secretName, {
-    [adminPasswordKey]: adminPassword,
-    // Harbor requires this length.
-    secretKey: derived("encryption", 16),
-    secret: derived("core", 16),
-    JOBSERVICE_SECRET: derived("jobservice", 16),
-    REGISTRY_PASSWD: pulumi.secret(registry.result),
-    REGISTRY_HTPASSWD: pulumi.secret(
-      pulumi.interpolate`harbor_registry_user:${registry.bcryptHash}`,
-    ),
-  });
+  const generated = createSecret(
+    context,
+    { name: secretName, namespace },
+    {
+      [adminPasswordKey]: adminPassword,
+      // Harbor requires this length.
+      secretKey: derived("encryption", 16),
+      secret: derived("core", 16),
+      JOBSERVICE_SECRET: derived("jobservice", 16),
+      REGISTRY_PASSWD: pulumi.secret(registry.result),
+      REGISTRY_HTPASSWD: pulumi.secret(
+        pulumi.interpolate`harbor_registry_user:${registry.bcryptHash}`,
+      ),
+    },
+  );
   const roots = loginOf(settings.features, client, settings)?.roots;
   return {
     dependencies: [
       generated,
-      ...(roots === undefined ? [] : [secret(rootsSecret, { "ca.crt": roots })]),
+      ...(roots === undefined
+        ? []
+        : [createSecret(context, { name: rootsSecret, namespace }, { "ca.crt": roots })]),
     ],
     outputs: { adminPassword },
   };

@@ -1,11 +1,10 @@
-import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import type {
   FeatureComponent,
   FeatureContext,
   SharedSecret,
 } from "../../components/features/context";
+import { createSecret, generatePassword } from "../../components/features/secrets";
 import { lastingSecret } from "../../components/keys/lastingSecrets";
 import type { Requests } from "../../config/features/plan";
 import { accessBlueprint } from "./authentik/blueprint";
@@ -14,8 +13,6 @@ import { type Client, clientsOf, storedSecretOf } from "./clients";
 import { cookieKey } from "./proxy";
 import { namespace } from "./requests";
 import type { LoginSettings } from "./schema";
-
-type Generator = (noun: string, length: number) => pulumi.Output<string>;
 
 function authentikSecrets(
   clients: readonly (Client & { readonly secret: pulumi.Output<string> })[],
@@ -45,21 +42,19 @@ function authentikSecrets(
 
 /** Gives each client its secret: the stored one, or else a generated one. */
 const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) => {
-  const { name, own, settings, requests, secrets, opts } = context;
-  const generated: Generator = (noun, length) =>
-    pulumi.secret(
-      new random.RandomPassword(`${name}-${noun}`, { length, special: false }, opts).result,
-    );
+  const { own, settings, requests, secrets } = context;
   const secretOf = (client: Client): pulumi.Output<string> =>
     secrets[`apps:${storedSecretOf(client)}`]?.apply((text) => text.trim()) ??
-    generated(`client-${client.login.clientId}`, 64);
+    generatePassword(context, `client-${client.login.clientId}`, 64);
 
   const clients = clientsOf(own, settings, requests)
     .filter(({ isPublic }) => !isPublic)
     .map((client) => ({ ...client, secret: secretOf(client) }));
   const copies = clients.flatMap(({ login, mode, secret, namespace: target }) => {
     if (target === undefined) return [];
-    const cookie = mode === "proxy" && { [cookieKey]: generated(`cookie-${login.clientId}`, 32) };
+    const cookie = mode === "proxy" && {
+      [cookieKey]: generatePassword(context, `cookie-${login.clientId}`, 32),
+    };
     const stringData = { [login.secret.key]: secret, ...cookie };
     return [{ namespace: target, name: login.secret.name, stringData }];
   });
@@ -67,10 +62,7 @@ const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) 
   return {
     dependencies: [...copies, ...ofAuthentik]
       .filter((copy) => copy.namespace === namespace)
-      .map(
-        ({ stringData, ...metadata }) =>
-          new k8s.core.v1.Secret(`${name}-${metadata.name}`, { metadata, stringData }, opts),
-      ),
+      .map(({ stringData, ...metadata }) => createSecret(context, metadata, stringData)),
     sharedSecrets: copies.filter((copy) => copy.namespace !== namespace),
   };
 };

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
+import { createSecret } from "../../components/features/secrets";
 import { lastingSecret } from "../../components/keys/lastingSecrets";
 import { alertmanagerConfiguration, alertmanagerSecret } from "./alertmanager";
 import { dashboardFiles } from "./dashboards";
@@ -16,11 +17,7 @@ import { type Monitoring, namespace } from "./schema";
 const component: FeatureComponent<Monitoring, MonitoringRequest> = (context) => {
   const { name, own, settings, requests, secrets, opts } = context;
   const secret = (ref: { name: string; key: string }, value: pulumi.Input<string>) =>
-    new k8s.core.v1.Secret(
-      `${name}-${ref.name}`,
-      { metadata: { name: ref.name, namespace }, stringData: { [ref.key]: value } },
-      opts,
-    );
+    createSecret(context, { name: ref.name, namespace }, { [ref.key]: value });
   const configuration = pulumi
     .secret(pulumi.all(secrets))
     .apply((values) => alertmanagerConfiguration(own.alerts, settings, values));
@@ -42,20 +39,14 @@ const component: FeatureComponent<Monitoring, MonitoringRequest> = (context) => 
     },
     opts,
   );
+  const additions = plannedAdditions(own, settings, requests);
   const data = dashboardFiles(settings);
   const metadata = { name: dashboardsName, namespace };
   return {
     dependencies: [
       secret(alertmanagerSecret, configuration),
       secret(adminSecret, password),
-      new k8s.core.v1.Secret(
-        `${name}-${additionsSecret.name}`,
-        {
-          metadata: { name: additionsSecret.name, namespace },
-          stringData: plannedAdditions(own, settings, requests),
-        },
-        opts,
-      ),
+      createSecret(context, { name: additionsSecret.name, namespace }, additions),
       new k8s.core.v1.ConfigMap(`${name}-dashboards`, { metadata, data }, opts),
     ],
     podAnnotations: { [objectName]: digest, [watcherName]: digest },

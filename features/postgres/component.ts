@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
+import { createSecret, generatePassword } from "../../components/features/secrets";
 import { canonicalRoots } from "../../config/certificates/roots";
 import { rootsSecret } from "./backups";
 import { connectionOf, databasesOf, namespace, passwordSecret } from "./databases";
@@ -12,11 +12,7 @@ import type { Postgres } from "./schema";
 const component: FeatureComponent<Postgres> = ({ name, own, settings, opts }) => {
   const created = databasesOf(settings).map((database) => {
     const { app, name: user } = database;
-    // Without special characters, a URL needs no escapes.
-    const generated = { length: 40, special: false };
-    const password = pulumi.secret(
-      new random.RandomPassword(`${name}-${app}`, generated, opts).result,
-    );
+    const password = generatePassword({ name, opts }, app, 40);
     const labels = { "cnpg.io/reload": "true" };
     const secret = new k8s.core.v1.Secret(
       `${name}-${passwordSecret(database)}`,
@@ -34,14 +30,11 @@ const component: FeatureComponent<Postgres> = ({ name, own, settings, opts }) =>
   });
   const roots = canonicalRoots(own.backup?.ca);
   const ofRoots = roots
-    ? new k8s.core.v1.Secret(
-        `${name}-${rootsSecret.name}`,
-        {
-          metadata: { name: rootsSecret.name, namespace },
-          stringData: { [rootsSecret.key]: roots },
-        },
+    ? createSecret(
         // Instances mount it, and they outlast the feature.
-        { ...opts, retainOnDelete: true },
+        { name, opts: { ...opts, retainOnDelete: true } },
+        { name: rootsSecret.name, namespace },
+        { [rootsSecret.key]: roots },
       )
     : [];
   return {

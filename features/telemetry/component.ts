@@ -1,6 +1,6 @@
-import * as k8s from "@pulumi/kubernetes";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
+import { createSecret } from "../../components/features/secrets";
 import { collectorName } from "../monitoring/collection/collectors";
 import { authorizationKey, authorizationSecret, namespace, type Telemetry } from "./schema";
 
@@ -16,9 +16,8 @@ const component: FeatureComponent<Telemetry> = (context) => {
       .replace(/^(\w+)%20/, "$1 "),
   );
   const { name, key } = authorizationSecret;
-  const args = { metadata: { name, namespace }, stringData: { [key]: header } };
   return {
-    dependencies: [new k8s.core.v1.Secret(`${context.name}-${name}`, args, context.opts)],
+    dependencies: [createSecret(context, { name, namespace }, { [key]: header })],
     podAnnotations: { [collectorName]: digestAnnotation(context, header) },
   };
 };
