@@ -20,14 +20,7 @@ export const portRule = ({ port, to, protocol }: AppPort) => ({
 export const tcp = (port: number) => portRule({ port, protocol: "tcp" });
 
 export const dns = {
-  toEndpoints: [
-    {
-      matchLabels: {
-        "k8s:io.kubernetes.pod.namespace": "kube-system",
-        "k8s:k8s-app": "kube-dns",
-      },
-    },
-  ],
+  toEndpoints: [podsOf("kube-system", { "k8s:k8s-app": "kube-dns" })],
   toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
 };
 

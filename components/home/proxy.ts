@@ -45,7 +45,7 @@ const proxyPolicy = (routes: readonly HomeRoute[], home: HomeAccess) => ({
   ingress: [
     {
       fromCIDR: home.clientCidrs,
-      toPorts: [{ ports: [{ port: String(proxyPort), protocol: "TCP" }] }],
+      toPorts: [tcp(proxyPort)],
     },
     ...tunnelRules(home, [tcp(proxyTunnelPort)]),
   ],

@@ -31,7 +31,7 @@ const policy = (
 
 const from = (fromEntities: readonly string[], port: number) => ({
   fromEntities,
-  toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
+  toPorts: [tcp(port)],
 });
 
 /** Redis and the mirror have no login. */

@@ -1,5 +1,6 @@
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { tcp } from "../../config/networkRules";
 import { namespace } from "./requests";
 
 /** Only the Gateway, and the pods of `others`, reach the selected pods. */
@@ -9,7 +10,7 @@ export const ingressPolicy = (
   port: number,
   others: readonly Readonly<Record<string, string>>[] = [],
 ): PlannedObject => {
-  const toPorts = [{ ports: [{ port: String(port), protocol: "TCP" }] }];
+  const toPorts = [tcp(port)];
   return ciliumPolicy({
     metadata: { name, namespace },
     spec: {

@@ -4,9 +4,9 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject, PlannedRelease } from "../../config/features/plan";
 import { clusterwidePolicy } from "../../config/kubernetes/ciliumPolicy";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { podsOf } from "../../config/networkRules";
 import type { CoreSettings, Site } from "../../config/schema";
 import { tenantLabel } from "../../config/tenantLabel";
-import { podsIn } from "./collection/collection";
 import { fallbackScrapeProtocol, type Scraper } from "./collection/scrapeConfigs";
 import { appName } from "./collection/targets";
 import {
@@ -140,7 +140,7 @@ export function appAccess(scraper: Scraper, { apps }: CoreSettings): readonly Pl
     spec: {
       endpointSelector: { matchExpressions: [ofApps] },
       enableDefaultDeny: { ingress: false },
-      ingress: [{ fromEndpoints: [podsIn(namespace, { [appName]: scraper.name })] }],
+      ingress: [{ fromEndpoints: [podsOf(namespace, { [appName]: scraper.name })] }],
     },
   });
   return values.length > 0 ? [policy] : [];

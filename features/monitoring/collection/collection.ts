@@ -6,6 +6,7 @@ import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { editFix, settingFix } from "../../../config/fix";
 import { clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
 import { kubernetesObject } from "../../../config/kubernetes/object";
+import { podsOf, tcp } from "../../../config/networkRules";
 import { eachPort, publishedPortsOf } from "../../../config/planning/appPorts";
 import { publicHostnames } from "../../../config/planning/homeAccess";
 import { scalesToZero } from "../../../config/planning/scaleToZero";
@@ -26,7 +27,7 @@ import {
   podTargets,
   tunnelMetric,
 } from "./targets";
-import { objectsOf, podsOf, type Workload } from "./workload";
+import { objectsOf, plannedPodsOf, type Workload } from "./workload";
 
 /* What `hybrid:monitoring` and `hybrid:telemetry` share. Each has its own pods, so they do not depend on each other. */
 
@@ -81,21 +82,17 @@ export function scrapeConfigsOf(
   ];
 }
 
-export const podsIn = (namespace: string, labels: Readonly<Record<string, string>>) => ({
-  matchLabels: { "k8s:io.kubernetes.pod.namespace": namespace, ...labels },
-});
-
 /** Lets the scraper reach each target. It closes nothing, and needs none of their namespaces. */
 const scrapePolicy = (scraper: Scraper, targets: readonly Target[]): PlannedObject =>
   clusterwidePolicy({
     metadata: { name: `hybrid-${scraper.namespace}` },
     specs: targets.map(({ namespace, labels, port }) => ({
-      endpointSelector: podsIn(namespace, labels),
+      endpointSelector: podsOf(namespace, labels),
       enableDefaultDeny: { ingress: false },
       ingress: [
         {
-          fromEndpoints: [podsIn(scraper.namespace, { [appName]: scraper.name })],
-          toPorts: [{ ports: [{ port: String(port), protocol: "TCP" }] }],
+          fromEndpoints: [podsOf(scraper.namespace, { [appName]: scraper.name })],
+          toPorts: [tcp(port)],
         },
       ],
     })),
@@ -149,7 +146,7 @@ export function collectionPlan(collection: Collection, core: CoreSettings): Plan
       scrapePolicy(scraper, targetsOf(scraper, core, requests)),
     ],
     objects: workloads.flatMap((one) => objectsOf(one, core)),
-    pods: workloads.map((workload) => podsOf(workload, core)),
+    pods: workloads.map((workload) => plannedPodsOf(workload, core)),
     ciliumValues: { prometheus: { enabled: true } },
     talosPatches: { controlplane: [controlPlanePatch] },
   };

@@ -215,7 +215,7 @@ export function objectsOf(
 }
 
 /** Its pods in the memory checks. */
-export function podsOf(workload: Workload, core: CoreSettings): PlannedPods {
+export function plannedPodsOf(workload: Workload, core: CoreSettings): PlannedPods {
   const { name, runsOn, containers } = workload;
   const sizeOf = (some: readonly Container[]): PlannedPods["size"] => ({
     requestMiB: sum(some.map(({ size }) => size.requestMiB)),
