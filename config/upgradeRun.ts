@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { releaseVersion } from "./formats";
+import { tryParseJson } from "./json";
 
 /** Environment variable that `hybrid upgrade` sets for its Pulumi runs: `HeldVersions` as JSON. */
 export const upgradeVariable = "HYBRID_UPGRADE";
@@ -14,10 +15,5 @@ export type HeldVersions = Readonly<Partial<Record<KubernetesPart, string>>>;
 const schema = z.partialRecord(z.enum(kubernetesParts), releaseVersion);
 
 /** @returns undefined for any text that `hybrid upgrade` does not set */
-export function parseHeldVersions(text = ""): HeldVersions | undefined {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
+export const parseHeldVersions = (text = ""): HeldVersions | undefined =>
+  schema.safeParse(tryParseJson(text)).data;

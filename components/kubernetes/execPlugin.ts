@@ -1,4 +1,4 @@
-import { type Json, textAt } from "../../config/json";
+import { textAt, tryParseJson } from "../../config/json";
 import { MissingProgramError, run } from "../../config/processes";
 
 /** The entry `exec` of a kubeconfig's user: a program that prints credentials, such as after a login in the browser. */
@@ -28,12 +28,8 @@ interface Issued {
 }
 
 function parseOutput({ place, command }: ExecPlugin, output: string): Issued {
-  let document: Json = null;
-  try {
-    document = JSON.parse(output) as Json;
-  } catch {
-    // The message of the parser would quote the output, which can contain a token.
-  }
+  // The error of `JSON.parse` would quote the output, which can contain a token.
+  const document = tryParseJson(output);
   const field = (name: string): string => textAt(document, "status", name);
   const [token, cert, key] = [
     field("token"),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { shellQuote } from "../fix";
-import { type Json, textAt, valueAt } from "../json";
+import { type Json, textAt, tryParseJson, valueAt } from "../json";
 
 /* What `hybrid app copy` records on the workload of an application, from its start until the application runs again. */
 
@@ -30,11 +30,7 @@ export function copyMarkOf(
   pods: readonly Json[],
 ): CopyMark | undefined {
   const text = textAt(workload, "metadata", "annotations", copyAnnotation);
-  try {
-    if (text !== "") return markSchema.parse(JSON.parse(text));
-  } catch {
-    return { incomplete: "" };
-  }
+  if (text !== "") return markSchema.safeParse(tryParseJson(text)).data ?? { incomplete: "" };
   const isStopped =
     valueAt(workload, "spec", "replicas") === 0 || valueAt(workload, "spec", "suspend") === true;
   const hasOldPod = pods.some((pod) => textAt(pod, "metadata", "name") === copyPodName);

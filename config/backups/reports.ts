@@ -1,4 +1,4 @@
-import { isObject, type Json, objectAt, textAt, valueAt } from "../json";
+import { isObject, type Json, objectAt, textAt, tryParseJson, valueAt } from "../json";
 import { backupNamespace } from "./server";
 
 /** The ConfigMap in which the jobs that back up claims record the last result for each. */
@@ -20,17 +20,9 @@ export interface Report {
   readonly isGone: boolean;
 }
 
-function parsed(text: Json): Json {
-  try {
-    return typeof text === "string" ? (JSON.parse(text) as Json) : null;
-  } catch {
-    return null;
-  }
-}
-
 export const reportsOf = (configMap: Json | undefined): readonly Report[] =>
   Object.values(objectAt(configMap, "data"))
-    .map(parsed)
+    .map((text) => tryParseJson(textAt(text)))
     .filter(isObject)
     .map((report) => {
       const [lastSuccess, error] = [textAt(report, "lastSuccess"), textAt(report, "error")];

@@ -1,4 +1,4 @@
-import type { Json } from "../../config/json";
+import { type Json, tryParseJson } from "../../config/json";
 
 /** The section of the stack file that the pack reads its settings from. */
 export const policyKey = "hybrid:policy";
@@ -51,11 +51,7 @@ export function splitOffer(message: string): { readonly text: string; readonly o
   const prefix = `${offerPrefix}${policyKey}: `;
   const start = message.lastIndexOf(prefix);
   if (start < 0) return { text: message };
-  try {
-    const offer = JSON.parse(message.slice(start + prefix.length)) as Json;
-    return { text: message.slice(0, start), offer };
-  } catch {
-    // The prefix is part of a value that the violation quotes.
-    return { text: message };
-  }
+  const offer = tryParseJson(message.slice(start + prefix.length));
+  // Without JSON, the prefix is part of a value that the violation quotes.
+  return offer === undefined ? { text: message } : { text: message.slice(0, start), offer };
 }
