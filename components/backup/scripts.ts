@@ -82,27 +82,22 @@ export const maintenanceScript = ({
     NOT_OURS: notOurs,
   });
 
-const list = (isOld: boolean): string => `
-names=$(${isOld ? "old_" : ""}repositories)
+/** Prints a line `{repository, old, snapshots}` or `{repository, old, error}` for each repository of 0.2.0 and 0.3.0. */
+export const listOldScript = `${besideServer}
+names=$(old_repositories)
 for name in $names; do
-  use_${isOld ? "old_" : ""}repository "$name"
+  use_old_repository "$name"
   code=0
   { open_repository && restic snapshots --no-lock --no-cache --json >snapshots.json; } 2>errors || code=$?
   report_bucket >>errors
   rm -f unreadable
   case $code in
-    0) jq -c --arg repository "$name" '{$repository, old: ${isOld}, snapshots: .}' snapshots.json ;;
+    0) jq -c --arg repository "$name" '{$repository, old: true, snapshots: .}' snapshots.json ;;
     ${notOurs}) ;;
-    *) tail -n 1 errors | jq -cR --arg repository "$name" '{$repository, old: ${isOld}, error: ((fromjson? | .message) // .)}' ;;
+    *) tail -n 1 errors | jq -cR --arg repository "$name" '{$repository, old: true, error: ((fromjson? | .message) // .)}' ;;
   esac
 done
 `;
-
-/** Prints a line `{repository, old, snapshots}` or `{repository, old, error}` for each repository. */
-export const listAllScript = besideServer + list(false) + list(true);
-
-/** The same for the repositories of 0.2.0 and 0.3.0 only. */
-export const listOldScript = besideServer + list(true);
 
 /** Copies SNAPSHOT, a whole id, from the old repository of REPOSITORY into its own. Prints the id of the copy. */
 export const fetchOldScript = `${besideServer}
