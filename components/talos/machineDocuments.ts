@@ -1,3 +1,4 @@
+import { patchesFor } from "../../config/planning/nodePatches";
 import type { NodeSettings, Settings } from "../../config/schema";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import { nodeMirrors } from "../../config/planning/readyMade";
@@ -79,7 +80,7 @@ export const nodeDocuments = (
     ...(talosPatches.all ?? []),
     ...(talosPatches[node.role] ?? []),
   ]),
-  ...["all", node.role, node.name].flatMap((target) => settings.talosPatches[target] ?? []),
+  ...patchesFor(node, settings.talosPatches),
 ];
 
 export interface AddressDocument {

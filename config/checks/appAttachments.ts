@@ -1,5 +1,6 @@
 import { isStopped } from "../apps/stopped";
 import { editFix } from "../fix";
+import { patchesFor } from "../planning/nodePatches";
 import { sum } from "../planning/sum";
 import { isUntainted, vendorOf } from "../planning/topology";
 import { attachmentLimit, attachmentsLabel } from "../planning/volumeAttachments";
@@ -19,14 +20,11 @@ type Site = keyof typeof places;
 function limitsOf(settings: PartialSettings, site: Site): readonly number[] {
   return nodesOf(settings)
     .filter(({ node }) => node.site === site && isUntainted(node) && vendorOf(node) !== "nobody")
-    .map(({ node: { role = "", name = "" } }) => {
-      const labels = ["all", role, name]
-        .flatMap((target) => settings.talosPatches?.[target] ?? [])
-        .map((patch) => valueAt(patch, "machine", "nodeLabels", attachmentsLabel));
-      return attachmentLimit(
-        site,
-        labels.findLast((label) => label !== undefined),
-      );
+    .map(({ node }) => {
+      const label = patchesFor(node, settings.talosPatches)
+        .map((patch) => valueAt(patch, "machine", "nodeLabels", attachmentsLabel))
+        .findLast((one) => one !== undefined);
+      return attachmentLimit(site, label);
     });
 }
 

@@ -1,5 +1,6 @@
 import { removalFix, settingFix } from "../fix";
 import { nearest } from "../nearest";
+import { patchesFor } from "../planning/nodePatches";
 import type { TopologyNode } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
 import {
@@ -36,9 +37,9 @@ function serviceProblem(
   if (service === undefined) return undefined;
   const kind = "ExtensionServiceConfig";
   const waiting = nodesOf(settings).filter(({ node }) => {
-    const last = ["all", node.role, node.name]
-      .flatMap((target = "") => settings.talosPatches?.[target] ?? [])
-      .findLast((patch) => patch?.["kind"] === kind && patch["name"] === service);
+    const last = patchesFor(node, settings.talosPatches).findLast(
+      (patch) => patch?.["kind"] === kind && patch["name"] === service,
+    );
     return hasIt(node) && (last === undefined || last["$patch"] === "delete");
   });
   if (waiting.length === 0) return undefined;

@@ -1,11 +1,10 @@
 import { editFix } from "../fix";
-import { type Json, valueAt } from "../json";
 import { installedPods } from "../planning/memory";
+import { patchesFor } from "../planning/nodePatches";
 import { sum } from "../planning/sum";
-import { isUntainted } from "../planning/topology";
+import { isUntainted, type TopologyNode } from "../planning/topology";
 import type { Problem } from "../problem";
-import type { NodeSettings } from "../schema";
-import type { ValidParts } from "../validParts";
+import { valueAt } from "../values";
 import { podsOfApps } from "./apps";
 import { type Check, nodesOf, type PartialSettings } from "./check";
 
@@ -18,13 +17,10 @@ const controlPlanePods = 3;
 /** CoreDNS, which Talos installs, and room for jobs and for rolling updates. */
 const reservedPods = 10;
 
-function maxPodsOf(
-  { talosPatches = {} }: PartialSettings,
-  { role = "worker", name = "" }: ValidParts<NodeSettings>,
-): number {
-  const values = ["all", role, name]
-    .flatMap((target) => talosPatches[target] ?? [])
-    .map((patch) => valueAt(patch as Json, "machine", "kubelet", "extraConfig", "maxPods"));
+function maxPodsOf({ talosPatches }: PartialSettings, node: TopologyNode): number {
+  const values = patchesFor(node, talosPatches).map((patch) =>
+    valueAt(patch, "machine", "kubelet", "extraConfig", "maxPods"),
+  );
   return values.findLast((value) => typeof value === "number") ?? defaultMaxPods;
 }
 

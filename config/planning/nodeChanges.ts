@@ -13,6 +13,7 @@ import {
   machineKeysOf,
 } from "./deployedNodes";
 import { encryptionChange, ownVolumes } from "./diskEncryption";
+import { patchesFor } from "./nodePatches";
 import { isHaManaged } from "./proxmoxHosts";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 import { isVm } from "./topology";
@@ -124,7 +125,7 @@ function otherEncryption(
   entry: string,
   talosPatches: Settings["talosPatches"],
 ): readonly RefusedChange[] {
-  const patches = ["all", role, name].flatMap((target) => talosPatches[target] ?? []) as Json[];
+  const patches = patchesFor({ role, name }, talosPatches) as readonly Json[];
   const changeWith = (isEncrypted: boolean): string | undefined =>
     encryptionChange(deployed.patches, [...ownVolumes(isEncrypted, localPathGiB), ...patches]);
   const change = changeWith(diskEncryption);
