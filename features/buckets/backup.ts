@@ -4,14 +4,12 @@ import { nameOf } from "../../cli/stack/cluster/objects";
 import { bucketJobName } from "../../config/backups/buckets";
 import { type User, usersIn } from "./access";
 import { declaredBuckets } from "./declared";
-import { namespace, serverName } from "./requests";
-import { shellScript } from "./server";
+import { namespace } from "./requests";
+import { shellInServer } from "./server";
 
 /** The buckets that SeaweedFS has now; none while it does not run. A client can create one without Kubernetes. */
 async function listedBuckets({ cluster }: BackupContext): Promise<readonly string[]> {
-  const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
-  const command = [...exec, "sh", "-c", shellScript("s3.bucket.list")];
-  const { stdout } = await cluster.kubectl(command, { readsOnly: true });
+  const { stdout } = await cluster.kubectl(shellInServer("s3.bucket.list"), { readsOnly: true });
   return stdout.match(/\S+(?=\s+size:)/g) ?? [];
 }
 

@@ -37,7 +37,8 @@ function networkPolicy(
 
 export function planBuckets(own: Buckets, core: CoreSettings, requests: Received<"buckets">): Plan {
   const { hostname, memoryMiB } = own;
-  const { site, sizeGiB, storageClass } = volumeOf(own, core);
+  const volume = volumeOf(own, core);
+  const { site, sizeGiB } = volume;
   const users = usersOf(core, requests);
   const hasBackups = core.backup !== undefined && users.length > 0;
   const buckets = appUsers(core).map((user) => user.buckets);
@@ -50,9 +51,9 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     namespaceLabels: { [namespace]: { "pod-security.kubernetes.io/enforce": "restricted" } },
     prerequisites: [
       networkPolicy(users, own, hasBackups),
-      ...(hasBackups ? stagingObjects({ site, sizeGiB, storageClass }) : []),
+      ...(hasBackups ? stagingObjects(volume) : []),
     ],
-    objects: serverObjects({ site, sizeGiB, storageClass, memoryMiB, buckets, quotas }),
+    objects: serverObjects({ ...volume, memoryMiB, buckets, quotas }),
     routes: hostname
       ? [{ hostname, namespace, service: serverName, port, pods: { labels, port } }]
       : [],
@@ -76,7 +77,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
     outputs: { url: url ?? endpointVariables.AWS_ENDPOINT_URL_S3 },
     summary: [
       `${sizeGiB} GiB on one volume${promisedGiB > 0 ? `; tenants can fill ${promisedGiB} GiB of it` : ""}`,
-      ...(hasBackups && stagingClaimOf({ sizeGiB }) !== undefined
+      ...(hasBackups && stagingClaimOf(volume) !== undefined
         ? [`Their backup needs a second volume of ${sizeGiB} GiB (docs/buckets.md#backups)`]
         : []),
       ...(url === undefined && quotas.some(({ gitlab }) => gitlab)

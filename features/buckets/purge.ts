@@ -3,7 +3,7 @@ import { waitUntil, waitUntilGone } from "../../cli/stack/cluster/waits";
 import { type Json, textAt } from "../../config/json";
 import { bucketOf } from "./access";
 import { namespace, serverName } from "./requests";
-import { maintenancePod, shellScript } from "./server";
+import { maintenancePod, shellInServer } from "./server";
 
 /** Runs commands of `weed shell`, whose exit code does not show their errors. @returns its output */
 type Shell = (context: PurgeContext, command: string) => Promise<string>;
@@ -11,13 +11,7 @@ type Shell = (context: PurgeContext, command: string) => Promise<string>;
 const inNamespace = `/api/v1/namespaces/${namespace}`;
 
 const inServer: Shell = async ({ cluster }, command) => {
-  const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
-  const { code, stdout, stderr } = await cluster.kubectl([
-    ...exec,
-    "sh",
-    "-c",
-    shellScript(command),
-  ]);
+  const { code, stdout, stderr } = await cluster.kubectl(shellInServer(command));
   if (code !== 0 || stderr.includes("error:")) throw new Error(`SeaweedFS: ${stderr.trim()}`);
   return stdout;
 };

@@ -46,7 +46,13 @@ const serverFlags = [
 const weedShell = "timeout 60 weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888";
 
 /** @param commands of `weed shell`, without quotes */
-export const shellScript = (commands: string): string => `echo '${commands}' | ${weedShell}`;
+const shellScript = (commands: string): string => `echo '${commands}' | ${weedShell}`;
+
+/** The arguments of kubectl that run commands of `weed shell` in the server's pod. */
+export const shellInServer = (commands: string): readonly string[] => {
+  const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
+  return [...exec, "sh", "-c", shellScript(commands)];
+};
 
 /**
  * Makes the server sync data and metadata before it acknowledges an upload; the rules of the quotas inherit that.
