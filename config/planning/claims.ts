@@ -18,7 +18,7 @@ const unknowns = {
   unchecked: (statements: readonly string[]) => new Error(statements.join("; ")),
 };
 
-/** The claims that the stack file states at home. Those of tenants, Git and `custom/` are known only in the cluster. */
+/** The claims of applications at home, and those of features at both sites. Those of tenants, Git and `custom/` are known only in the cluster. */
 export function homeClaimsOf(settings: Settings): readonly PlannedClaim[] {
   const { inference, features } = settings;
   const claims: PlannedClaim[] = appsIn(settings)

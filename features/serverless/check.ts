@@ -7,6 +7,7 @@ import {
   duplicates,
   keyIn,
 } from "../../config/checks/appEntries";
+import { checkSite } from "../../config/features/siteCheck";
 import { removalFix, settingFix, textFix } from "../../config/fix";
 import { containersOf } from "../../config/planning/appContainers";
 import type { App } from "../../config/planning/apps";
@@ -161,14 +162,15 @@ function subscriptionProblems(entry: AppEntry<App>, core: Core): readonly Proble
   ];
 }
 
-function siteProblems({ site }: Own, users: readonly AppEntry<App>[], core: Core): Problem[] {
-  if (site === undefined || core.nodes === undefined) return [];
-  const { core: coreSite, bulkSite } = topologyOf(core);
+function siteProblems(
+  { site }: Own,
+  users: readonly AppEntry<App>[],
+  core: Core,
+): readonly Problem[] {
   const path = "serverless.site";
-  if (site !== coreSite && site !== bulkSite) {
-    const message = `expected a site with a node that runs workloads, got "${site}"`;
-    return [{ path, message, ...removalFix(path) }];
-  }
+  const ofSite = checkSite(path, site, core);
+  if (site === undefined || core.nodes === undefined || ofSite.length > 0) return ofSite;
+  const { core: coreSite } = topologyOf(core);
   const user = users.find(({ app }) => app.site === coreSite && site !== coreSite);
   if (user === undefined) return [];
   const message = `expected "${coreSite}", got "${site}"; '${user.app.name}' depends on Knative, and so on that site`;
