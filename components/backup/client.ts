@@ -5,6 +5,7 @@ import {
   serverPort,
 } from "../../config/backups/server";
 import { scriptFile } from "../../config/kubernetes/scriptFile";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { dns, podsOf, tcp } from "../../config/networkRules";
 import type { Site } from "../../config/schema";
 import { failedRequest } from "./bucketFaults";
@@ -20,15 +21,11 @@ export const serverLabelsAt = (site: Site) => ({
 
 /** The variables of restic. `secretName` has the keys of `clientSecret`. */
 export function clientVariables(name: string, site: Site, secretName: string = clientSecret.name) {
-  const fromSecret = (variable: string, key: string) => ({
-    name: variable,
-    valueFrom: { secretKeyRef: { name: secretName, key } },
-  });
   return [
     { name: "RESTIC_REPOSITORY", value: repositoryUrl(name, site) },
     { name: "RESTIC_REST_USERNAME", value: name },
-    fromSecret("RESTIC_REST_PASSWORD", clientSecret.login),
-    fromSecret("RESTIC_PASSWORD", clientSecret.password),
+    secretVariable("RESTIC_REST_PASSWORD", { name: secretName, key: clientSecret.login }),
+    secretVariable("RESTIC_PASSWORD", { name: secretName, key: clientSecret.password }),
   ];
 }
 

@@ -6,6 +6,7 @@ import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/ba
 import { bytesPerSecond } from "../../config/backups/uploadLimit";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { placementOf } from "../../config/planning/placement";
 import { isUntainted } from "../../config/planning/topology";
 import type { Settings, Site } from "../../config/schema";
@@ -135,10 +136,8 @@ export function maintenanceJob(
   bucket: VolumeBucket,
   settings: Nodes,
 ): k8s.types.input.batch.v1.CronJobSpec {
-  const fromSecret = (name: string, key: string) => ({
-    name,
-    valueFrom: { secretKeyRef: { name: platformSecret.name, key } },
-  });
+  const fromSecret = (name: string, key: string) =>
+    secretVariable(name, { name: platformSecret.name, key });
   const common = { resources: resourcesOf(jobs.volumeBackup), securityContext: unprivileged };
   const pod = {
     ...podBase,

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import type { Settings } from "../../config/schema";
 import {
   type ClusterPlacement,
@@ -82,10 +83,7 @@ export const externalDnsValues = (
   interval: `${String(intervalSeconds)}s`,
   triggerLoopOnEvent: true,
   env: [
-    {
-      name: "EXTERNAL_DNS_PDNS_API_KEY",
-      valueFrom: { secretKeyRef: { name: apiKeySecret.name, key: apiKeySecret.key } },
-    },
+    secretVariable("EXTERNAL_DNS_PDNS_API_KEY", { name: apiKeySecret.name, key: apiKeySecret.key }),
   ],
   extraArgs: {
     "pdns-server": apiUrl,

@@ -3,6 +3,7 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
@@ -96,10 +97,7 @@ const container = (name: string, used: ContainerSize, env: Readonly<Record<strin
   image,
   env: [
     // It protects the gRPC port of the S3 API, and signs the credentials of roles.
-    {
-      name: "WEED_JWT_FILER_SIGNING_KEY",
-      valueFrom: { secretKeyRef: { name: configSecret, key: "signing-key" } },
-    },
+    secretVariable("WEED_JWT_FILER_SIGNING_KEY", { name: configSecret, key: "signing-key" }),
     ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
   ],
   resources: resourcesOf(used),

@@ -5,6 +5,7 @@ import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { namespace, secretName } from "./chart";
@@ -110,10 +111,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
     command: ["sh", "-c", script],
     env: [
       { name: "CORE", value: `harbor-core.${namespace}.svc:80` },
-      {
-        name: "SECRET",
-        valueFrom: { secretKeyRef: { name: secretName, key: "JOBSERVICE_SECRET" } },
-      },
+      secretVariable("SECRET", { name: secretName, key: "JOBSERVICE_SECRET" }),
       ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
     ],
     resources: resourcesOf(mirrorSize),

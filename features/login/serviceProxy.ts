@@ -1,6 +1,7 @@
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -35,10 +36,7 @@ export function serviceProxy(
         args,
         env: [
           ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
-          ...Object.entries(secrets).map(([key, secretKeyRef]) => ({
-            name: key,
-            valueFrom: { secretKeyRef },
-          })),
+          ...Object.entries(secrets).map(([key, secret]) => secretVariable(key, secret)),
         ],
         ports: [{ containerPort: port }],
         readinessProbe: { httpGet: { path: "/oauth2/ping", port } },

@@ -1,13 +1,9 @@
 import { stringify } from "yaml";
 import { size } from "../../catalog/chart";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import type { Site } from "../../config/schema";
 import type { Login } from "../login/requests";
-import {
-  configDirectory,
-  dataDirectory,
-  secretVariable,
-  type Workload,
-} from "./collection/workload";
+import { configDirectory, dataDirectory, type Workload } from "./collection/workload";
 import { images } from "./images";
 import { lokiUrl } from "./loki";
 import { ports, prometheusName } from "./prometheus";

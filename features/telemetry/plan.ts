@@ -1,6 +1,7 @@
 import { privateRoots } from "../../config/certificates/roots";
 import type { AppExtension, Plan } from "../../config/features/plan";
 import { contentsOf, type Received } from "../../config/features/requests";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import type { App } from "../../config/planning/apps";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
@@ -14,7 +15,6 @@ import {
   otlpPort,
 } from "../monitoring/collection/collectors";
 import { appName } from "../monitoring/collection/targets";
-import { secretVariable } from "../monitoring/collection/workload";
 import { authorizationSecret, namespace, nodePort, type Telemetry } from "./schema";
 
 export const planTelemetry = (

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
 import { containerSecurity, nonRootPod } from "../../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../../config/kubernetes/object";
+import { secretVariable } from "../../../config/kubernetes/secretVariable";
 import { placementOf, withReplicas } from "../../../config/planning/placement";
 import type { CoreSettings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
@@ -41,11 +42,6 @@ const reload = (...secrets: readonly string[]) => ({
 const podSecurity = nonRootPod(1_000, { runAsGroup: 1_000 });
 const unprivileged = containerSecurity({ writableRoot: true });
 
-const fromSecret = (name: string, secret: string, key: string) => ({
-  name,
-  valueFrom: { secretKeyRef: { name: secret, key } },
-});
-
 /** Not the values below `authentik`, in which the chart would evaluate templates. */
 function variablesOf(hostname: string, core: CoreSettings) {
   const relay = smtpOf(core);
@@ -83,11 +79,16 @@ function variablesOf(hostname: string, core: CoreSettings) {
       value: String(value).split("$").join("$$"),
     })),
     ...Object.entries(database).map(([name, key]) =>
-      fromSecret(`AUTHENTIK_POSTGRESQL__${name}`, databaseSecret, key),
+      secretVariable(`AUTHENTIK_POSTGRESQL__${name}`, { name: databaseSecret, key }),
     ),
     ...(relay?.username === undefined
       ? []
-      : [fromSecret("AUTHENTIK_EMAIL__PASSWORD", smtpSecret.name, smtpSecret.key)]),
+      : [
+          secretVariable("AUTHENTIK_EMAIL__PASSWORD", {
+            name: smtpSecret.name,
+            key: smtpSecret.key,
+          }),
+        ]),
   ];
 }
 
@@ -158,7 +159,7 @@ function applierObjects(
     command: ["/bin/sh", "-c", script],
     env: [
       { name: "HYBRID_URL", value: `http://${serverName}.${namespace}.svc` },
-      fromSecret(tokenVariable, secretNames.variables, tokenVariable),
+      secretVariable(tokenVariable, { name: secretNames.variables, key: tokenVariable }),
     ],
     readinessProbe: { exec: { command: ["test", "-f", "/tmp/applied"] }, timeoutSeconds: 5 },
     // Pulumi prints this message.

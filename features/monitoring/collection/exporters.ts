@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { size } from "../../../catalog/chart";
+import { secretVariable } from "../../../config/kubernetes/secretVariable";
 import { gpuLabelKey } from "../../../config/nodeLabels";
 import { topologyOf } from "../../../config/planning/topology";
 import type { CoreSettings } from "../../../config/schema";
@@ -7,14 +8,7 @@ import { images } from "../images";
 import type { Scraper } from "./scrapeConfigs";
 import { exporterPorts, hasGalera, hasGpu } from "./targets";
 import { lanPeers, tunnelProbe, tunnelProbeFlags } from "./tunnelProbe";
-import {
-  configDirectory,
-  type Container,
-  fieldVariable,
-  reads,
-  secretVariable,
-  type Workload,
-} from "./workload";
+import { configDirectory, type Container, fieldVariable, reads, type Workload } from "./workload";
 
 /** On the network of its node, so that its address does not depend on a pod. */
 const nodeExporter = ({ namespace, nodePort }: Scraper, peers: readonly string[]): Workload => ({

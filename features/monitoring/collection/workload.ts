@@ -77,11 +77,6 @@ export const fieldVariable = (name: string, fieldPath: string) => ({
   valueFrom: { fieldRef: { fieldPath } },
 });
 
-export const secretVariable = (name: string, secret: { name: string; key: string }) => ({
-  name,
-  valueFrom: { secretKeyRef: secret },
-});
-
 const siteOf = ({ runsOn }: Workload): Site | undefined =>
   runsOn === "vps" || runsOn === "home" ? runsOn : undefined;
 
