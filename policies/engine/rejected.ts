@@ -1,9 +1,9 @@
-import type { ResourceValidationArgs } from "@pulumi/policy";
+import type { ResourceValidationArgs, ResourceValidationPolicy } from "@pulumi/policy";
 import { repositoryOf } from "../read/images";
 import { eachObject } from "../read/kubernetesObjects";
 import { machineOf } from "../read/machines";
 import { releaseOf } from "../read/releases";
-import type { Report } from "./rule";
+import { resourceRule, type RuleTexts } from "./rule";
 import { resourceType } from "../../config/resourceTypes";
 import { collectUnknowns } from "./unknown";
 import { toText, valueAt } from "../../config/values";
@@ -70,21 +70,21 @@ function eachTrace(
   ]);
 }
 
-/** Reports each software of a resource once for each place. */
-export function checkRejected(
-  resource: ResourceValidationArgs,
+/** A rule that reports each software of a resource once for each place. */
+export const rejectionRule = (
+  texts: Omit<RuleTexts<never>, "thresholds">,
   rejected: readonly Rejected[],
-  report: Report,
-): void {
-  const reported = new Set<string>();
-  eachTrace(resource, (trace, place, subjectOf) => {
-    for (const { name, why, trace: pattern } of rejected) {
-      if (!pattern.test(trace)) continue;
-      const subject = subjectOf();
-      const key = `${subject} ${place} ${name}`;
-      if (reported.has(key)) continue;
-      reported.add(key);
-      report({ subject, actual: `has ${name} as ${place}`, expected: why });
-    }
+): ResourceValidationPolicy =>
+  resourceRule({ ...texts, thresholds: {} }, (resource, _settings, report) => {
+    const reported = new Set<string>();
+    eachTrace(resource, (trace, place, subjectOf) => {
+      for (const { name, why, trace: pattern } of rejected) {
+        if (!pattern.test(trace)) continue;
+        const subject = subjectOf();
+        const key = `${subject} ${place} ${name}`;
+        if (reported.has(key)) continue;
+        reported.add(key);
+        report({ subject, actual: `has ${name} as ${place}`, expected: why });
+      }
+    });
   });
-}

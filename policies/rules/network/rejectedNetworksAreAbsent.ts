@@ -1,5 +1,4 @@
-import { checkRejected, type Rejected } from "../../engine/rejected";
-import { resourceRule } from "../../engine/rule";
+import { type Rejected, rejectionRule } from "../../engine/rejected";
 
 const rejected: readonly Rejected[] = [
   {
@@ -25,16 +24,13 @@ const rejected: readonly Rejected[] = [
 ];
 
 /** KubeSpan already connects the nodes, and a floating address cannot move between the sites. */
-export const rejectedNetworksAreAbsent = resourceRule(
+export const rejectedNetworksAreAbsent = rejectionRule(
   {
     name: "rejected-networks-are-absent",
     description: "No Tailscale, MetalLB, kube-vip or ingress-nginx is installed.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "see docs/decisions.md for the alternative.",
-    thresholds: {},
   },
-  (resource, _settings, report) => {
-    checkRejected(resource, rejected, report);
-  },
+  rejected,
 );

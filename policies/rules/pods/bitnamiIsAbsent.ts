@@ -1,5 +1,4 @@
-import { checkRejected, type Rejected } from "../../engine/rejected";
-import { resourceRule } from "../../engine/rule";
+import { type Rejected, rejectionRule } from "../../engine/rejected";
 
 const rejected: readonly Rejected[] = [
   {
@@ -10,7 +9,7 @@ const rejected: readonly Rejected[] = [
 ];
 
 /** Bitnami keeps only the newest free images, so a pinned one cannot be pulled again. */
-export const bitnamiIsAbsent = resourceRule(
+export const bitnamiIsAbsent = rejectionRule(
   {
     name: "bitnami-is-absent",
     description: "No chart or image is from Bitnami.",
@@ -18,9 +17,6 @@ export const bitnamiIsAbsent = resourceRule(
     enforcementLevel: "advisory",
     remediationSteps:
       "use the official image of the software, and a `MariaDB` object for a database.",
-    thresholds: {},
   },
-  (resource, _settings, report) => {
-    checkRejected(resource, rejected, report);
-  },
+  rejected,
 );

@@ -1,5 +1,4 @@
-import { checkRejected, type Rejected } from "../../engine/rejected";
-import { resourceRule } from "../../engine/rule";
+import { type Rejected, rejectionRule } from "../../engine/rejected";
 
 const ours = "local-path for data that replicates itself, Proxmox CSI at home, Hetzner CSI on VPS";
 const rejected: readonly Rejected[] = [
@@ -11,16 +10,13 @@ const rejected: readonly Rejected[] = [
 ];
 
 /** These systems need much processor time or write every block to several nodes. */
-export const rejectedStorageIsAbsent = resourceRule(
+export const rejectedStorageIsAbsent = rejectionRule(
   {
     name: "rejected-storage-is-absent",
     description: "No Longhorn, OpenEBS, Rook-Ceph, LINSTOR or Mayastor is installed.",
     severity: "high",
     enforcementLevel: "advisory",
     remediationSteps: "use the storage class hcloud-volumes, proxmox or local-path.",
-    thresholds: {},
   },
-  (resource, _settings, report) => {
-    checkRejected(resource, rejected, report);
-  },
+  rejected,
 );
