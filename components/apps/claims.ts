@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { backupMark } from "../../config/backups/claims";
 import type { App } from "../../config/planning/apps";
-import { machineStorageClass } from "../../config/planning/volumeClasses";
+import { homeClassOfVolume } from "../../config/planning/volumeClasses";
 import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { proxmoxStorageClass } from "../platform/proxmoxCsiValues";
 import { volumeName } from "./names";
@@ -33,9 +33,7 @@ export const volumeClaims = (
   Object.entries(app.volumes).map(([path, sizeGiB]) => {
     const datastore = app.datastores?.[path];
     const { volumesOn } = app;
-    const atHome = volumesOn
-      ? machineStorageClass
-      : [proxmoxStorageClass, datastore ?? []].flat().join("-");
+    const atHome = homeClassOfVolume(app, path);
     return new k8s.core.v1.PersistentVolumeClaim(
       `${name}-${volumeName(path)}`,
       {

@@ -1,7 +1,7 @@
 import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../schema";
-import { machineStorageClass } from "./volumeClasses";
+import { homeClassOfVolume } from "./volumeClasses";
 
 export interface PlannedClaim {
   /** The application or the section. */
@@ -23,12 +23,10 @@ export function homeClaimsOf(settings: Settings): readonly PlannedClaim[] {
   const { inference, features } = settings;
   const claims: PlannedClaim[] = appsIn(settings)
     .filter(({ site }) => site === "home")
-    .flatMap(({ name, volumesOn, volumes, datastores }) =>
-      Object.entries(volumes).map(([path, sizeGiB]) => ({
-        owner: name,
-        storageClass: [volumesOn ? machineStorageClass : "proxmox", datastores?.[path] ?? []]
-          .flat()
-          .join("-"),
+    .flatMap((app) =>
+      Object.entries(app.volumes).map(([path, sizeGiB]) => ({
+        owner: app.name,
+        storageClass: homeClassOfVolume(app, path),
         sizeGiB,
       })),
     );

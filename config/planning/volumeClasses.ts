@@ -1,3 +1,4 @@
+import type { App } from "../apps/app";
 import type { Site } from "../schema";
 import { valueAt } from "../values";
 import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "./topology";
@@ -47,3 +48,10 @@ export function machineOfApp(
   if (volumeClassOf(cluster, site, node) !== machineStorageClass) return undefined;
   return node ?? volumeNodesAtHome(cluster)[0]?.name;
 }
+
+/** The StorageClass of one volume of an application at home. */
+export const homeClassOfVolume = (
+  { volumesOn, datastores }: Pick<App, "volumesOn" | "datastores">,
+  path: string,
+): string =>
+  volumesOn ? machineStorageClass : ["proxmox", datastores?.[path] ?? []].flat().join("-");
