@@ -31,12 +31,11 @@ export function topology(
   node: NodeSettings,
   sites: Settings["sites"],
 ): { readonly region: string; readonly zone: string } {
-  return node.site === "vps"
-    ? { region: locationOf(node, sites), zone: locationOf(node, sites) }
-    : isVm(node)
-      ? { region: homeRegion, zone: hostOf(node, sites) }
-      : // A volume on a shared datastore is bound to the region of the VMs alone.
-        { region: "machines", zone: node.name };
+  if (node.site === "vps")
+    return { region: locationOf(node, sites), zone: locationOf(node, sites) };
+  if (isVm(node)) return { region: homeRegion, zone: hostOf(node, sites) };
+  // A volume on a shared datastore is bound to the region of the VMs alone.
+  return { region: "machines", zone: node.name };
 }
 
 /** Kubernetes labels of a node. */

@@ -80,15 +80,9 @@ export function appShareClaims(
   hasBackups: boolean,
   opts: pulumi.CustomResourceOptions,
 ): readonly pulumi.Resource[] {
-  const saved = hasBackups ? inheritedBackupsOf(app, app) : [];
+  const saved = new Set<SharedStorage>(hasBackups ? inheritedBackupsOf(app, app) : []);
   const mounted = sharedDirectoriesOf(app, app).flatMap(({ storage }) => storage ?? []);
   return distinctExports([...mounted, ...saved]).map((storage) =>
-    sharedClaim(
-      name,
-      app.name,
-      storage,
-      opts,
-      saved.some((one) => one === storage),
-    ),
+    sharedClaim(name, app.name, storage, opts, saved.has(storage)),
   );
 }

@@ -53,14 +53,8 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
       }
       if (!databases.includes(mountPath)) {
         const message = `${mountPath} needs an export with no_root_squash, because '${app.name}' sets the owners of its files`;
-        return replaces && app.user === 0
-          ? appWarning(
-              path,
-              "shared",
-              message,
-              "export it so (docs/apps.md#where-the-photos-go), or keep the volume",
-            )
-          : [];
+        const edit = "export it so (docs/apps.md#where-the-photos-go), or keep the volume";
+        return replaces && app.user === 0 ? appWarning(path, "shared", message, edit) : [];
       }
       // Earlier releases have accepted the other cases.
       return (replaces || share !== undefined ? appProblem : appWarning)(

@@ -73,20 +73,18 @@ function addressProblems({ path: parent, bucket }: WrittenBucket, url: URL): rea
 /** Checks the endpoint and the roots of each bucket for backups. */
 export const backupBuckets: Check = (settings) =>
   writtenBuckets(settings).flatMap((written) => {
-    const {
-      path: parent,
-      bucket: { endpoint, ca, caFile },
-    } = written;
-    const path = `${parent}.endpoint`;
+    const { path: parent, bucket } = written;
+    const { endpoint, ca, caFile } = bucket;
+    const ofRoots = ca === undefined ? [] : rootProblems(parent, ca, caFile);
     const url = URL.parse(endpoint ?? "");
+    if (url === null) return ofRoots;
+    const path = `${parent}.endpoint`;
+    // Earlier releases accepted a URL with credentials in their settings. The fix of a bucket's URL drops its query too.
+    const checksCredentials = parent === "backup" && !vendorAddress(url)?.bucket;
     return [
-      ...(url === null
-        ? []
-        : [...placeProblems(path, url, settings), ...addressProblems(written, url)]),
-      // Earlier releases accepted such a URL in their settings. The fix of a bucket's URL drops its query too.
-      ...(url === null || parent !== "backup" || vendorAddress(url)?.bucket
-        ? []
-        : credentialProblems({ path, url: url.href })),
-      ...(ca === undefined ? [] : rootProblems(parent, ca, caFile)),
+      ...placeProblems(path, url, settings),
+      ...addressProblems(written, url),
+      ...(checksCredentials ? credentialProblems({ path, url: url.href }) : []),
+      ...ofRoots,
     ];
   });

@@ -24,15 +24,14 @@ import {
 import { type Monitoring, namespace, nodePort, receiversOf, refusals } from "./schema";
 
 function fixedSettings(own: Monitoring, site: Site): readonly PlannedFixedSetting[] {
-  const sizes = (["metricsGiB", ...(own.alertsOnly ? [] : ["logsGiB" as const])] as const).map(
-    (path) => ({
-      path,
-      value: own[path],
-      reason: refusals.size.reason,
-      mayGrow: true as const,
-      steps: refusals.size.steps,
-    }),
-  );
+  const paths = own.alertsOnly ? (["metricsGiB"] as const) : (["metricsGiB", "logsGiB"] as const);
+  const sizes = paths.map((path) => ({
+    path,
+    value: own[path],
+    reason: refusals.size.reason,
+    mayGrow: true as const,
+    steps: refusals.size.steps,
+  }));
   return [{ path: "site", value: site, ...refusals.site }, ...sizes];
 }
 

@@ -87,12 +87,8 @@ export const storageBelongsToItsSite = programRule(
             if (place === undefined || (name === "proxmox" && hasNoVm)) {
               if (isCreated(name, inputs)) return;
               const actual = `claim '${claim}' has the storage class ${name}, which nothing creates`;
-              report({
-                subject,
-                actual,
-                expected: [...places.keys()].filter((one) => one !== name).join(", "),
-                urn,
-              });
+              const expected = [...places.keys()].filter((one) => one !== name).join(", ");
+              report({ subject, actual, expected, urn });
               return;
             }
             if (place === "node") return;
