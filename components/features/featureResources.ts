@@ -22,7 +22,7 @@ export interface FeatureResourcesArgs extends Pick<
   readonly offered?: readonly SharedSecret[];
 }
 
-function createSecret(
+function createPlannedSecret(
   { keys, type, ...metadata }: PlannedSecret,
   { name, secrets, opts }: FeatureContext,
 ): k8s.core.v1.Secret {
@@ -102,7 +102,7 @@ export class FeatureResources extends pulumi.ComponentResource {
       sharedSecrets = [],
       podAnnotations,
     } = component?.(context) ?? {};
-    const created = (plan.secrets ?? []).map((one) => createSecret(one, context));
+    const created = (plan.secrets ?? []).map((one) => createPlannedSecret(one, context));
     for (const { stringData, ...metadata } of offered) {
       if (!plan.namespaces?.includes(metadata.namespace)) continue;
       const id = `${name}-${qualifiedName(metadata)}`;

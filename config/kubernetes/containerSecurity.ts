@@ -32,10 +32,10 @@ interface PodGroups {
 /** The security context of a pod under the Pod Security Standard `restricted`. Digests depend on the order of its keys. */
 export const nonRootPod = <Groups extends PodGroups = object>(
   runAsUser: number,
-  groups?: Groups,
+  groups = {} as Groups,
 ) => ({
   runAsNonRoot: true,
   runAsUser,
-  ...(groups as Groups),
+  ...groups,
   seccompProfile: { type: "RuntimeDefault" },
 });
