@@ -53,6 +53,28 @@ export const deploymentObject = <const Pod extends object>(
   },
 });
 
+/** An admission policy, and its binding of the same name. */
+export function boundPolicy<
+  Kind extends "ValidatingAdmissionPolicy" | "MutatingAdmissionPolicy",
+  const Spec extends object,
+>(
+  kind: Kind,
+  metadata: PlannedObject["metadata"],
+  binding: Part<Kinds[`${Kind}Binding`]["spec"]>,
+  spec: Spec & NoInfer<ValidFields<{ spec: Spec }, Kinds[Kind]>>,
+): readonly PlannedObject[] {
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  return [
+    { apiVersion, kind, metadata, spec },
+    {
+      apiVersion,
+      kind: `${kind}Binding`,
+      metadata,
+      spec: { policyName: metadata.name, ...binding },
+    },
+  ];
+}
+
 export type PodSpec = Part<types.input.core.v1.PodSpec>;
 export type ContainerSpec = Part<types.input.core.v1.Container>;
 export type LabelSelector = Part<types.input.meta.v1.LabelSelector>;

@@ -1,6 +1,6 @@
 import { charts } from "../../catalog";
 import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { boundPolicy, kubernetesObject } from "../../config/kubernetes/object";
 import { flux } from "./chart";
 import { tenantAccount } from "./requests";
 
@@ -71,7 +71,6 @@ const refusals = [
 
 const oneLine = (expression: string): string => expression.replaceAll(/\s+/g, " ");
 const everything = { apiGroups: ["*"], resources: ["*"] };
-const admissionApi = "admissionregistration.k8s.io/v1";
 /** Kubernetes exempts admission policies from admission. Flux neither applies nor prunes an object with this. */
 const metadata = {
   name: guardName,
@@ -83,11 +82,11 @@ const metadata = {
  * repository needs the groups of its own CRDs.
  */
 export const guard: readonly PlannedObject[] = [
-  kubernetesObject({
-    apiVersion: admissionApi,
-    kind: "ValidatingAdmissionPolicy",
+  ...boundPolicy(
+    "ValidatingAdmissionPolicy",
     metadata,
-    spec: {
+    { validationActions: ["Deny"] },
+    {
       failurePolicy: "Fail",
       matchConstraints: {
         resourceRules: [
@@ -112,13 +111,7 @@ export const guard: readonly PlannedObject[] = [
         reason: "Forbidden",
       })),
     },
-  }),
-  kubernetesObject({
-    apiVersion: admissionApi,
-    kind: "ValidatingAdmissionPolicyBinding",
-    metadata,
-    spec: { policyName: guardName, validationActions: ["Deny"] },
-  }),
+  ),
   kubernetesObject({
     apiVersion: "rbac.authorization.k8s.io/v1",
     kind: "ClusterRole",

@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { boundPolicy } from "../../config/kubernetes/object";
 import { tenantNamespaces } from "./requests";
 
 /** CEL for a patch. Both arguments are CEL. */
@@ -18,7 +18,6 @@ export function mutation(
   patches: string,
   forEach?: string,
 ): readonly PlannedObject[] {
-  const apiVersion = "admissionregistration.k8s.io/v1";
   const name = `hybrid-tenant-${noun}`;
   const metadata = { name, annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } };
   const rule = { apiGroups: [group], apiVersions: ["v1"], resources: [resource], operations };
@@ -31,18 +30,7 @@ export function mutation(
       { patchType: "JSONPatch", jsonPatch: { expression: patches.replaceAll(/\s+/g, " ") } },
     ],
   };
-  return [
-    kubernetesObject({ apiVersion, kind: "MutatingAdmissionPolicy", metadata, spec }),
-    kubernetesObject({
-      apiVersion,
-      kind: "MutatingAdmissionPolicyBinding",
-      metadata,
-      spec: {
-        policyName: name,
-        ...(forEach !== undefined && {
-          paramRef: { selector: {}, parameterNotFoundAction: "Allow" },
-        }),
-      },
-    }),
-  ];
+  const binding =
+    forEach === undefined ? {} : { paramRef: { selector: {}, parameterNotFoundAction: "Allow" } };
+  return boundPolicy("MutatingAdmissionPolicy", metadata, binding, spec);
 }

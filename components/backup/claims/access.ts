@@ -3,7 +3,7 @@ import { reportsConfigMap } from "../../../config/backups/reports";
 import { backupNamespace } from "../../../config/backups/server";
 import type { PlannedObject } from "../../../config/features/plan";
 import { ciliumPolicy, clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
+import { boundPolicy, kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
 import { boundRole } from "../../../config/kubernetes/roles";
 import { dns, tcp } from "../../../config/networkRules";
 import { tenantLabel } from "../../../config/tenantLabel";
@@ -16,7 +16,6 @@ import { claimClientLabel, claimClientName, databaseSecretSuffix, readsAll } fro
 export const accountName = "claims";
 export const jobLabels = { "app.kubernetes.io/name": "claim-backups" } as const;
 
-const admissionApi = "admissionregistration.k8s.io/v1";
 const clusterName = claimClientName;
 
 const rule = (resource: string, verbs: readonly string[], names?: readonly string[]): RoleRule => ({
@@ -25,8 +24,6 @@ const rule = (resource: string, verbs: readonly string[], names?: readonly strin
   verbs,
   ...(names && { resourceNames: names }),
 });
-
-const account = { name: accountName, namespace: backupNamespace };
 
 const labels = { ...backupLabel, ...claimClientLabel };
 const isOwn = (object: string): string =>
@@ -92,20 +89,7 @@ function guard(): readonly PlannedObject[] {
       ),
     ],
   };
-  return [
-    kubernetesObject({
-      apiVersion: admissionApi,
-      kind: "ValidatingAdmissionPolicy",
-      metadata,
-      spec,
-    }),
-    kubernetesObject({
-      apiVersion: admissionApi,
-      kind: "ValidatingAdmissionPolicyBinding",
-      metadata,
-      spec: { policyName: clusterName, validationActions: ["Deny"] },
-    }),
-  ];
+  return boundPolicy("ValidatingAdmissionPolicy", metadata, { validationActions: ["Deny"] }, spec);
 }
 
 const inNamespace = { name: accountName, namespace: backupNamespace };
@@ -132,13 +116,13 @@ const outsideTenants = {
 export const accessObjects = (): readonly PlannedObject[] => [
   ...guard(),
   kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: inNamespace }),
-  ...boundRole({ name: clusterName }, account, [
+  ...boundRole({ name: clusterName }, inNamespace, [
     rule("namespaces", ["list"]),
     rule("persistentvolumeclaims", ["list"]),
     rule("pods", ["get", "list", "create", "delete"]),
     rule("secrets", ["create", "patch"], [claimClientName]),
   ]),
-  ...boundRole(inNamespace, account, [
+  ...boundRole(inNamespace, inNamespace, [
     rule("configmaps", ["get", "patch"], [admittedConfigMap, reportsConfigMap]),
   ]),
   ciliumPolicy({

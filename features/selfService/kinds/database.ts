@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../../config/features/plan";
-import { kubernetesObject } from "../../../config/kubernetes/object";
+import { boundPolicy } from "../../../config/kubernetes/object";
 import { podsOf, tcp } from "../../../config/networkRules";
 import { cloudNativePg, images } from "../../postgres/chart";
 import { cnpgApi } from "../../postgres/databases";
@@ -97,41 +97,32 @@ export const database: Kind = {
 };
 
 const keeperName = "hybrid-self-service-keep-databases";
-const admissionApi = "admissionregistration.k8s.io/v1";
 
 /** Removes the owner that Crossplane sets, so a `Cluster` outlives its `Database`. One of the same name gets it again. */
-export const keepDatabases: readonly PlannedObject[] = [
-  kubernetesObject({
-    apiVersion: admissionApi,
-    kind: "MutatingAdmissionPolicy",
-    metadata: { name: keeperName },
-    spec: {
-      failurePolicy: "Fail",
-      reinvocationPolicy: "Never",
-      matchConstraints: {
-        namespaceSelector: tenantNamespaces,
-        resourceRules: [
-          {
-            apiGroups: [cnpgGroup],
-            apiVersions: [cnpgVersion],
-            resources: ["clusters"],
-            operations: ["CREATE", "UPDATE"],
-          },
-        ],
-      },
-      matchConditions: [{ name: "hasOwner", expression: "has(object.metadata.ownerReferences)" }],
-      mutations: [
+export const keepDatabases: readonly PlannedObject[] = boundPolicy(
+  "MutatingAdmissionPolicy",
+  { name: keeperName },
+  {},
+  {
+    failurePolicy: "Fail",
+    reinvocationPolicy: "Never",
+    matchConstraints: {
+      namespaceSelector: tenantNamespaces,
+      resourceRules: [
         {
-          patchType: "JSONPatch",
-          jsonPatch: { expression: "[JSONPatch{op: 'remove', path: '/metadata/ownerReferences'}]" },
+          apiGroups: [cnpgGroup],
+          apiVersions: [cnpgVersion],
+          resources: ["clusters"],
+          operations: ["CREATE", "UPDATE"],
         },
       ],
     },
-  }),
-  kubernetesObject({
-    apiVersion: admissionApi,
-    kind: "MutatingAdmissionPolicyBinding",
-    metadata: { name: keeperName },
-    spec: { policyName: keeperName },
-  }),
-];
+    matchConditions: [{ name: "hasOwner", expression: "has(object.metadata.ownerReferences)" }],
+    mutations: [
+      {
+        patchType: "JSONPatch",
+        jsonPatch: { expression: "[JSONPatch{op: 'remove', path: '/metadata/ownerReferences'}]" },
+      },
+    ],
+  },
+);
