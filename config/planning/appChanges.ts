@@ -208,6 +208,8 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
   const { volumes, services = [], generatedSecrets, hostnames = [] } = before;
   const wanted = servicesOf(app);
   const unused = volumes.filter(({ name }) => !claimsOf(app).includes(name));
+  const replaced = (app.replacedVolumes ?? []).map(volumeName);
+  const isReplaced = unused.every(({ name }) => replaced.includes(name));
   const generated = generatedVariables(app);
   const secrets = generatedSecrets.filter((variable) => !generated.includes(variable));
   const names = hostnames.filter((hostname) => !app.hostnames.includes(hostname));
@@ -216,7 +218,7 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
   return [
     unused.length > 0 &&
       uncopiedOf(before.volumes, app).length === 0 &&
-      `no longer mounts all of its volumes. ${app.copiedToShare ? "It reads the shared directory instead" : "A new path starts empty"}.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,
+      `no longer mounts all of its volumes. ${isReplaced ? "It reads the shared directory instead" : "A new path starts empty"}.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,
     ...services.filter((one) => !wanted.includes(one)).map((one) => lostService[one]),
     getsDatabase &&
       volumes.length > 0 &&

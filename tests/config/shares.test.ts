@@ -3,7 +3,7 @@ import type { CheckContext } from "../../cli/health/checks/check";
 import { backupLines } from "../../cli/deploy/preview/backups";
 import { completeAppsOf } from "../../config/checks/appEntries";
 import { type JsonObject, objectsAt, textAt } from "../../config/json";
-import { volumeProblems } from "../../config/planning/appChanges";
+import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
 import type { Settings } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
@@ -128,6 +128,18 @@ it("replaces a deployed volume only after the confirmation", () => {
   expect(JSON.stringify(problemsOf(onShare))).toContain("add 'copiedToShare: [/data]'");
   expect(problemsOf({ ...onShare, copiedToShare: ["/data"] })).toEqual([]);
   expect(problemsOf({ ...immich, shared: { "/new": "photos" } })).toEqual([]);
+});
+
+it.each([
+  ["data", "It reads the shared directory instead"],
+  ["import", "A new path starts empty"],
+])("with copiedToShare, warns of the unused volume %s: %s", (name, text) => {
+  const volumes = [{ name, sizeGiB: 200, site: "home" as const }];
+  const settings = settingsOf(stack([{ ...onShare, copiedToShare: ["/data"] }]));
+  const apps = completeAppsOf(settings).map(({ app }) => app);
+  expect(dataWarnings([{ name: "immich", generatedSecrets: [], volumes }], apps).join()).toContain(
+    text,
+  );
 });
 
 it.each([
