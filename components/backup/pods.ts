@@ -5,6 +5,8 @@ import { resourcesOf } from "../../catalog/values";
 import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/backups/server";
 import { bytesPerSecond } from "../../config/backups/uploadLimit";
 import type { BucketSettings } from "../../config/bucketSchema";
+import { nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { placementOf } from "../../config/planning/placement";
 import { isUntainted } from "../../config/planning/topology";
 import type { Settings, Site } from "../../config/schema";
@@ -29,12 +31,7 @@ type Nodes = Partial<Pick<Settings, "nodes" | "cluster" | "sites">>;
 const podBase = {
   automountServiceAccountToken: false,
   enableServiceLinks: false,
-  securityContext: {
-    runAsNonRoot: true,
-    runAsUser: 65_534,
-    runAsGroup: 65_534,
-    seccompProfile: { type: "RuntimeDefault" },
-  },
+  securityContext: nonRootPod(65_534, { runAsGroup: 65_534 }),
 };
 
 const scratch = { name: "tmp", mountPath: "/tmp" };
@@ -139,10 +136,8 @@ export function maintenanceJob(
   bucket: VolumeBucket,
   settings: Nodes,
 ): k8s.types.input.batch.v1.CronJobSpec {
-  const fromSecret = (name: string, key: string) => ({
-    name,
-    valueFrom: { secretKeyRef: { name: platformSecret.name, key } },
-  });
+  const fromSecret = (name: string, key: string) =>
+    secretVariable(name, { name: platformSecret.name, key });
   const common = { resources: resourcesOf(jobs.volumeBackup), securityContext: unprivileged };
   const pod = {
     ...podBase,

@@ -22,3 +22,20 @@ export function containerSecurity({
     ...(Object.keys(capabilities).length > 0 && { capabilities }),
   };
 }
+
+interface PodGroups {
+  readonly runAsGroup?: number;
+  readonly fsGroup?: number;
+  readonly fsGroupChangePolicy?: "OnRootMismatch";
+}
+
+/** The security context of a pod under the Pod Security Standard `restricted`. Digests depend on the order of its keys. */
+export const nonRootPod = <Groups extends PodGroups = object>(
+  runAsUser: number,
+  groups = {} as Groups,
+) => ({
+  runAsNonRoot: true,
+  runAsUser,
+  ...groups,
+  seccompProfile: { type: "RuntimeDefault" },
+});

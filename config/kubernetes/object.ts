@@ -36,6 +36,45 @@ export const kubernetesObject = <
   object: Value & NoInfer<ValidFields<Value, Kinds[Value["kind"]]>>,
 ): PlannedObject => object;
 
+/** A Deployment that selects its pods by their labels. */
+export const deploymentObject = <const Pod extends object>(
+  metadata: PlannedObject["metadata"],
+  labels: Readonly<Record<string, string>>,
+  pod: Pod & NoInfer<ValidFields<Pod, types.input.core.v1.PodSpec>>,
+  more: Part<Pick<types.input.apps.v1.DeploymentSpec, "replicas" | "strategy">> = {},
+): PlannedObject => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata,
+  spec: {
+    ...more,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: pod },
+  },
+});
+
+/** An admission policy, and its binding of the same name. */
+export function boundPolicy<
+  Kind extends "ValidatingAdmissionPolicy" | "MutatingAdmissionPolicy",
+  const Spec extends object,
+>(
+  kind: Kind,
+  metadata: PlannedObject["metadata"],
+  binding: Part<Kinds[`${Kind}Binding`]["spec"]>,
+  spec: Spec & NoInfer<ValidFields<{ spec: Spec }, Kinds[Kind]>>,
+): readonly PlannedObject[] {
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  return [
+    { apiVersion, kind, metadata, spec },
+    {
+      apiVersion,
+      kind: `${kind}Binding`,
+      metadata,
+      spec: { policyName: metadata.name, ...binding },
+    },
+  ];
+}
+
 export type PodSpec = Part<types.input.core.v1.PodSpec>;
 export type ContainerSpec = Part<types.input.core.v1.Container>;
 export type LabelSelector = Part<types.input.meta.v1.LabelSelector>;

@@ -1,7 +1,7 @@
 import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../schema";
-import { machineStorageClass } from "./volumeClasses";
+import { homeClassOfVolume } from "./volumeClasses";
 
 export interface PlannedClaim {
   /** The application or the section. */
@@ -18,17 +18,15 @@ const unknowns = {
   unchecked: (statements: readonly string[]) => new Error(statements.join("; ")),
 };
 
-/** The claims that the stack file states at home. Those of tenants, Git and `custom/` are known only in the cluster. */
+/** The claims of applications at home, and those of features at both sites. Those of tenants, Git and `custom/` are known only in the cluster. */
 export function homeClaimsOf(settings: Settings): readonly PlannedClaim[] {
   const { inference, features } = settings;
   const claims: PlannedClaim[] = appsIn(settings)
     .filter(({ site }) => site === "home")
-    .flatMap(({ name, volumesOn, volumes, datastores }) =>
-      Object.entries(volumes).map(([path, sizeGiB]) => ({
-        owner: name,
-        storageClass: [volumesOn ? machineStorageClass : "proxmox", datastores?.[path] ?? []]
-          .flat()
-          .join("-"),
+    .flatMap((app) =>
+      Object.entries(app.volumes).map(([path, sizeGiB]) => ({
+        owner: app.name,
+        storageClass: homeClassOfVolume(app, path),
         sizeGiB,
       })),
     );

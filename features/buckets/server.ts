@@ -1,8 +1,9 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { onSite } from "../../config/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
@@ -46,7 +47,13 @@ const serverFlags = [
 const weedShell = "timeout 60 weed shell -master=127.0.0.1:9333 -filer=127.0.0.1:8888";
 
 /** @param commands of `weed shell`, without quotes */
-export const shellScript = (commands: string): string => `echo '${commands}' | ${weedShell}`;
+const shellScript = (commands: string): string => `echo '${commands}' | ${weedShell}`;
+
+/** The arguments of kubectl that run commands of `weed shell` in the server's pod. */
+export const shellInServer = (commands: string): readonly string[] => {
+  const exec = ["-n", namespace, "exec", `deployment/${serverName}`, "-c", "keeper", "--"];
+  return [...exec, "sh", "-c", shellScript(commands)];
+};
 
 /**
  * Makes the server sync data and metadata before it acknowledges an upload; the rules of the quotas inherit that.
@@ -90,23 +97,14 @@ const container = (name: string, used: ContainerSize, env: Readonly<Record<strin
   image,
   env: [
     // It protects the gRPC port of the S3 API, and signs the credentials of roles.
-    {
-      name: "WEED_JWT_FILER_SIGNING_KEY",
-      valueFrom: { secretKeyRef: { name: configSecret, key: "signing-key" } },
-    },
+    secretVariable("WEED_JWT_FILER_SIGNING_KEY", { name: configSecret, key: "signing-key" }),
     ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
   ],
   resources: resourcesOf(used),
   securityContext: containerSecurity(),
 });
 
-const podSecurity = {
-  runAsNonRoot: true,
-  runAsUser: 1_000,
-  fsGroup: 1_000,
-  fsGroupChangePolicy: "OnRootMismatch",
-  seccompProfile: { type: "RuntimeDefault" },
-};
+const podSecurity = nonRootPod(1_000, { fsGroup: 1_000, fsGroupChangePolicy: "OnRootMismatch" });
 
 const dataVolumes = [
   { name: "tmp", emptyDir: { sizeLimit: "256Mi" } },
@@ -160,16 +158,9 @@ export function serverObjects(server: Server): readonly PlannedObject[] {
   const metadata = { name: serverName, namespace };
   return [
     claimOf(serverName, server),
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata,
-      spec: {
-        replicas: 1,
-        strategy: { type: "Recreate" },
-        selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: podOf(server) },
-      },
+    deploymentObject(metadata, labels, podOf(server), {
+      replicas: 1,
+      strategy: { type: "Recreate" },
     }),
     kubernetesObject({
       apiVersion: "v1",

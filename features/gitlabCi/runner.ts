@@ -1,8 +1,9 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { boundRole } from "../../config/kubernetes/roles";
 import { onSite } from "../../config/siteLabel";
 import {
   configDirectory,
@@ -25,7 +26,6 @@ export const tokenSecret = { name: "gitlab-runner", key: "token" } as const;
 const metadata = { name: runnerNamespace, namespace: runnerNamespace };
 const inJobs = (name: string) => ({ name, namespace: jobsNamespace });
 const labels = { "app.kubernetes.io/name": runnerNamespace };
-const rbac = "rbac.authorization.k8s.io";
 
 /** What the Kubernetes executor needs, but for Services: only web terminals use them. */
 const verbs = {
@@ -46,23 +46,15 @@ const access: readonly PlannedObject[] = [
     metadata: inJobs(jobAccount),
     automountServiceAccountToken: false,
   }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "Role",
-    metadata: inJobs(metadata.name),
-    rules: Object.entries(verbs).map(([resource, allowed]) => ({
+  ...boundRole(
+    inJobs(metadata.name),
+    metadata,
+    Object.entries(verbs).map(([resource, allowed]) => ({
       apiGroups: [""],
       resources: [resource],
       verbs: allowed,
     })),
-  }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "RoleBinding",
-    metadata: inJobs(metadata.name),
-    roleRef: { apiGroup: rbac, kind: "Role", name: metadata.name },
-    subjects: [{ kind: "ServiceAccount", ...metadata }],
-  }),
+  ),
 ];
 
 /** A job can list any number of services. There is room for two in each job, and for a pod that is still stopping. */
@@ -97,33 +89,18 @@ function deployment({ site }: RunnerFacts): PlannedObject {
     "secret.reloader.stakater.com/reload": tokenSecret.name,
     "configmap.reloader.stakater.com/reload": metadata.name,
   };
-  return kubernetesObject({
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { ...metadata, annotations },
-    spec: {
-      selector: { matchLabels: labels },
-      template: {
-        metadata: { labels },
-        spec: {
-          serviceAccountName: metadata.name,
-          nodeSelector: onSite(site),
-          enableServiceLinks: false,
-          // The stop signal of the image lets running jobs finish.
-          terminationGracePeriodSeconds: 120,
-          securityContext: {
-            runAsNonRoot: true,
-            runAsUser: 65_532,
-            seccompProfile: { type: "RuntimeDefault" },
-          },
-          containers: [container],
-          volumes: [
-            { name: "config", configMap: { name: metadata.name } },
-            { name: "tmp", emptyDir: { sizeLimit: "1Gi" } },
-          ],
-        },
-      },
-    },
+  return deploymentObject({ ...metadata, annotations }, labels, {
+    serviceAccountName: metadata.name,
+    nodeSelector: onSite(site),
+    enableServiceLinks: false,
+    // The stop signal of the image lets running jobs finish.
+    terminationGracePeriodSeconds: 120,
+    securityContext: nonRootPod(65_532),
+    containers: [container],
+    volumes: [
+      { name: "config", configMap: { name: metadata.name } },
+      { name: "tmp", emptyDir: { sizeLimit: "1Gi" } },
+    ],
   });
 }
 

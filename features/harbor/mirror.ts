@@ -3,8 +3,9 @@ import { images } from "../../catalog/images";
 import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { namespace, secretName } from "./chart";
@@ -110,10 +111,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
     command: ["sh", "-c", script],
     env: [
       { name: "CORE", value: `harbor-core.${namespace}.svc:80` },
-      {
-        name: "SECRET",
-        valueFrom: { secretKeyRef: { name: secretName, key: "JOBSERVICE_SECRET" } },
-      },
+      secretVariable("SECRET", { name: secretName, key: "JOBSERVICE_SECRET" }),
       ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
     ],
     resources: resourcesOf(mirrorSize),
@@ -123,11 +121,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
   const pod = {
     nodeSelector: onSite(site),
     automountServiceAccountToken: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 101,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(101),
     containers: [
       {
         ...container("proxy", proxyScript, { PORT: String(mirrorPort), TMPDIR: "/tmp" }),
@@ -138,16 +132,7 @@ export function mirrorObjects(site: Site, quotaBytes: number): readonly PlannedO
     volumes: [{ name: "tmp", emptyDir: { sizeLimit: "16Mi" } }],
   };
   return [
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata,
-      spec: {
-        replicas: 1,
-        selector: { matchLabels: mirrorLabels },
-        template: { metadata: { labels: mirrorLabels }, spec: pod },
-      },
-    }),
+    deploymentObject(metadata, mirrorLabels, pod, { replicas: 1 }),
     kubernetesObject({
       apiVersion: "v1",
       kind: "Service",

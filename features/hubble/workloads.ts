@@ -1,8 +1,14 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject, type ContainerSpec, type PodSpec } from "../../config/kubernetes/object";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import {
+  type ContainerSpec,
+  deploymentObject,
+  kubernetesObject,
+  type PodSpec,
+} from "../../config/kubernetes/object";
+import { boundRole } from "../../config/kubernetes/roles";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { ciliumCluster, clientSecret, namespace } from "./certificates";
@@ -43,30 +49,17 @@ const served = (
   targetPort: number,
   podSpec: PodSpec,
 ): PlannedObject[] => [
-  kubernetesObject({
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name, namespace },
-    spec: {
-      replicas: 1,
-      selector: { matchLabels: labelsOf(name) },
-      template: {
-        metadata: { labels: labelsOf(name) },
-        spec: {
-          nodeSelector: onSite(site),
-          enableServiceLinks: false,
-          securityContext: {
-            runAsNonRoot: true,
-            runAsUser: user,
-            runAsGroup: user,
-            fsGroup: user,
-            seccompProfile: { type: "RuntimeDefault" },
-          },
-          ...podSpec,
-        },
-      },
+  deploymentObject(
+    { name, namespace },
+    labelsOf(name),
+    {
+      nodeSelector: onSite(site),
+      enableServiceLinks: false,
+      securityContext: nonRootPod(user, { runAsGroup: user, fsGroup: user }),
+      ...podSpec,
     },
-  }),
+    { replicas: 1 },
+  ),
   kubernetesObject({
     apiVersion: "v1",
     kind: "Service",
@@ -119,36 +112,19 @@ export const serverBlock = `server {
 }
 `;
 
-const rbac = "rbac.authorization.k8s.io";
 const verbs = ["get", "list", "watch"];
-const role = `hybrid-${pageName}`;
+const account = { name: pageName, namespace };
 
 export const page = (site: Site): readonly PlannedObject[] => [
-  kubernetesObject({
-    apiVersion: "v1",
-    kind: "ServiceAccount",
-    metadata: { name: pageName, namespace },
-  }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRole",
-    metadata: { name: role },
-    rules: [
-      {
-        apiGroups: [""],
-        resources: ["componentstatuses", "namespaces", "nodes", "pods", "services"],
-        verbs,
-      },
-      { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs },
-    ],
-  }),
-  kubernetesObject({
-    apiVersion: `${rbac}/v1`,
-    kind: "ClusterRoleBinding",
-    metadata: { name: role },
-    roleRef: { apiGroup: rbac, kind: "ClusterRole", name: role },
-    subjects: [{ kind: "ServiceAccount", name: pageName, namespace }],
-  }),
+  kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: account }),
+  ...boundRole({ name: `hybrid-${pageName}` }, account, [
+    {
+      apiGroups: [""],
+      resources: ["componentstatuses", "namespaces", "nodes", "pods", "services"],
+      verbs,
+    },
+    { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs },
+  ]),
   kubernetesObject({
     apiVersion: "v1",
     kind: "ConfigMap",

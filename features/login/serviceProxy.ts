@@ -1,6 +1,7 @@
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { secretVariable } from "../../config/kubernetes/secretVariable";
 import { placementOf } from "../../config/planning/placement";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
@@ -21,6 +22,7 @@ export function serviceProxy(
   const { labels } = proxyPodsOf(id);
   const name = `proxy-${id}`;
   const metadata = { name, namespace };
+  const annotations = { "secret.reloader.stakater.com/reload": files.secret };
   const sources = [{ configMap: { name: files.configMap } }, { secret: { name: files.secret } }];
   const pod = {
     nodeSelector: onSite(placementOf(core).core),
@@ -34,10 +36,7 @@ export function serviceProxy(
         args,
         env: [
           ...Object.entries(env).map(([key, value]) => ({ name: key, value })),
-          ...Object.entries(secrets).map(([key, secretKeyRef]) => ({
-            name: key,
-            valueFrom: { secretKeyRef },
-          })),
+          ...Object.entries(secrets).map(([key, secret]) => secretVariable(key, secret)),
         ],
         ports: [{ containerPort: port }],
         readinessProbe: { httpGet: { path: "/oauth2/ping", port } },
@@ -54,15 +53,7 @@ export function serviceProxy(
   const objects: readonly PlannedObject[] = [
     ingressPolicy(name, labels, port),
     { ...configMap, metadata: { ...configMap.metadata, namespace } },
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: {
-        ...metadata,
-        annotations: { "secret.reloader.stakater.com/reload": files.secret },
-      },
-      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } },
-    }),
+    deploymentObject({ ...metadata, annotations }, labels, pod),
     kubernetesObject({
       apiVersion: "v1",
       kind: "Service",

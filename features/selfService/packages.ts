@@ -1,7 +1,7 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
 import type { PlannedObject, PlannedPods } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
 import type { Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { packages } from "./chart";
@@ -28,26 +28,19 @@ export const keycloakProvider: Package = {
   size: size(20, 192, 1_024),
 };
 
-/** What the Pod Security Standard `restricted` requires. */
-export const restricted = {
-  pod: (runAsUser: number) => ({
-    runAsNonRoot: true,
-    runAsUser,
-    seccompProfile: { type: "RuntimeDefault" },
-  }),
-  container: containerSecurity({ writableRoot: true }),
-};
+/** What the Pod Security Standard `restricted` requires of a container. */
+export const restricted = containerSecurity({ writableRoot: true });
 
 export function packageObjects(one: Package, site: Site): readonly PlannedObject[] {
   const { kind, name } = one;
   const container = {
     name: "package-runtime",
     resources: resourcesOf(one.size),
-    securityContext: restricted.container,
+    securityContext: restricted,
   };
   const pod = {
     nodeSelector: onSite(site),
-    securityContext: restricted.pod(2_000),
+    securityContext: nonRootPod(2_000),
     containers: [container],
   };
   return [

@@ -1,14 +1,15 @@
 import { privateRoots } from "../../config/certificates/roots";
 import type { PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
+import { rbacGroup } from "../../config/kubernetes/roles";
 import { dns, tcp } from "../../config/networkRules";
 import { isAddress } from "../../config/planning/hostnames";
 import type { CoreSettings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { inNamespace, type Tenant, writeVerbs } from "./requests";
-import { bindingOf, rbacGroup } from "./role";
+import { bindingOf } from "./role";
 
 /*
  * The GitLab agent of a tenant. Jobs act as its ServiceAccount. It runs in the tenant's namespace, because
@@ -99,11 +100,7 @@ function podOf(tenant: Tenant, server: string, hasRoots: boolean) {
     serviceAccountName: agentName,
     nodeSelector: onSite(tenant.site),
     enableServiceLinks: false,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: 65_532,
-      seccompProfile: { type: "RuntimeDefault" },
-    },
+    securityContext: nonRootPod(65_532),
     containers: [container],
     volumes: [{ name: "files", projected: { sources } }],
   };
@@ -139,16 +136,14 @@ export function agentOf(tenant: Tenant, core: CoreSettings): readonly PlannedObj
       metadata,
       spec: { endpointSelector: { matchLabels: labels }, egress: egressRules(server) },
     }),
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: { ...metadata, annotations },
-      spec: {
-        selector: { matchLabels: labels },
+    deploymentObject(
+      { ...metadata, annotations },
+      labels,
+      podOf(tenant, server, roots !== undefined),
+      {
         // The quota has room for one pod.
         strategy: { type: "Recreate" },
-        template: { metadata: { labels }, spec: podOf(tenant, server, roots !== undefined) },
       },
-    }),
+    ),
   ];
 }

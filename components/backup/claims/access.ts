@@ -3,7 +3,8 @@ import { reportsConfigMap } from "../../../config/backups/reports";
 import { backupNamespace } from "../../../config/backups/server";
 import type { PlannedObject } from "../../../config/features/plan";
 import { ciliumPolicy, clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
+import { boundPolicy, kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
+import { boundRole } from "../../../config/kubernetes/roles";
 import { dns, tcp } from "../../../config/networkRules";
 import { tenantLabel } from "../../../config/tenantLabel";
 import { clientRule } from "../client";
@@ -15,8 +16,6 @@ import { claimClientLabel, claimClientName, databaseSecretSuffix, readsAll } fro
 export const accountName = "claims";
 export const jobLabels = { "app.kubernetes.io/name": "claim-backups" } as const;
 
-const rbacGroup = "rbac.authorization.k8s.io";
-const admissionApi = "admissionregistration.k8s.io/v1";
 const clusterName = claimClientName;
 
 const rule = (resource: string, verbs: readonly string[], names?: readonly string[]): RoleRule => ({
@@ -25,20 +24,6 @@ const rule = (resource: string, verbs: readonly string[], names?: readonly strin
   verbs,
   ...(names && { resourceNames: names }),
 });
-
-function grant(
-  kind: "Role" | "ClusterRole",
-  metadata: { readonly name: string; readonly namespace?: string },
-  rules: readonly RoleRule[],
-): readonly PlannedObject[] {
-  const apiVersion = `${rbacGroup}/v1`;
-  const subjects = [{ kind: "ServiceAccount", name: accountName, namespace: backupNamespace }];
-  const roleRef = { apiGroup: rbacGroup, kind, name: metadata.name };
-  return [
-    { apiVersion, kind, metadata, rules },
-    { apiVersion, kind: `${kind}Binding`, metadata, roleRef, subjects },
-  ];
-}
 
 const labels = { ...backupLabel, ...claimClientLabel };
 const isOwn = (object: string): string =>
@@ -104,20 +89,7 @@ function guard(): readonly PlannedObject[] {
       ),
     ],
   };
-  return [
-    kubernetesObject({
-      apiVersion: admissionApi,
-      kind: "ValidatingAdmissionPolicy",
-      metadata,
-      spec,
-    }),
-    kubernetesObject({
-      apiVersion: admissionApi,
-      kind: "ValidatingAdmissionPolicyBinding",
-      metadata,
-      spec: { policyName: clusterName, validationActions: ["Deny"] },
-    }),
-  ];
+  return boundPolicy("ValidatingAdmissionPolicy", metadata, { validationActions: ["Deny"] }, spec);
 }
 
 const inNamespace = { name: accountName, namespace: backupNamespace };
@@ -144,13 +116,13 @@ const outsideTenants = {
 export const accessObjects = (): readonly PlannedObject[] => [
   ...guard(),
   kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: inNamespace }),
-  ...grant("ClusterRole", { name: clusterName }, [
+  ...boundRole({ name: clusterName }, inNamespace, [
     rule("namespaces", ["list"]),
     rule("persistentvolumeclaims", ["list"]),
     rule("pods", ["get", "list", "create", "delete"]),
     rule("secrets", ["create", "patch"], [claimClientName]),
   ]),
-  ...grant("Role", inNamespace, [
+  ...boundRole(inNamespace, inNamespace, [
     rule("configmaps", ["get", "patch"], [admittedConfigMap, reportsConfigMap]),
   ]),
   ciliumPolicy({

@@ -11,6 +11,7 @@ import {
   type ServiceSpec,
 } from "../../../config/kubernetes/object";
 import { steadyLimitMiB } from "../../../config/kubernetes/pods";
+import { boundRole } from "../../../config/kubernetes/roles";
 import { placementOf } from "../../../config/planning/placement";
 import { sum } from "../../../config/planning/sum";
 import { volumeClassOf } from "../../../config/planning/volumeClasses";
@@ -76,11 +77,6 @@ export const fieldVariable = (name: string, fieldPath: string) => ({
   valueFrom: { fieldRef: { fieldPath } },
 });
 
-export const secretVariable = (name: string, secret: { name: string; key: string }) => ({
-  name,
-  valueFrom: { secretKeyRef: secret },
-});
-
 const siteOf = ({ runsOn }: Workload): Site | undefined =>
   runsOn === "vps" || runsOn === "home" ? runsOn : undefined;
 
@@ -143,25 +139,11 @@ export type PodTemplate = ReturnType<typeof templateOf>;
 function accessOf(workload: Workload): readonly PlannedObject[] {
   const { name, namespace, access, namespaceAccess } = workload;
   if (access === undefined) return [];
-  const apiGroup = "rbac.authorization.k8s.io";
-  const granted = (
-    kind: "Role" | "ClusterRole",
-    metadata: PlannedObject["metadata"],
-    rules: readonly RoleRule[],
-  ): readonly PlannedObject[] => [
-    kubernetesObject({ apiVersion: `${apiGroup}/v1`, kind, metadata, rules }),
-    kubernetesObject({
-      apiVersion: `${apiGroup}/v1`,
-      kind: `${kind}Binding`,
-      metadata,
-      roleRef: { apiGroup, kind, name: metadata.name },
-      subjects: [{ kind: "ServiceAccount", name, namespace }],
-    }),
-  ];
+  const account = { name, namespace };
   return [
-    kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } }),
-    ...granted("ClusterRole", { name: `hybrid-${namespace}-${name}` }, access),
-    ...(namespaceAccess ? granted("Role", { name, namespace }, namespaceAccess) : []),
+    kubernetesObject({ apiVersion: "v1", kind: "ServiceAccount", metadata: account }),
+    ...boundRole({ name: `hybrid-${namespace}-${name}` }, account, access),
+    ...(namespaceAccess ? boundRole(account, account, namespaceAccess) : []),
   ];
 }
 
@@ -228,7 +210,7 @@ export function objectsOf(
 }
 
 /** Its pods in the memory checks. */
-export function podsOf(workload: Workload, core: CoreSettings): PlannedPods {
+export function plannedPodsOf(workload: Workload, core: CoreSettings): PlannedPods {
   const { name, runsOn, containers } = workload;
   const sizeOf = (some: readonly Container[]): PlannedPods["size"] => ({
     requestMiB: sum(some.map(({ size }) => size.requestMiB)),

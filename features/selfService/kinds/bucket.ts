@@ -2,7 +2,12 @@ import { createHash } from "node:crypto";
 import { size } from "../../../catalog/chart";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
-import { type ContainerSpec, kubernetesObject } from "../../../config/kubernetes/object";
+import { nonRootPod } from "../../../config/kubernetes/containerSecurity";
+import {
+  type ContainerSpec,
+  deploymentObject,
+  kubernetesObject,
+} from "../../../config/kubernetes/object";
 import { podsOf, tcp } from "../../../config/networkRules";
 import {
   endpointVariables,
@@ -32,14 +37,14 @@ const sitePort = 8_080;
 const pod = (script: string, container: ContainerSpec) => ({
   automountServiceAccountToken: false,
   enableServiceLinks: false,
-  securityContext: restricted.pod(101),
+  securityContext: nonRootPod(101),
   containers: [
     {
       name: "main",
       image: images.nginx,
       command: ["sh", "-ec", script],
       resources: resourcesOf(size(5, 16, 64)),
-      securityContext: { ...restricted.container, readOnlyRootFilesystem: true },
+      securityContext: { ...restricted, readOnlyRootFilesystem: true },
       volumeMounts: [{ name: "tmp", mountPath: "/tmp" }],
       ...container,
     },
@@ -118,18 +123,11 @@ const labels = { "app.kubernetes.io/name": objectName };
 const site = [
   composed(
     "site",
-    kubernetesObject({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
+    deploymentObject(
       metadata,
-      spec: {
-        selector: { matchLabels: labels },
-        template: {
-          metadata: { labels },
-          spec: pod(siteScript, { readinessProbe: { tcpSocket: { port: sitePort } } }),
-        },
-      },
-    }),
+      labels,
+      pod(siteScript, { readinessProbe: { tcpSocket: { port: sitePort } } }),
+    ),
     `{{ ${condition("site", "Available")} }}`,
   ),
   composed(
