@@ -1,5 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject, type LabelSelector } from "../../config/kubernetes/object";
+import { boundPolicy, type LabelSelector } from "../../config/kubernetes/object";
 
 /** Resources of one API group, in every version. */
 export interface Resources {
@@ -60,7 +60,6 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
     conditions,
     variables,
   } = policy;
-  const apiVersion = "admissionregistration.k8s.io/v1";
   // Kubernetes exempts admission policies from admission. Flux neither applies nor prunes an object with this.
   const metadata = { name, annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } };
   const resourceRules = policy.resources.map(({ group, resources }) => ({
@@ -69,29 +68,17 @@ export function admissionPolicy(policy: AdmissionPolicy): readonly PlannedObject
     resources,
     operations,
   }));
-  return [
-    kubernetesObject({
-      apiVersion,
-      kind: "ValidatingAdmissionPolicy",
-      metadata,
-      spec: {
-        failurePolicy: policy.failsOpen ? "Ignore" : "Fail",
-        matchConstraints: { resourceRules, ...(namespaceSelector && { namespaceSelector }) },
-        ...(conditions && { matchConditions: namedExpressions(conditions) }),
-        ...(variables && { variables: namedExpressions(variables) }),
-        validations: policy.refusals.map(({ when, message }) => ({
-          expression: `!(${oneLine(when)})`,
-          messageExpression: oneLine(message),
-          // Flux takes `Invalid` for a change of an immutable field.
-          reason: "Forbidden",
-        })),
-      },
-    }),
-    kubernetesObject({
-      apiVersion,
-      kind: "ValidatingAdmissionPolicyBinding",
-      metadata,
-      spec: { policyName: name, validationActions: [policy.onlyWarns ? "Warn" : "Deny"] },
-    }),
-  ];
+  const binding = { validationActions: [policy.onlyWarns ? "Warn" : "Deny"] };
+  return boundPolicy("ValidatingAdmissionPolicy", metadata, binding, {
+    failurePolicy: policy.failsOpen ? "Ignore" : "Fail",
+    matchConstraints: { resourceRules, ...(namespaceSelector && { namespaceSelector }) },
+    ...(conditions && { matchConditions: namedExpressions(conditions) }),
+    ...(variables && { variables: namedExpressions(variables) }),
+    validations: policy.refusals.map(({ when, message }) => ({
+      expression: `!(${oneLine(when)})`,
+      messageExpression: oneLine(message),
+      // Flux takes `Invalid` for a change of an immutable field.
+      reason: "Forbidden",
+    })),
+  });
 }

@@ -19,7 +19,7 @@ export const mirroredRules = (core: CoreSettings): readonly Rule[] =>
   [
     ...podRules,
     credentials,
-    ...storageRules,
+    ...storageRules(core),
     ...galeraRules(topologyOf(core).quorum.length === 1 ? 1 : 3),
     ...networkRules(core),
     ...homeAccessRules(core),

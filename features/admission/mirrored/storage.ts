@@ -1,14 +1,16 @@
+import {
+  machineProvisioner,
+  machineStorageClass,
+  machinesWithVolumes,
+} from "../../../config/planning/volumeClasses";
+import type { CoreSettings } from "../../../config/schema";
 import { cel } from "../policy";
 import { finding, type Parts, type Rule } from "../rule";
 import { workloadResources } from "../workloads";
 import { isGalera, mariaDbResources } from "./galera";
 
-const blockClasses = cel(["hcloud-volumes", "proxmox", "local-path"]);
-const provisioners = cel([
-  "csi.hetzner.cloud",
-  "csi.proxmox.sinextra.dev",
-  "rancher.io/local-path",
-]);
+const blockClasses = ["hcloud-volumes", "proxmox", "local-path"];
+const provisioners = ["csi.hetzner.cloud", "csi.proxmox.sinextra.dev", "rancher.io/local-path"];
 const replicating = cel("(?i)longhorn|rook|ceph|linstor|openebs|mayastor|glusterfs");
 
 const classResources = { group: "storage.k8s.io", resources: ["storageclasses"] } as const;
@@ -43,7 +45,7 @@ const retained: Rule = {
   fix: "set it to Retain.",
 };
 
-const oneSite: Rule = {
+const oneSite = (ofMachines: readonly string[]): Rule => ({
   name: "storage-stays-on-one-site",
   resources: [classResources],
   findings: ({ object }) => [
@@ -52,23 +54,23 @@ const oneSite: Rule = {
       `'provisioner ' + ${object}.provisioner + ' replicates volumes over the sites'`,
     ),
     finding(
-      `${object}.provisioner in ${provisioners} && ${object}.volumeBindingMode != 'WaitForFirstConsumer'`,
+      `${object}.provisioner in ${cel([...provisioners, ...ofMachines])} && ${object}.volumeBindingMode != 'WaitForFirstConsumer'`,
       "'volumeBindingMode is Immediate'",
     ),
   ],
   fix: "use a provisioner of the cluster's classes and volumeBindingMode: WaitForFirstConsumer.",
-};
+});
 
-const oneWriter: Rule = {
+const oneWriter = (ofMachines: readonly string[]): Rule => ({
   name: "proxmox-claims-have-one-writer",
   resources: claimResources,
   findings: (parts) => [
-    `${claimsOf(parts)}.map(claim, claim.?storageClassName.orValue('') in ${blockClasses}
+    `${claimsOf(parts)}.map(claim, claim.?storageClassName.orValue('') in ${cel([...blockClasses, ...ofMachines])}
       && claim.?accessModes.orValue([]).exists(mode, !mode.startsWith('ReadWriteOnce')),
       'a claim of the class ' + claim.storageClassName + ' is for several nodes')`,
   ],
   fix: "set accessModes: [ReadWriteOnce].",
-};
+});
 
 const localPath: Rule = {
   name: "local-path-is-for-replicated-data",
@@ -83,4 +85,12 @@ const localPath: Rule = {
   fix: "use the storage class of the site: hcloud-volumes or proxmox.",
 };
 
-export const storageRules: readonly Rule[] = [retained, oneSite, oneWriter, localPath];
+export function storageRules(core: CoreSettings): readonly Rule[] {
+  const hasMachines = machinesWithVolumes(core).length > 0;
+  return [
+    retained,
+    oneSite(hasMachines ? [machineProvisioner] : []),
+    oneWriter(hasMachines ? [machineStorageClass] : []),
+    localPath,
+  ];
+}

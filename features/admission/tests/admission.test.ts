@@ -7,11 +7,14 @@ import { tenantLabel } from "../../../config/tenantLabel";
 import { validate } from "../../../config/validate";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { rulesWith } from "../../../policies/rules";
+import { machineNode } from "../../../tests/support/hardware";
 import { settings, settingsInput } from "../../../tests/support/settings";
 import { type Subject, violationsOf } from "../../../tests/support/violationsOf";
 import { features } from "../..";
+import { storageRules } from "../mirrored/storage";
 import { planAdmission } from "../plan";
 import { mirroredRules } from "../mirrored";
+import { policyOf } from "../rule";
 import { admissionSchema } from "../schema";
 import { cases, core, table } from "./cases";
 import { sharedGateway, wiki } from "./cases/network";
@@ -32,6 +35,17 @@ it("has a refused and an accepted case for each mirrored rule", () => {
     ([, { refused, accepted }]) => refused.length > 0 && accepted.length > 0,
   );
   expect(complete.map(([name]) => name).sort()).toEqual(mirrored.toSorted());
+});
+
+it("knows the class of existing machines only in a cluster that has one", () => {
+  const knowing = (nodes: typeof core.nodes): readonly string[] =>
+    storageRules({ ...core, nodes })
+      .filter((rule) => JSON.stringify(policyOf(rule, [])).includes("machine-volumes"))
+      .map(({ name }) => name);
+  expect([knowing(core.nodes), knowing([machineNode()])]).toEqual([
+    [],
+    ["storage-stays-on-one-site", "proxmox-claims-have-one-writer"],
+  ]);
 });
 
 /* `lab/policies.test.ts` gives the same table to a real API server. */
