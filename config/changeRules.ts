@@ -254,8 +254,8 @@ const rules = {
   "nodes[].primaryIpv4.id": otherPrimaryIp,
   "nodes[].primaryIpv4.address": otherPrimaryIp,
   "nodes[].address": refused(
-    "the running VM keeps its address, and etcd and the other nodes know it",
-    `${replaceNode} (docs/runbooks/move-vms.md#other-addresses)`,
+    "the running node keeps its address, and etcd and the other nodes know it",
+    `${replaceNode} (docs/runbooks/move-vms.md#other-addresses). For a node with 'machine': docs/machines.md#another-router-or-network`,
   ),
   "nodes[].host": otherHost,
   "nodes[].vmId": refused(
