@@ -1,4 +1,8 @@
-import { type CertificateAuthority, clientCertificate } from "./clientCertificate";
+import {
+  type CertificateAuthority,
+  clientCertificate,
+  type ClientCredentials,
+} from "./clientCertificate";
 import { administratorValidity, type Validity, validityOf } from "./validity";
 
 /** Client credentials in the format of talosconfig, kubeconfig and the Talos provider: PEM in base64. */
@@ -25,6 +29,12 @@ export type Api = "talos" | "kubernetes";
 
 const decodeBase64 = (base64: string): string => Buffer.from(base64, "base64").toString("utf8");
 const encodeBase64 = (text: string): string => Buffer.from(text).toString("base64");
+
+export const decoded = (credentials: EncodedCredentials): ClientCredentials => ({
+  authorityPem: decodeBase64(credentials.caCertificate),
+  certificatePem: decodeBase64(credentials.clientCertificate),
+  privateKeyPem: decodeBase64(credentials.clientKey),
+});
 
 /** The CA that signs the client certificates of an API. */
 export function authorityOf(api: Api, { k8s, os }: ClientAuthorities): CertificateAuthority {

@@ -97,7 +97,7 @@ export class RestoreLease {
         first ??= { sign, at: wait.clock.milliseconds() };
         if (sign !== first.sign) {
           throw new LeaseError(
-            `${this.subject}: another run restores it, on ${printable(`${host} (pid ${pid})`)}. Fix: wait for its end, or stop it with Ctrl-C`,
+            `${this.subject}: another command restores it, on ${printable(`${host} (pid ${pid})`)}. Fix: wait for its end, or stop it with Ctrl-C`,
           );
         }
         if (wait.clock.milliseconds() - first.at < durationSeconds * 1_000) return new NotYet();
@@ -120,7 +120,7 @@ export class RestoreLease {
       if (holderOf(lease) === this.#holder) return (await this.#write(lease)) ? undefined : renew();
       this.#renewedAt = 0;
       throw new LeaseError(
-        `${this.subject}: another run has taken over its restore. Fix: continue there, or run the command again`,
+        `${this.subject}: another command has taken over its restore. Fix: continue there, or run the command again`,
       );
     };
     return (this.#renewal ??= renew().finally(() => (this.#renewal = undefined)));

@@ -1,6 +1,6 @@
 import { databaseLabel } from "../../../config/backups/claims";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { type JsonObject, objectAt } from "../../../config/json";
+import { labelOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Backup, BackupContext } from "../data/holder";
 
 /** Reads the bucket from this machine. It needs no cluster. */
@@ -53,8 +53,7 @@ export const areLost = (loss: Loss, claims: readonly JsonObject[]): boolean =>
     : claims.length > 0 && claims.every((claim) => isLost(loss, claim));
 
 /** The cluster of CloudNativePG to which a claim or a pod belongs; empty for others. */
-export const clusterOf = (object: JsonObject): string =>
-  textAt(object, "metadata", "labels", databaseLabel);
+export const clusterOf = (object: JsonObject): string => labelOf(object, databaseLabel);
 
 export const claimsOfCluster = (
   { storage }: Loss,

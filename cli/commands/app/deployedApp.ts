@@ -15,6 +15,7 @@ import { knativeServiceName, servingApi } from "../../../config/planning/scaleTo
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Cluster } from "../../stack/cluster/cluster";
+import { createdAt } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { namesIn } from "../../stack/stackEntries";
 
@@ -78,8 +79,6 @@ export async function findApp(invocation: Invocation): Promise<DeployedApp> {
   if (job) return { cluster, name, kind: "job", workload: job };
   throw unknownApp(invocation);
 }
-
-const createdAt = (pod: Json): string => textAt(pod, "metadata", "creationTimestamp");
 
 /** The pods of an application, the oldest first, without those of its backups. */
 export async function podsOfApp({

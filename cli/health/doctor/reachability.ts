@@ -1,12 +1,12 @@
 import { parse } from "yaml";
 import { z } from "zod";
+import { decoded } from "../../../components/certificates/credentials";
 import { noteFailedConnection } from "../../../components/gate/failedConnections";
 import { machineStage } from "../../../components/gate/machineState";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { tcpError } from "../../base/tcp";
-import { decoded } from "../../stack/cluster/openAdministrator";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 const timeoutMilliseconds = 10_000;

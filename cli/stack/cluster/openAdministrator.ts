@@ -2,11 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { apiEndpointNodes } from "../../../components/administratorFiles";
-import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import {
-  administratorCredentials,
-  type EncodedCredentials,
-} from "../../../components/certificates/credentials";
+import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
 import { probeApiServer } from "../../../components/gate/apiServer";
 import type { StatusClients } from "../../../components/gate/clusterStatus";
 import { listEtcdMembers } from "../../../components/gate/etcdMembers";
@@ -31,14 +27,6 @@ export interface Administrator {
   /** They are deleted when the command ends. */
   readonly credentialFiles: { readonly KUBECONFIG: string; readonly TALOSCONFIG: string };
 }
-
-const decode = (base64: string): string => Buffer.from(base64, "base64").toString();
-
-export const decoded = (credentials: EncodedCredentials): ClientCredentials => ({
-  authorityPem: decode(credentials.caCertificate),
-  certificatePem: decode(credentials.clientCertificate),
-  privateKeyPem: decode(credentials.clientKey),
-});
 
 interface Owner {
   readonly stack: string;

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { administratorCredentials } from "../../../components/certificates/credentials";
+import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
 import { listDirectory } from "../../../components/gate/machineState";
 import { type Hardware, partitionOf } from "../../../components/machines/own/hardware";
 import { resetLabels, volumesLabel } from "../../../components/machines/own/installation";
@@ -10,8 +9,8 @@ import { objectAt, textAt } from "../../../config/json";
 import type { MachineKeys } from "../../../config/planning/deployedNodes";
 import { machineVolumesDirectory } from "../../../config/planning/volumeClasses";
 import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { authoritiesIn } from "../cluster/fromState";
-import { decoded } from "../cluster/openAdministrator";
 import type { StackContext } from "../context";
 import { insideLabVariable } from "../selectStack";
 import { outputsOf, type Resource, resourceNameOf } from "../state/resources";
@@ -83,8 +82,7 @@ export class Machines {
     if (!hasMac(hardware, mac) || !hardware.isNode || credentials === undefined) return hardware;
     // A lab has its tools, and its own `pulumi` must stay first on PATH.
     if (process.env[insideLabVariable] === undefined) await prepare({ tools: ["talosctl"] });
-    const directory = mkdtempSync(path.join(tmpdir(), "hybrid-credentials-"));
-    try {
+    return withTemporaryFolder("credentials", async (directory) => {
       const file = path.join(directory, "talosconfig");
       const target = { clusterName: "reset", endpoints: [address], nodes: [address] };
       writeFileSync(file, talosconfig(target, credentials), { mode: 0o600 });
@@ -99,9 +97,7 @@ export class Machines {
       const { code, output } = await run("talosctl", args, { variables: { TALOSCONFIG: file } });
       if (code !== 0) throw new Error(`'talosctl reset' failed for ${address}: ${output.trim()}`);
       return hardware;
-    } finally {
-      rmSync(directory, { recursive: true, force: true });
-    }
+    });
   }
 
   async #credentials() {

@@ -7,6 +7,7 @@ import { messageOf } from "../../../config/messageOf";
 import { machineKeysOf } from "../../../config/planning/deployedNodes";
 import type { MachineNode } from "../../../config/planning/topology";
 import type { ClientCredentials } from "../../certificates/clientCertificate";
+import { decoded } from "../../certificates/credentials";
 import { valueOf } from "../../gate/gateHooks";
 import { listResources, machineStage } from "../../gate/machineState";
 import type { Machine, MachineOptions } from "../machine";
@@ -86,8 +87,6 @@ export async function awaitInstallation(
   }
 }
 
-const pem = (base64: string): string => Buffer.from(base64, "base64").toString();
-
 /** Hooks of the machine config. A machine can also be back in maintenance mode at an update. */
 export function ownMachineHooks(
   name: string,
@@ -96,12 +95,7 @@ export function ownMachineHooks(
 ): Readonly<Record<"before" | "after", pulumi.ResourceHook>> {
   const hook = (step: string, run: typeof prepareMachine): pulumi.ResourceHook =>
     new pulumi.ResourceHook(`${name}-${step}`, async () => {
-      const { caCertificate, clientCertificate, clientKey } = await valueOf(client, 60);
-      await run(node, {
-        authorityPem: pem(caCertificate),
-        certificatePem: pem(clientCertificate),
-        privateKeyPem: pem(clientKey),
-      });
+      await run(node, decoded(await valueOf(client, 60)));
     });
   return { before: hook("hardware", prepareMachine), after: hook("installed", awaitInstallation) };
 }

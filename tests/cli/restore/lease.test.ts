@@ -25,7 +25,7 @@ it("refuses a second restore of an application while the first renews its lease"
     cluster.api.set(path, heldBy("laptop 7 a", String(Math.floor(seconds / 10))));
   };
   const { code, stderr } = await cluster.hybrid("app restore wiki --replace", { onPause });
-  expect(stderr).toContain("wiki: another run restores it, on laptop (pid 7). Fix: wait");
+  expect(stderr).toContain("wiki: another command restores it, on laptop (pid 7). Fix: wait");
   expect([code, cluster.api.changes, cluster.api.objects.has(path)]).toEqual([1, [], true]);
 });
 
@@ -72,7 +72,7 @@ it.each(["before a write", "between the attempts of a write"])(
       else cluster.api.dropOnce(({ method }) => method === "DELETE" && sleep());
       await guarded.remove("/apis/apps/v1/namespaces/wiki/deployments/wiki");
     });
-    await expect(work).rejects.toThrow("wiki: another run has taken over its restore");
+    await expect(work).rejects.toThrow("wiki: another command has taken over its restore");
     expect([cluster.api.changes, cluster.api.objects.has(path)]).toEqual([[], true]);
   },
 );

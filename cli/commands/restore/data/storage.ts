@@ -6,7 +6,7 @@ import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
 import { keptClaimsIn } from "../../../deploy/removal/record";
 import type { Cluster } from "../../../stack/cluster/cluster";
-import { qualifiedName } from "../../../stack/cluster/objects";
+import { createdAt, qualifiedName } from "../../../stack/cluster/objects";
 import { outputsOf } from "../../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
@@ -71,7 +71,6 @@ export async function formerStorage(
   const files = await timedFiles(context, backupFolder(context.settings, "objects"), objectsSuffix);
   const backup = lastUntil(files, at);
   const saved = storageIn(backup ? await savedObjects(context, backup.id) : new Map());
-  const createdAt = (claim: Json): string => textAt(claim, "metadata", "creationTimestamp");
   const claims = [...claimsOfProgram(resources), ...saved.claims]
     .toSorted((one, other) => createdAt(one).localeCompare(createdAt(other)))
     .map((claim) => [qualifiedName(claim), claim] as const);
