@@ -24,6 +24,7 @@ import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } fro
 import { takeOverDns } from "./move/dns";
 import { carryOver } from "./move/move";
 import { removeLostNodes, restartSurvivors } from "./nodes";
+import { recordReboundClaims } from "./reboundClaims";
 import { saveProgress } from "./state";
 import { withAccess } from "./survey";
 
@@ -103,7 +104,10 @@ async function bringBack(
   const plan = hasNewMachines ? await checkedPlan(run, false) : first;
   const context = await dataContextOf(run, tenure);
   if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
-  return restoreData(context, engineDeployer(run, plan), { progress, skipped: options.skip });
+  const deployer = engineDeployer(run, plan);
+  const result = await restoreData(context, deployer, { progress, skipped: options.skip });
+  if (result.failures.length === 0) await recordReboundClaims(run, recovery.volumes);
+  return result;
 }
 
 function failureText(again: string, { failures }: DataResult): string {

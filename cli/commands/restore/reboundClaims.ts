@@ -1,0 +1,32 @@
+import { type JsonObject, textAt } from "../../../config/json";
+import { claimOfVolume } from "../../backups/loss/loss";
+import { qualifiedName } from "../../stack/cluster/objects";
+import { outputsOf } from "../../stack/state/resources";
+import { engineFailure, runEngine } from "../../stack/state/runEngine";
+import { refreshArguments } from "../../stack/state/stateEdits";
+import type { RestoreRun } from "./context";
+
+/**
+ * The program does not wait for the volume of a claim, so the next restore would derive its name from the claim's UID.
+ * A volume that has survived is named after an earlier claim. So the state must have that name.
+ *
+ * @param volumes the PersistentVolumes that the restore has declared again
+ * @throws Error if the engine fails
+ */
+export async function recordReboundClaims(
+  run: RestoreRun,
+  volumes: readonly JsonObject[],
+): Promise<void> {
+  if (volumes.length === 0) return;
+  const rebound = volumes.map(claimOfVolume);
+  const targets = (await run.pulumi.state()).deployment.resources
+    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .filter((one) => rebound.includes(qualifiedName(outputsOf(one))))
+    .filter((one) => textAt(outputsOf(one), "spec", "volumeName") === "")
+    .map(({ urn }) => urn);
+  if (targets.length === 0) return;
+  const result = await run.progress.phase("recording the volumes in the state", () =>
+    runEngine(run, refreshArguments(targets)),
+  );
+  if (result.code !== 0) throw new Error(engineFailure("refresh", result, run));
+}
