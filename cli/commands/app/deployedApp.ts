@@ -15,7 +15,7 @@ import { knativeServiceName, servingApi } from "../../../config/planning/scaleTo
 import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Cluster } from "../../stack/cluster/cluster";
-import { createdAt } from "../../stack/cluster/objects";
+import { annotationOf, createdAt } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { namesIn } from "../../stack/stackEntries";
 
@@ -92,7 +92,7 @@ export async function podsOfApp({
 }
 
 export const hasStoppedEntry = ({ workload }: DeployedApp): boolean =>
-  textAt(workload, "metadata", "annotations", stoppedAnnotation) === "true";
+  annotationOf(workload, stoppedAnnotation) === "true";
 
 export const isScaledDown = ({ workload }: DeployedApp): boolean =>
   valueAt(workload, "spec", "replicas") === 0;

@@ -3,7 +3,7 @@ import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { queueProxy } from "../../../config/planning/scaleToZero";
 import { NotYet } from "../../base/wait";
-import { nodeNameOf } from "../../stack/cluster/objects";
+import { nodeNameOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import {
   type ContainerRun,
@@ -31,7 +31,7 @@ export interface LogSelection {
   readonly previous: boolean;
 }
 
-const keyOf = ({ pod, name }: PodContainer): string => `${textAt(pod, "metadata", "uid")}/${name}`;
+const keyOf = ({ pod, name }: PodContainer): string => `${uidOf(pod)}/${name}`;
 
 /** A stream whose connection has died looks like a quiet one, so it is opened again after this time. */
 const quietSeconds = 60;

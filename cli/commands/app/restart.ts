@@ -1,18 +1,11 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { unfinishedJobError } from "../../../config/apps/copyMark";
 import { restoringAnnotation } from "../../../config/apps/stopped";
-import {
-  type Json,
-  type JsonObject,
-  numberAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../config/json";
+import { type Json, type JsonObject, numberAt, objectsAt, valueAt } from "../../../config/json";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
-import { isActive, nameOf } from "../../stack/cluster/objects";
+import { annotationOf, isActive, nameOf } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { entryName, stackEntries } from "../../stack/stackEntries";
 import { failureOf, runsOf } from "./containerLog";
@@ -71,7 +64,7 @@ async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement>
   const { cluster, name } = app;
   const starts = isScaledDown(app);
   const backup = starts && (await cluster.find(pathOf("batch/v1", name, "cronjobs/backup")));
-  const isMarked = starts && textAt(app.workload, "metadata", "annotations", restoringAnnotation);
+  const isMarked = starts && annotationOf(app.workload, restoringAnnotation);
   if (valueAt(backup, "spec", "suspend") === true || isMarked) throw unfinishedJobError(name);
   const workloads = starts
     ? [{ path: pathOf("apps/v1", name, `deployments/${name}`), count: replicas }]
@@ -84,7 +77,7 @@ async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement>
     await cluster.patch(path, body, { fieldManager });
   }
   return {
-    isNew: (pod) => textAt(pod, "metadata", "annotations", restartedAt) === stamp,
+    isNew: (pod) => annotationOf(pod, restartedAt) === stamp,
     count: workloads.reduce((sum, { count }) => sum + count, 0),
   };
 }

@@ -5,7 +5,7 @@ import { formatValue } from "../../../config/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
-import { isActive, nameOf } from "../../stack/cluster/objects";
+import { annotationOf, isActive, labelOf, nameOf } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { isBrokenExec } from "./brokenExec";
 import { containersIn, containersNamed, containerObstacle, type PodContainer } from "./containers";
@@ -14,7 +14,7 @@ import { type DeployedApp, findApp, podsOfApp, withoutPod } from "./deployedApp"
 
 function mainContainerOf(pod: JsonObject): readonly PodContainer[] {
   const main =
-    textAt(pod, "metadata", "annotations", "kubectl.kubernetes.io/default-container") ||
+    annotationOf(pod, "kubectl.kubernetes.io/default-container") ||
     textAt(objectsAt(pod, "spec", "containers")[0], "name");
   return containersIn(pod).filter(({ name }) => name === main);
 }
@@ -25,7 +25,7 @@ async function containerFor(app: DeployedApp, wanted?: string): Promise<PodConta
   if (pods.length === 0) throw new Error(withoutPod(app));
   const rank = ({ pod }: PodContainer): number =>
     4 * Number(!nameOf(pod).startsWith(`${externalProxy.name}-`)) +
-    2 * Number(textAt(pod, "metadata", "labels", "app.kubernetes.io/name") === app.name) +
+    2 * Number(labelOf(pod, "app.kubernetes.io/name") === app.name) +
     Number(isReady(pod));
   const candidates = (
     wanted === undefined

@@ -10,7 +10,7 @@ import {
 import type { Site } from "../../../config/schema";
 import type { Loss } from "../../backups/loss/loss";
 import { localVolumes } from "../../deploy/nodes/volumes";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import { directoryOf, hasVolume, machineOfClaim } from "./ownMachines";
 import type { Views } from "./vendors";
 
@@ -171,7 +171,7 @@ export function disksOfLiveCluster(
     const volume = volumes.find((candidate) => nameOf(candidate) === volumeNameOf(claim));
     const driver =
       textAt(volume, "spec", "csi", "driver") ||
-      textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by");
+      annotationOf(volume, "pv.kubernetes.io/provisioned-by");
     const handle = textAt(volume, "spec", "csi", "volumeHandle");
     if (driver === drivers.vps) return views.vps !== undefined && !atHetzner(views, claim, handle);
     return driver === drivers.home && views.home !== undefined && !atHome(views, claim, handle);

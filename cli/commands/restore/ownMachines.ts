@@ -9,7 +9,7 @@ import type { DataContext } from "../../backups/loss/loss";
 import { manifestOf, patch } from "../../backups/loss/manifest";
 import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
 import { type MachineAnswer, Machines } from "../../stack/vendors/machines";
 import type { RestoreRun } from "./context";
@@ -52,7 +52,7 @@ export function machineOfClaim(
   claim: Json,
 ): MachineView | undefined {
   if (textAt(claim, "spec", "storageClassName") !== machineStorageClass) return undefined;
-  const stated = (key: string): string => textAt(claim, "metadata", "annotations", key);
+  const stated = (key: string): string => annotationOf(claim, key);
   const name = stated(nodeAnnotation) || stated(machineAnnotation);
   const candidates = views.filter(({ node }) =>
     name === "" ? volumesGiBOf(node) > 0 : node.name === name,

@@ -22,7 +22,7 @@ import { plural } from "../../../base/terminal/amounts";
 import { printable } from "../../../base/terminal/printable";
 import { isTransient, NotYet } from "../../../base/wait";
 import { Application } from "../../../stack/cluster/application";
-import { nameOf } from "../../../stack/cluster/objects";
+import { nameOf, phaseOf, uidOf } from "../../../stack/cluster/objects";
 import type { StackContext } from "../../../stack/context";
 import { containersIn, containerObstacle } from "../containers";
 import { type DeployedApp, mountPathOf, pathOf, podSpecOf } from "../deployedApp";
@@ -111,7 +111,7 @@ function podOf(app: DeployedApp, podName: string, claim: string, user: number): 
   const ownGroup = objectAt(spec, "securityContext");
   const [apiVersion, kind] =
     app.kind === "job" ? ["batch/v1", "CronJob"] : ["apps/v1", "Deployment"];
-  const uid = textAt(app.workload, "metadata", "uid");
+  const uid = uidOf(app.workload);
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -153,7 +153,7 @@ async function startPod(
     if (isReady(pod)) return undefined;
     const obstacle = printable(containersIn(pod).map(containerObstacle).join(""));
     progress.status(obstacle);
-    if (textAt(pod, "status", "phase") !== "Failed") return new NotYet(obstacle);
+    if (phaseOf(pod) !== "Failed") return new NotYet(obstacle);
     throw new Error(`${name}: the pod of the copy does not start: ${obstacle}. Fix: ${fix}`);
   };
   await wait.until(look, {

@@ -3,7 +3,7 @@ import { resourceType } from "../../../../config/resourceTypes";
 import type { ProgramObject } from "../../../backups/loss/store";
 import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
 import type { UpContext } from "../../../deploy/up/context";
-import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { annotationOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { engineFailure, policyPack, runEngine } from "../../../stack/state/runEngine";
 
 /** Runs the program. */
@@ -22,7 +22,7 @@ export function programObject(urn: string, type: string, inputs: Json): ProgramO
     kind: type.replace(/.*:/, ""),
     namespace: namespaceOf(inputs) || textAt(inputs, "namespace") || "default",
     name: nameOf(inputs),
-    isAwaited: textAt(inputs, "metadata", "annotations", "pulumi.com/skipAwait") !== "true",
+    isAwaited: annotationOf(inputs, "pulumi.com/skipAwait") !== "true",
   };
 }
 

@@ -18,7 +18,7 @@ import {
 } from "../../../backups/loss/loss";
 import { type Manifest, manifestOf } from "../../../backups/loss/manifest";
 import type { Recovery } from "../../../backups/loss/record";
-import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { annotationOf, labelOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";
 import { savedExportsOf } from "./sharedExport";
@@ -126,12 +126,12 @@ export async function planRecovery(
       .map((claim) => ({
         ...ofClaim(claim),
         volume: textAt(claim, "spec", "volumeName"),
-        node: textAt(claim, "metadata", "annotations", nodeAnnotation),
+        node: annotationOf(claim, nodeAnnotation),
         isReplica: isOfStore(claim) || clusterOf(claim) !== "",
       })),
     databases: storage.databases.flatMap((one) => {
       const claims = claimsOfCluster(loss, namespaceOf(one), nameOf(one));
-      const isComposed = textAt(one, "metadata", "labels", "crossplane.io/composite") !== "";
+      const isComposed = labelOf(one, "crossplane.io/composite") !== "";
       if (claims.length === 0 || !areLost(loss, claims)) return [];
       return {
         ...manifestOf(one, "clusters"),
@@ -161,9 +161,7 @@ export async function planRecovery(
       target,
     ),
     optedIn: storage.claims
-      .filter(
-        (claim) => textAt(claim, "metadata", "annotations", backupMark).toLowerCase() === "true",
-      )
+      .filter((claim) => annotationOf(claim, backupMark).toLowerCase() === "true")
       .map((claim) => ofClaim(claim).path),
   };
 }

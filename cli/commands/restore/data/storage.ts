@@ -6,7 +6,7 @@ import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
 import { keptClaimsIn } from "../../../deploy/removal/record";
 import type { Cluster } from "../../../stack/cluster/cluster";
-import { createdAt, qualifiedName } from "../../../stack/cluster/objects";
+import { createdAt, isDeleted, qualifiedName, uidOf } from "../../../stack/cluster/objects";
 import { outputsOf } from "../../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
@@ -32,7 +32,7 @@ export async function savedObjects(context: BucketContext, file: string): Promis
 
 function storageIn(objects: SavedObjects): ClusterStorage {
   const at = (path: string): readonly JsonObject[] =>
-    (objects.get(path) ?? []).filter((one) => textAt(one, "metadata", "deletionTimestamp") === "");
+    (objects.get(path) ?? []).filter((one) => !isDeleted(one));
   return {
     namespaces: at(storagePaths.namespaces),
     claims: at(storagePaths.claims).filter((claim) => textAt(claim, "spec", "volumeName") !== ""),
@@ -58,7 +58,7 @@ const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObje
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
     metadata: objectAt(claim, "metadata"),
-    spec: { volumeName: `pvc-${textAt(claim, "metadata", "uid")}`, ...objectAt(claim, "spec") },
+    spec: { volumeName: `pvc-${uidOf(claim)}`, ...objectAt(claim, "spec") },
     status: { phase: "Bound" },
   }));
 

@@ -11,7 +11,13 @@ import {
   patch,
 } from "../../../backups/loss/manifest";
 import { printable } from "../../../base/terminal/printable";
-import { controllerOf, nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import {
+  controllerOf,
+  isDeleted,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { type SavedObjects, savedObjects } from "./storage";
 
@@ -19,7 +25,7 @@ import { type SavedObjects, savedObjects } from "./storage";
 const isTenantsOwn = (object: JsonObject): boolean =>
   (controllerOf(object) === undefined || object["kind"] === "PersistentVolumeClaim") &&
   clusterOf(object) === "" &&
-  textAt(object, "metadata", "deletionTimestamp") === "" &&
+  !isDeleted(object) &&
   !nameOf(object).startsWith(reservedPrefix) &&
   !(managedLabel in objectAt(object, "metadata", "labels")) &&
   nameOf(object) !== "kube-root-ca.crt";

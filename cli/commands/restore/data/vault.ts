@@ -6,7 +6,7 @@ import { accountTokenFile, jobDirectories } from "../../../../components/vault/i
 import { initializationCommand } from "../../../../components/vault/initializationScript";
 import { accounts, vaultClientLabel, vaultNamespace } from "../../../../components/vault/names";
 import { snapshotSpec } from "../../../../components/vault/snapshots";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../../../config/json";
 import { placementOf } from "../../../../config/planning/placement";
 import { topologyOf } from "../../../../config/planning/topology";
 import type { Settings } from "../../../../config/schema";
@@ -17,7 +17,7 @@ import type { Store } from "../../../backups/loss/store";
 import { shellWord } from "../../../base/terminal/shell";
 import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
-import { isActive, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+import { isActive, labelOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { endJobs } from "./hold";
 
@@ -108,9 +108,7 @@ function restorePod(
 }
 
 const serversOf = async (context: DataContext): Promise<readonly JsonObject[]> =>
-  (await context.cluster.findAll(pods)).filter(
-    (pod) => textAt(pod, "metadata", "labels", "component") === "server",
-  );
+  (await context.cluster.findAll(pods)).filter((pod) => labelOf(pod, "component") === "server");
 
 async function awaitServers(context: DataContext, log: Log): Promise<void> {
   const count = topologyOf(context.settings).quorum.length;

@@ -3,7 +3,7 @@ import { type Json, objectAt, objectsAt, textAt } from "../../../../../config/js
 import { NotYet } from "../../../../base/wait";
 import type { Application } from "../../../../stack/cluster/application";
 import { claimsOfCronJob } from "../../../../stack/cluster/job";
-import { nameOf } from "../../../../stack/cluster/objects";
+import { nameOf, phaseOf } from "../../../../stack/cluster/objects";
 import type { StackContext } from "../../../../stack/context";
 import { containerObstacle, containersIn } from "../../containers";
 import {
@@ -77,7 +77,7 @@ export async function withReader(
   const name = `read-backup-${randomBytes(4).toString("hex")}`;
   const look = async (): Promise<string | NotYet> => {
     const [pod = {}] = await app.pods(`batch.kubernetes.io/job-name=${name}`);
-    if (textAt(pod, "status", "phase") === "Running") return nameOf(pod);
+    if (phaseOf(pod) === "Running") return nameOf(pod);
     return new NotYet(containersIn(pod).map(containerObstacle).join(""));
   };
   const failure = (reason: string): Error =>
