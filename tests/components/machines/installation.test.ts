@@ -39,6 +39,12 @@ describe("the installation on an existing machine", () => {
       {},
       /enp2s0 has no carrier/,
     ],
+    [
+      "a second link with a cable",
+      machineNode({ mac: "02:00:00:00:00:02" }),
+      { links: hardware().links.map((link) => ({ ...link, hasCarrier: true })) },
+      /expected the link that has/,
+    ],
     ["no matching disk", node, { disks: [disk("naa.2", 476)] }, /one disk .* got 0/],
     ["two matching disks", node, { disks: [systemDisk(), systemDisk()] }, /one disk .* got 2/],
     [
