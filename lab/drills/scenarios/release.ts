@@ -60,6 +60,12 @@ const volumeBackups = (client: ApiClient): Promise<readonly ApiObject[]> =>
 const isFormerPrometheus = (kind: string, { metadata }: ApiObject): boolean =>
   kind === "Deployment" && metadata["namespace"] === "monitoring" && metadata.name === "prometheus";
 
+/** The program writes them anew from the stack file, and the provider replaces a Secret at each change. They must only exist. */
+const isMonitoringConfig = ({ metadata, data }: ApiObject): boolean =>
+  data !== undefined &&
+  metadata["namespace"] === "monitoring" &&
+  ["alertmanager", "prometheus-additions"].includes(metadata.name);
+
 /** The objects that an update must not replace, each with its unique id. */
 async function keptObjects(client: ApiClient): Promise<readonly string[]> {
   const lists = await Promise.all(
@@ -70,7 +76,7 @@ async function keptObjects(client: ApiClient): Promise<readonly string[]> {
   return lists
     .flat()
     .filter((one) => !hasBucketKey(one))
-    .map((one) => `${one.metadata.name} ${uidOf(one)}`);
+    .map((one) => `${one.metadata.name} ${isMonitoringConfig(one) ? "configuration" : uidOf(one)}`);
 }
 
 /** Each nightly job must go on with its own credentials, at a server that is ready. */
