@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../../config/json";
+import type { JsonObject } from "../../../config/json";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { qualifiedName } from "../../stack/cluster/objects";
 import { outputsOf } from "../../stack/state/resources";
@@ -22,7 +22,6 @@ export async function recordReboundClaims(
   const targets = (await run.pulumi.state()).deployment.resources
     .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
     .filter((one) => rebound.includes(qualifiedName(outputsOf(one))))
-    .filter((one) => textAt(outputsOf(one), "spec", "volumeName") === "")
     .map(({ urn }) => urn);
   if (targets.length === 0) return;
   const result = await run.progress.phase("recording the volumes in the state", () =>

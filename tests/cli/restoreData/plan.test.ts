@@ -150,6 +150,19 @@ describe("a loss during a restore", () => {
     expect(joined.waiting[0]?.parts[0]?.claims).toEqual(["data", "photos"]);
   });
 
+  it("keeps the volumes that are bound again, unless they are lost now", async () => {
+    const next = await planRecovery(bucketWith(), lossOf(/files$/, false));
+    const volumes = ["files", "other"].map((name) => ({
+      spec: { claimRef: { namespace: "tenant-alice", name } },
+    }));
+    const joined = withUnfinished(next, {
+      recovery: { ...next, volumes },
+      stores: [],
+      waiting: [],
+    });
+    expect(joined.volumes).toEqual([volumes[1]]);
+  });
+
   it("keeps what still waits, adds the new loss, and drops what is back", async () => {
     const recovery = await planRecovery(bucketWith(), lossOf(/^(wiki|blog)/, false));
     const waiting = recovery.waiting.filter(({ name }) => name === "blog");

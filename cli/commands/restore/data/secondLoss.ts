@@ -72,6 +72,10 @@ export function withUnfinished(
     ...next,
     continues: earlier.id,
     objects: earlier.objects,
+    // The end of the restore records their names.
+    volumes: earlier.volumes.filter((volume) =>
+      next.claims.every(({ object }) => qualifiedName(object) !== claimOfVolume(volume)),
+    ),
     stores: unique([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
     namespaces: withWaiting(earlier.namespaces, next.namespaces),
