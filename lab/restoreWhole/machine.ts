@@ -165,8 +165,9 @@ export const machineDrills = (shared: Ground): readonly Drill[] => [
           writeFileSync(`${directory}/newest`, "from the day of the destruction\n");
           const [files, own] = [filesIn(directory), onlyMachine(world)];
           const destroy = () => laptop.hybrid(["destroy", "--confirm", stack]);
-          // At another address, it does not answer.
+          // At another address, it does not answer, also to a second command.
           putOwnMachine(world, { ...own, address: own.gateway });
+          requireEnd(context, await destroy(), 3, "is not reset");
           requireEnd(context, await destroy(), 3, "is not reset");
           putOwnMachine(world, own);
           context.check("nodes with a machine config", configured(), 1);

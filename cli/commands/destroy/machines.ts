@@ -1,6 +1,5 @@
-import { isOwnMachine } from "../../../config/planning/topology";
 import { NotYet } from "../../base/wait";
-import type { Destruction } from "../../deploy/removal/record";
+import { type Destruction, remainsIn } from "../../deploy/removal/record";
 import type { StackContext } from "../../stack/context";
 import type { Resource } from "../../stack/state/resources";
 import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines";
@@ -9,21 +8,13 @@ import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines
 
 export type OwnMachines = NonNullable<Destruction["machines"]>;
 
-/** Those of the state. One that was off during an earlier destruction is only in the stack file, and still has the cluster's keys. */
-export async function machinesToReset(
-  context: Pick<StackContext, "readHardware" | "settings">,
-  resources: readonly Resource[],
-): Promise<OwnMachines> {
-  const found: OwnMachines = deployedMachines(resources)
+/** Also those that were off during an earlier destruction. */
+export function machinesIn(resources: readonly Resource[]): OwnMachines {
+  const deployed = deployedMachines(resources)
     .filter(({ address }) => address !== "")
     .map(({ name, address, mac }) => ({ name, address, mac }));
-  for (const { name, address, machine } of context.settings.nodes.filter(isOwnMachine)) {
-    if (found.some(({ mac }) => mac === machine.mac)) continue;
-    const answer = await new Machines(context, resources).read(address);
-    if (hasMac(answer, machine.mac) && answer.isNode)
-      found.push({ name, address, mac: machine.mac });
-  }
-  return found;
+  const all = [...remainsIn(resources).unresetMachines, ...deployed];
+  return [...new Map(all.map((one) => [one.mac, one])).values()];
 }
 
 export async function silentMachines(
@@ -40,7 +31,7 @@ export async function silentMachines(
 }
 
 export const notResetText = ({ name, address }: OwnMachines[number]): string =>
-  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. When it runs again, run 'hybrid destroy' again`;
+  `${name} does not answer at ${address}, so it is not reset, and keeps the keys of the cluster. Start it, and run 'hybrid destroy' again. A worker answers only while a control plane runs (docs/machines.md#the-life-of-a-machine)`;
 
 /**
  * Resets all machines first, and then waits: without a control plane, the API of a worker does not last.

@@ -15,7 +15,7 @@ import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import {
   type Destruction,
   destructionIn,
-  keptClaimsIn,
+  remainsIn,
   withDestruction,
 } from "../../deploy/removal/record";
 import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
@@ -30,7 +30,7 @@ import { deleteResources, deleteVolumes, type DestroySteps, removeProtections } 
 import { inventoryOf, requireTokens } from "./inventory";
 import { takeLastBackup } from "./lastBackup";
 import {
-  machinesToReset,
+  machinesIn,
   notResetText,
   type OwnMachines,
   resetMachines,
@@ -96,13 +96,13 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
     );
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
-  const machines = started?.machines ?? (await machinesToReset(invocation, resources));
+  const machines = started?.machines ?? machinesIn(resources);
   if (skippedSite !== "home")
     warnings.push(...(await silentMachines(invocation, resources, machines)).map(notResetText));
   const keptClaims = (started?.keptClaims ?? [
-    ...keptClaimsIn(resources),
+    ...remainsIn(resources).keptClaims,
     ...claimsOnMachines(fates.inCluster, live),
-  ]) as Destruction["keptClaims"];
+  ]) as NonNullable<Destruction["keptClaims"]>;
   const component = resources.find(({ type }) => type === resourceType.hybridCluster);
   const cluster =
     started?.cluster ?? (component ? resourceNameOf(component) : settings.cluster.name);
@@ -115,7 +115,12 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   return {
     accounts,
     plan,
-    destruction: { cluster, claims, ...(machines.length > 0 && { machines, keptClaims }) },
+    destruction: {
+      cluster,
+      claims,
+      ...(machines.length > 0 && { machines }),
+      ...(keptClaims.length > 0 && { keptClaims }),
+    },
     isContinued: started !== undefined,
     canBackUp: live !== undefined && hasGateway(state) && !isRestoring,
     warnings,
@@ -218,8 +223,10 @@ async function destroy(
     await progress.phase("removing the protections", () => removeProtections(context, plan));
     await progress.phase("deleting", () => deleteResources(context, plan));
     await progress.phase("deleting the volumes", () => deleteVolumes(context, plan));
-    if (isWhole)
-      await pulumi.importState(withDestruction(withoutUnusedProviders(await pulumi.state())));
+    if (isWhole) {
+      const state = withoutUnusedProviders(await pulumi.state());
+      await pulumi.importState(withDestruction(state, undefined, silent));
+    }
     return silent;
   } catch (error) {
     const cause = interruption.aborted ? "interrupted" : messageOf(error);

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { type Json, type JsonObject, objectsAt } from "../../../config/json";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
 import { withNewLine } from "../../stack/state/generation";
@@ -16,42 +15,53 @@ const claimSchema = z.object({
 
 export type Claim = z.infer<typeof claimSchema>;
 
+const machinesSchema = z.array(
+  z.object({ name: z.string(), address: z.string(), mac: z.string() }),
+);
+
 const recordSchema = z.object({
   cluster: z.string(),
   claims: z.array(claimSchema),
   /** The claims of the program on existing machines. Only they lead to the directories that stay there. */
   keptClaims: z.array(z.json()).optional(),
   /** The existing machines, which are reset. */
-  machines: z
-    .array(z.object({ name: z.string(), address: z.string(), mac: z.string() }))
-    .optional(),
+  machines: machinesSchema.optional(),
 });
 
 /** A destruction that has started. It is the only stack output until the end, so a run on any machine finds it. */
 export type Destruction = z.infer<typeof recordSchema>;
 
+const stackOutputs = (resources: readonly StateResource[]) =>
+  resources.find(({ type }) => type === resourceType.stack)?.outputs;
+
 export const destructionIn = ({ deployment }: ExportedState): Destruction | undefined =>
-  recordSchema.safeParse(
-    deployment.resources.find(({ type }) => type === resourceType.stack)?.outputs?.["destroying"],
-  ).data;
+  recordSchema.safeParse(stackOutputs(deployment.resources)?.["destroying"]).data;
 
-/** The claims that a finished destruction has left in the stack outputs. */
-export const keptClaimsIn = (resources: readonly StateResource[]): readonly JsonObject[] =>
-  objectsAt(
-    resources.find(({ type }) => type === resourceType.stack)?.outputs as Json,
-    "keptClaims",
-  );
+const remainsSchema = z.object({
+  keptClaims: z.array(z.json()).default([]),
+  unresetMachines: machinesSchema.default([]),
+});
 
-/** Replaces the stack outputs. No backup of the resulting state expires one of the destroyed cluster. */
-export function withDestruction(state: ExportedState, destroying?: Destruction): ExportedState {
-  const keptClaims = destroying ? undefined : destructionIn(state)?.keptClaims;
+/** What a finished destruction has left in the stack outputs. */
+export const remainsIn = (resources: readonly StateResource[]): z.infer<typeof remainsSchema> =>
+  remainsSchema.safeParse(stackOutputs(resources)).data ?? remainsSchema.parse({});
+
+/**
+ * Replaces the stack outputs. No backup of the resulting state expires one of the destroyed cluster.
+ *
+ * @param unresetMachines at the end of a destruction, those that have not answered
+ */
+export function withDestruction(
+  state: ExportedState,
+  destroying?: Destruction,
+  unresetMachines: Destruction["machines"] = [],
+): ExportedState {
+  const keptClaims = destructionIn(state)?.keptClaims;
+  const outputs = destroying
+    ? { destroying }
+    : { ...(keptClaims && { keptClaims }), ...(unresetMachines.length > 0 && { unresetMachines }) };
   const resources = state.deployment.resources.map((one) =>
-    one.type === resourceType.stack
-      ? {
-          ...one,
-          outputs: { ...(destroying && { destroying }), ...(keptClaims && { keptClaims }) },
-        }
-      : one,
+    one.type === resourceType.stack ? { ...one, outputs } : one,
   );
   return withNewLine(withResources(state, resources));
 }

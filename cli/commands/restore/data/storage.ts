@@ -4,7 +4,7 @@ import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../.
 import type { StateResource } from "../../../../config/pulumi/state";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
-import { keptClaimsIn } from "../../../deploy/removal/record";
+import { remainsIn } from "../../../deploy/removal/record";
 import type { Cluster } from "../../../stack/cluster/cluster";
 import { createdAt, isDeleted, qualifiedName, uidOf } from "../../../stack/cluster/objects";
 import { outputsOf } from "../../../stack/state/resources";
@@ -50,7 +50,7 @@ export async function liveStorage(cluster: Cluster): Promise<ClusterStorage> {
 /** The program does not wait for their volumes. A driver names a disk by the UID of its claim. */
 const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObject[] =>
   [
-    ...keptClaimsIn(resources),
+    ...remainsIn(resources).keptClaims,
     ...resources
       .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
       .map(outputsOf),
