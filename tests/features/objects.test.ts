@@ -1,7 +1,7 @@
 import { atHome } from "../../components/platform/placement";
 import type { Plan, PlannedObject } from "../../config/features/plan";
 import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import { boundPolicy, deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
 import { podsOfPlan } from "../../config/kubernetes/pods";
 import { memoryOnOneVps } from "../../config/planning/memory";
 import { parseStackFile } from "../../config/stackText";
@@ -11,9 +11,12 @@ import { completeNames, completeText } from "../support/examples";
 import { exampleSections } from "../support/featureExamples";
 import { settingsWith } from "../support/plannedFeatures";
 
-jest.mock("../../config/kubernetes/object", () => ({
-  kubernetesObject: jest.fn((object: unknown) => object),
-}));
+jest.mock("../../config/kubernetes/object", () => {
+  const builders = jest.requireActual<Record<string, () => unknown>>(
+    "../../config/kubernetes/object",
+  );
+  return Object.fromEntries(Object.entries(builders).map(([name, one]) => [name, jest.fn(one)]));
+});
 
 const head = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "page" } } as const;
 const containers = [{ name: "page", resources: { requests: { memory: "7000Mi" } } }];
@@ -66,10 +69,13 @@ const builtIn = /^(\w+\/|(?!gateway)[\w.]+\.k8s\.io\/)?v\d/;
 const idOf = ({ kind, metadata }: PlannedObject): string => `${kind} ${metadata.name}`;
 
 it.each(Object.entries(features))(
-  "%s builds each object of a built-in kind with kubernetesObject, which checks its fields",
+  "%s builds each object of a built-in kind with a function that checks its fields",
   (key, feature) => {
     const { features: planned = [] } = settingsWith(features, exampleSections(features, feature));
-    const typed = jest.mocked(kubernetesObject).mock.calls.map(([object]) => idOf(object));
+    const typed = [kubernetesObject, deploymentObject, boundPolicy]
+      .map((builder) => builder as jest.Mock)
+      .flatMap(({ mock }) => mock.results.flatMap(({ value }) => value as PlannedObject))
+      .map(idOf);
     const untyped = planned
       .filter((one) => one.key === key)
       .flatMap(({ plan: { prerequisites = [], objects = [] } }) => [...prerequisites, ...objects])

@@ -47,7 +47,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
   const { kubernetesVersion, etcd } = settings.cluster;
   const onPath = pathCommand(projectDirectory());
   const installTools = `hybrid tools && ${onPath}`;
-  const fromVersion = (name: string, minimum: string, ...args: readonly string[]): Tool => ({
+  const fromVersion = (minimum: string, name: string, ...args: readonly string[]): Tool => ({
     name,
     args,
     required: `${minimum} or newer`,
@@ -63,7 +63,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       isSupported: supportedNode.includes,
       fix: `install the newest Node.js 24, or: ${onPath}`,
     },
-    fromVersion("pulumi", textAt(manifest, "devDependencies", "@pulumi/pulumi"), "version"),
+    fromVersion(textAt(manifest, "devDependencies", "@pulumi/pulumi"), "pulumi", "version"),
     {
       name: "talosctl",
       args: ["version", "--client"],
@@ -82,8 +82,8 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       isSupported: adjacentMinor,
       fix: installTools,
     },
-    fromVersion("helm", "3.14", "version", "--short"),
-    fromVersion("rclone", "1.60", "version"),
+    fromVersion("3.14", "helm", "version", "--short"),
+    fromVersion("1.60", "rclone", "version"),
     ...(etcd.snapshots === undefined ? [] : [age]),
   ];
 }
