@@ -19,6 +19,7 @@ export const resourceType = {
   loadBalancer: "hcloud:index/loadBalancer:LoadBalancer",
   sshKey: "hcloud:index/sshKey:SshKey",
   kubernetesProvider: "pulumi:providers:kubernetes",
+  claim: "kubernetes:core/v1:PersistentVolumeClaim",
   release: "kubernetes:helm.sh/v3:Release",
   chart: "kubernetes:helm.sh/v4:Chart",
   pciMapping: "proxmoxve:hardware/mapping/pci:Pci",

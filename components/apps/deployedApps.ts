@@ -3,6 +3,7 @@ import { loginObjectOf, servicesBySecrets } from "../../config/apps/services";
 import { claimedGib } from "../../config/cost/quantity";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
 import type { DeployedApp, DeployedVolume } from "../../config/planning/appChanges";
+import { resourceType } from "../../config/resourceTypes";
 import { deployedResources } from "../../config/stackState";
 import { toStrings } from "../../config/values";
 import { homeAccessLabel } from "../home/names";
@@ -47,7 +48,7 @@ const backedUpClaims = (cronJobs: readonly JsonObject[]): readonly string[] =>
 /** @param resources type and outputs of each resource of a state, by URN */
 export function appsInState(resources: JsonObject): readonly DeployedApp[] {
   const children = (type: string) => childrenOfApps(resources, type);
-  const claims = children("kubernetes:core/v1:PersistentVolumeClaim");
+  const claims = children(resourceType.claim);
   const passwords = children("random:index/randomPassword:RandomPassword");
   const byNamespace = (type: string) => {
     const objects = children(type).map(({ object }) => object);

@@ -1,5 +1,6 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { machineStorageClass } from "../../../config/planning/volumeClasses";
+import { resourceType } from "../../../config/resourceTypes";
 import type { Claim } from "../../deploy/removal/record";
 import { qualifiedName } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
@@ -8,7 +9,7 @@ import { outputsOf, type Resource } from "../../stack/state/resources";
 /** The claims that the program has created. The UID of a claim names its disk, and no other cluster has it. */
 export const claimsInState = (inCluster: readonly Resource[]): readonly Claim[] =>
   inCluster
-    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .filter(({ type }) => type === resourceType.claim)
     .map((claim) => objectAt(outputsOf(claim), "metadata"))
     .filter((metadata) => textAt(metadata, "uid") !== "")
     .map((metadata) => ({
@@ -72,7 +73,7 @@ export const claimsOnMachines = (
   live: readonly Claim[] = [],
 ): readonly JsonObject[] =>
   inCluster
-    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .filter(({ type }) => type === resourceType.claim)
     .map(outputsOf)
     .filter((claim) => textAt(claim, "spec", "storageClassName") === machineStorageClass)
     .map((claim) => {

@@ -1,12 +1,12 @@
 import { machineAnnotation } from "../../../components/apps/claims";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { planInstallation } from "../../../components/machines/own/installation";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
 import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
 import { machineStorageClass, volumesGiBOf } from "../../../config/planning/volumeClasses";
-import { toStrings } from "../../../config/values";
 import type { DataContext } from "../../backups/loss/loss";
 import { manifestOf, patch } from "../../backups/loss/manifest";
+import { hostsOf } from "../../deploy/nodes/volumes";
 import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
@@ -67,8 +67,7 @@ export async function nameMachines(
 ): Promise<void> {
   for (const volume of volumes) {
     if (textAt(volume, "spec", "storageClassName") !== machineStorageClass) continue;
-    const [term] = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
-    const [node = ""] = toStrings(objectsAt(term, "matchExpressions")[0]?.["values"]);
+    const [node = ""] = hostsOf(volume);
     const claim = { apiVersion: "v1", metadata: objectAt(volume, "spec", "claimRef") };
     await patch(context, manifestOf(claim, "persistentvolumeclaims").path, {
       metadata: { annotations: { [nodeAnnotation]: node } },

@@ -1,4 +1,5 @@
 import type { JsonObject } from "../../../config/json";
+import { resourceType } from "../../../config/resourceTypes";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { qualifiedName } from "../../stack/cluster/objects";
 import { outputsOf } from "../../stack/state/resources";
@@ -20,7 +21,7 @@ export async function recordReboundClaims(
   if (volumes.length === 0) return;
   const rebound = volumes.map(claimOfVolume);
   const targets = (await run.pulumi.state()).deployment.resources
-    .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
+    .filter(({ type }) => type === resourceType.claim)
     .filter((one) => rebound.includes(qualifiedName(outputsOf(one))))
     .map(({ urn }) => urn);
   if (targets.length === 0) return;

@@ -25,11 +25,15 @@ const replicaName = new RegExp(
 /** Whether a pod belongs to Galera, Vault or the shared PostgreSQL cluster, which copy their data to a new pod. */
 export const isReplica = (pod: Json): boolean => replicaName.test(qualifiedName(pod));
 
-const isOnDisk = (volume: Json, nodeName: string): boolean => {
-  const hosts = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms")
+/** The nodes that the affinity of a PersistentVolume names. */
+export const hostsOf = (volume: Json): readonly Json[] =>
+  objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms")
     .flatMap((term) => objectsAt(term, "matchExpressions"))
     .filter(({ key, operator }) => key === "kubernetes.io/hostname" && operator === "In")
     .flatMap(({ values }) => (isList(values) ? values : []));
+
+const isOnDisk = (volume: Json, nodeName: string): boolean => {
+  const hosts = hostsOf(volume);
   return hosts.length > 0 && hosts.every((host) => host === nodeName);
 };
 

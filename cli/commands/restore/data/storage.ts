@@ -2,6 +2,7 @@ import { backupFolder } from "../../../../config/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import type { StateResource } from "../../../../config/pulumi/state";
+import { resourceType } from "../../../../config/resourceTypes";
 import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
 import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
 import { remainsIn } from "../../../deploy/removal/record";
@@ -51,9 +52,7 @@ export async function liveStorage(cluster: Cluster): Promise<ClusterStorage> {
 const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObject[] =>
   [
     ...remainsIn(resources).keptClaims,
-    ...resources
-      .filter(({ type }) => type === "kubernetes:core/v1:PersistentVolumeClaim")
-      .map(outputsOf),
+    ...resources.filter(({ type }) => type === resourceType.claim).map(outputsOf),
   ].map((claim) => ({
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
