@@ -61,8 +61,6 @@ interface OwnMachineArgs extends CommonNodeArgs {
 
 export type TalosNodeArgs = VpsNodeArgs | HomeNodeArgs;
 
-const applyTimeouts = { create: "10m", update: "10m" };
-
 /**
  * Whether a node may reboot to apply a change of its configuration. A GPU may not work after a
  * reset, so a node with a GPU needs `gpu.allowReboot`.
@@ -126,7 +124,6 @@ export class TalosNode extends pulumi.ComponentResource {
           ),
         ],
         applyMode: mayReboot(node) ? "auto" : "no_reboot",
-        timeouts: applyTimeouts,
       },
       {
         parent: this,
