@@ -21,3 +21,7 @@ export const plugins: Readonly<Record<PluginName, PluginPin>> = {
   random: { version: "4.21.2", bridge: "3.137.0" },
   talos: { version: "0.8.1", server: "github://api.github.com/pulumiverse", bridge: "3.129.0" },
 };
+
+export const pluginNames = Object.keys(plugins) as readonly PluginName[];
+
+export const isPluginName = (name: string): name is PluginName => Object.hasOwn(plugins, name);

@@ -2,7 +2,6 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
-  readFileSync,
   realpathSync,
   rmSync,
   statSync,
@@ -10,31 +9,8 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
+import { type PluginName, pluginNames, plugins as pins } from "../../catalog/plugins";
 import { program } from "../../config/root";
-import { version as talosVersion } from "../../sdks/talos/plugin";
-import { providers } from "./providers";
-
-/** The SDK package of each provider, which contains the plugin version. */
-const sdkPackages: Readonly<Record<string, string>> = {
-  hcloud: "@pulumi/hcloud",
-  kubernetes: "@pulumi/kubernetes",
-  proxmoxve: "@bpg/pulumi-proxmoxve",
-  random: "@pulumi/random",
-};
-
-interface SdkManifest {
-  readonly version: string;
-  readonly pulumi?: { readonly version?: string };
-}
-
-/** The engine requires exactly this version. */
-function pluginVersion(provider: string): string {
-  // The package has this SDK compiled in.
-  if (provider === "talos") return talosVersion;
-  const manifestPath = require.resolve(`${sdkPackages[provider] ?? provider}/package.json`);
-  const manifest = JSON.parse(readFileSync(manifestPath, "utf8")) as SdkManifest;
-  return manifest.pulumi?.version ?? manifest.version;
-}
 
 const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
@@ -53,6 +29,20 @@ function disableDebugLogs(home: string): void {
   const logs = path.join(home, "logs");
   if (statSync(logs, { throwIfNoEntry: false })?.isDirectory()) rmSync(logs, { recursive: true });
   writeFileSync(logs, "");
+}
+
+/** Where the engine with this PULUMI_HOME looks for the pinned version of a plugin. */
+export const pluginFile = (home: string, name: PluginName): string =>
+  path.join(home, "plugins", `resource-${name}-v${pins[name].version}`, `pulumi-resource-${name}`);
+
+/** Makes the engine start a command as the pinned version of a plugin. */
+export function installPlugin(home: string, name: PluginName, command: readonly string[]): void {
+  const file = pluginFile(home, name);
+  // This file marks an incomplete installation.
+  rmSync(`${path.dirname(file)}.partial`, { force: true });
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, `#!/bin/sh\nexec ${command.map(shellQuoted).join(" ")} "$@"\n`);
+  chmodSync(file, 0o755);
 }
 
 export interface Installation {
@@ -79,16 +69,14 @@ export function installPlugins({
       `${home}: simulated plugins would replace the official ones. Fix: use another directory`,
     );
   }
-  for (const name of Object.keys(providers)) {
-    const version = pluginVersion(name);
-    const directory = path.join(home, "plugins", `resource-${name}-v${version}`);
-    const words = [nodeProgram(), ...program(plugins), name, version, world];
-    // This file marks an incomplete installation.
-    rmSync(`${directory}.partial`, { force: true });
-    mkdirSync(directory, { recursive: true });
-    const executable = path.join(directory, `pulumi-resource-${name}`);
-    writeFileSync(executable, `#!/bin/sh\nexec ${words.map(shellQuoted).join(" ")} "$@"\n`);
-    chmodSync(executable, 0o755);
+  for (const name of pluginNames) {
+    installPlugin(home, name, [
+      nodeProgram(),
+      ...program(plugins),
+      name,
+      pins[name].version,
+      world,
+    ]);
   }
   disableDebugLogs(home);
   return world;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { randomBytes } from "node:crypto";
+import { checkRawState } from "./bridge";
 import { withDefaults, withoutNulls } from "./defaults";
 import { type Change, changesBetween } from "./diff";
 import { prunedTo, refreshProperties } from "./drift";
@@ -191,6 +192,7 @@ export class Lifecycle {
     });
     try {
       const item = itemOf(await apply());
+      checkRawState(this.provider, type, item.outputs);
       if (model.read === undefined) this.inventory.put(item);
       return item;
     } catch (error) {
@@ -202,6 +204,12 @@ export class Lifecycle {
 
   /** The current object, or undefined if it does not exist. Without `recorded`, this is an import. */
   public async read(target: Identified, recorded?: Recorded): Promise<Item | undefined> {
+    const item = await this.#find(target, recorded);
+    if (item !== undefined) checkRawState(this.provider, target.type, item.outputs);
+    return item;
+  }
+
+  async #find(target: Identified, recorded?: Recorded): Promise<Item | undefined> {
     const { type } = target;
     const model = this.modelOf(type);
     const { inputs, outputs } = recorded ?? { inputs: {}, outputs: {} };
@@ -247,7 +255,7 @@ export class Lifecycle {
   ): Promise<Properties> {
     const { type, id } = target;
     const model = this.modelOf(type);
-    if ((await this.read(target, olds)) === undefined) {
+    if ((await this.#find(target, olds)) === undefined) {
       throw new VendorError(`${type} '${id}': does not exist. Fix: run 'pulumi refresh'`);
     }
     const change = {
@@ -279,7 +287,7 @@ export class Lifecycle {
   public async delete(target: Identified, recorded: Recorded, timeoutSeconds = 0): Promise<void> {
     const { type, id, name } = target;
     const model = this.modelOf(type);
-    if (model.behavior?.missing === "fails" && (await this.read(target, recorded)) === undefined) {
+    if (model.behavior?.missing === "fails" && (await this.#find(target, recorded)) === undefined) {
       throw new VendorError(
         `${type} '${name === "" ? id : name}': cannot be deleted, does not exist. ` +
           "Fix: run 'pulumi refresh', then this command again.",

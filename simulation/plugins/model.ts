@@ -113,6 +113,8 @@ export type FunctionModel = (invocation: Invocation) => Promise<Properties> | Pr
 /** One simulated provider. */
 export interface ProviderModel {
   readonly name: string;
+  /** Version of the Terraform bridge; default: that of the pinned plugin. */
+  readonly bridge?: string | undefined;
   /** The model of a type, if the provider has it. */
   readonly resource: (type: string) => ResourceModel | undefined;
   readonly functions: Readonly<Record<string, FunctionModel>>;

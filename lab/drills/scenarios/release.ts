@@ -1,10 +1,13 @@
 import path from "node:path";
 import { parse, stringify } from "yaml";
+import { plugins } from "../../../catalog/plugins";
 import { dnsNamespace, pdnsLabels } from "../../../components/dns/names";
 import { Connection } from "../../../components/kubernetes/connection";
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { readStackFile } from "../../../config/stackFile";
+import { bridgeWithPartialTimeouts, talosBridgeSetting } from "../../../simulation/plugins/bridge";
+import { changeSetting } from "../../../simulation/settings";
 import { etcdEvents } from "../../../simulation/talos/records";
 import type { ApiClient } from "../../kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../kubernetes/apiObject";
@@ -112,10 +115,11 @@ async function checkVolumeBackups(
   context.check("applications with the key of the bucket", secrets.filter(hasBucketKey).length, 0);
 }
 
-/** @returns the directory of the release's sources */
+/** Prepares the deployment by a release. @returns the directory of the release's sources */
 function checkOut({ stage }: DrillContext, commit: string): string {
   const sources = path.join(stage.lab.directory, "release");
   checkOutRelease(stage.options.root, sources, commit);
+  changeSetting(stage.lab.world, talosBridgeSetting, bridgeWithPartialTimeouts);
   return sources;
 }
 
@@ -123,6 +127,7 @@ function checkOut({ stage }: DrillContext, commit: string): string {
 async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
+  changeSetting(lab.world, talosBridgeSetting, plugins.talos.bridge);
   const [objects, machines] = [await keptObjects(cluster.client()), vendorObjects(lab)];
   const backups = await volumeBackups(cluster.client());
   const boots = (): unknown => [

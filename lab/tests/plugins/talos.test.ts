@@ -3,10 +3,12 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
+import { bridgeWithPartialTimeouts, talosBridgeSetting } from "../../../simulation/plugins/bridge";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { IncompleteError, Lifecycle } from "../../../simulation/plugins/lifecycle";
 import { talos } from "../../../simulation/plugins/providers/talos";
 import { type Properties, secretTexts } from "../../../simulation/plugins/values";
+import { changeSetting } from "../../../simulation/settings";
 import { recordsOf } from "../../../simulation/talos/records";
 import { type Authority, newAuthority, TalosWorld } from "../../../tests/simulation/talosWorld";
 import { awaitApi } from "../../plugins/awaitApi";
@@ -76,6 +78,43 @@ describe("a machine configuration", () => {
     const cancelled = apply();
     run.abort();
     await expect(cancelled).rejects.toThrow("Error applying configuration: rpc error");
+  });
+});
+
+describe("the bridge of the pinned plugin", () => {
+  const partial = { create: "10m", update: "10m" };
+  const failure = "recovered raw state does not byte-for-byte match the original raw state";
+  const machine = () => recordsOf(world.store).machines.entries()[0]?.[1];
+
+  it("fails for a partial timeouts after the node took its config, and the next run continues", async () => {
+    const plain = inputs;
+    inputs = { ...plain, timeouts: partial };
+    await expect(apply()).rejects.toThrow(failure);
+    expect(machine()?.running).toMatchObject({ hostname: "talos-vps-cp-0" });
+    inputs = plain;
+    await apply();
+    await bootstrap();
+  });
+
+  it("stores a complete timeouts, and fails an update to a partial one", async () => {
+    inputs = { ...inputs, timeouts: { ...partial, delete: "10m" } };
+    const created = { ...configurationApply, ...(await apply()) };
+    const news = { ...created.inputs, timeouts: partial };
+    await expect(lifecycle.update(created, created, news)).rejects.toThrow(failure);
+  });
+
+  it("cannot refresh what a later bridge stored, but removes it without a change of the node", async () => {
+    const pinned = lifecycle;
+    changeSetting(world.store, talosBridgeSetting, bridgeWithPartialTimeouts);
+    const later = talos(world.store, { vendors: world.vendors });
+    lifecycle = new Lifecycle(later, new Inventory(world.store, "talos"));
+    inputs = { ...inputs, timeouts: partial };
+    const created = { ...configurationApply, ...(await apply()) };
+    await expect(pinned.read(created, created)).rejects.toThrow(failure);
+    const before = machine();
+    const { timeouts: _removed, ...news } = created.inputs;
+    expect(await pinned.update(created, created, news)).not.toHaveProperty("timeouts");
+    expect(machine()).toEqual(before);
   });
 });
 

@@ -2,9 +2,11 @@ import { createHash } from "node:crypto";
 import { messageOf } from "../../../config/messageOf";
 import type { MachineVendor } from "../../machine";
 import { machineVendors } from "../../machineVendors";
+import { setting } from "../../settings";
 import type { Store } from "../../store";
 import { MachineApi } from "../../talos/machineApi";
 import { generateConfiguration, patchConfiguration } from "../../talos/talosctl";
+import { talosBridgeSetting } from "../bridge";
 import { text, texts } from "../inputs";
 import {
   type ProviderModel,
@@ -88,6 +90,7 @@ export function talos(
   const api = new MachineApi(store, vendors);
   return {
     name: "talos",
+    bridge: setting<string | undefined>(store, talosBridgeSetting, undefined),
     resource: withOfficialBehavior(talosTable, {
       "talos:machine/secrets:Secrets": {
         isStateOnly: true,
