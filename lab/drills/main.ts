@@ -6,7 +6,8 @@ import { linuxProblem } from "../../cli/base/lab/linux";
 import { table } from "../../cli/base/terminal/table";
 import { formatTiming } from "../controlPlane/timing";
 import { runDrills } from "../daemons/run";
-import { cannotRun, type Drill } from "./drill";
+import { cannotRun, CannotRunError, type Drill } from "./drill";
+import { downloadOfficialPlugins } from "../plugins/choice";
 import { drillNamed, drills, UnknownDrillError } from "./registry";
 import { Stage } from "./stage";
 
@@ -32,6 +33,7 @@ async function run(drill: Drill): Promise<number> {
       interruption.abort(new Error(`interrupted by ${name}`));
     });
   }
+  await downloadOfficialPlugins(interruption.signal);
   say(`${formatTiming("fast")}\n`);
   const directory = path.join(root, ".lab", "drills", drill.name);
   const stage = await Stage.open({ root, directory, signal: interruption.signal });
@@ -57,6 +59,8 @@ main(process.argv[2]).then(
   },
   (error: unknown) => {
     process.stderr.write(`${messageOf(error)}\n`);
-    process.exit(error instanceof UnknownDrillError ? 2 : 1);
+    process.exit(
+      error instanceof UnknownDrillError ? 2 : error instanceof CannotRunError ? cannotRun : 1,
+    );
   },
 );
