@@ -27,8 +27,12 @@ export function readyMadeApp(use: FirstName, facts: AppFacts): ReadyMadeApp {
   return { env: {}, ...settings } as unknown as ReadyMadeApp;
 }
 
+type Constant = Required<Omit<ReadyMadeApp, "setupScript">>;
+type WithVariables<Name extends string> = Constant & { readonly env: Record<Name, string> };
+type WithVolumes<Path extends string> = Constant & { readonly volumes: Record<Path, number> };
+
 /** With its own configuration file, an application gets no derived settings. */
-const constant = (use: FirstName): Required<Omit<ReadyMadeApp, "setupScript">> =>
+const constant = (use: FirstName): Constant =>
   readyMadeApp(use, {
     hostname: undefined,
     files: ["/app.ini", "/network.xml"],
@@ -37,8 +41,8 @@ const constant = (use: FirstName): Required<Omit<ReadyMadeApp, "setupScript">> =
 
 /** The constant settings, by the name that `use` accepts. */
 export const readyMadeApps = {
-  website: constant("website"),
+  website: constant("website") as WithVariables<`SERVER_${"ROOT" | "PORT" | "HEALTH"}`>,
   registry,
-  gitea: constant("gitea"),
-  jellyfin: constant("jellyfin"),
+  gitea: constant("gitea") as WithVolumes<"/var/lib/gitea" | "/etc/gitea">,
+  jellyfin: constant("jellyfin") as WithVolumes<"/config" | "/cache">,
 };

@@ -20,7 +20,12 @@ export const portRule = ({ port, to, protocol }: AppPort) => ({
 export const tcp = (port: number) => portRule({ port, protocol: "tcp" });
 
 export const dns = {
-  toEndpoints: [podsOf("kube-system", { "k8s:k8s-app": "kube-dns" })],
+  toEndpoints: [
+    // The type of `podsOf` lacks the second key.
+    {
+      matchLabels: { "k8s:io.kubernetes.pod.namespace": "kube-system", "k8s:k8s-app": "kube-dns" },
+    },
+  ],
   toPorts: [{ ports: ["UDP", "TCP"].map((protocol) => ({ port: "53", protocol })) }],
 };
 

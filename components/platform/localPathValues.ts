@@ -1,5 +1,5 @@
 import { tags } from "../../catalog/images";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { strictContainer } from "../../config/kubernetes/containerSecurity";
 import {
   machineProvisioner,
   machineStorageClass,
@@ -57,7 +57,7 @@ export function localPathValues(
       runAsNonRoot: true,
       runAsUser: nobody,
       runAsGroup: nobody,
-      ...containerSecurity(),
+      ...strictContainer(),
     },
   };
 }

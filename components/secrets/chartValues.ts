@@ -1,6 +1,6 @@
 import { charts } from "../../catalog";
 import { tags } from "../../catalog/images";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { strictContainer } from "../../config/kubernetes/containerSecurity";
 import {
   type ClusterPlacement,
   hybridPlacement,
@@ -43,7 +43,7 @@ export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) =>
     reloadOnCreate: true,
     deployment: {
       affinity: onWorkloadNodes(placement.bulkSite, placement),
-      containerSecurityContext: containerSecurity(),
+      containerSecurityContext: strictContainer(),
     },
   },
 });

@@ -23,6 +23,12 @@ export function containerSecurity({
   };
 }
 
+/** The default, with the members that it always has. */
+export const strictContainer = () =>
+  containerSecurity() as Required<ReturnType<typeof containerSecurity>> & {
+    capabilities: { drop: string[] };
+  };
+
 interface PodGroups {
   readonly runAsGroup?: number;
   readonly fsGroup?: number;
