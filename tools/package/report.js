@@ -3,19 +3,30 @@
  * Prints what a release must keep, for tests/compatibility:
  *   node tools/package/report.js api       the entry points, the exports of api.ts and their properties
  *   node tools/package/report.js exports   the exports of the public files of catalog/, components/ and config/
+ *   node tools/package/report.js types     the types of all these exports, as JSON
  * It reads the clone in the working directory.
  */
 const { readFileSync } = require("node:fs");
 const path = require("node:path");
 const ts = require("typescript");
+const { typeGraph } = require("./typeGraph.js");
 
 const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
 const isFile = (entry) => /^\.\/(catalog|components|config)\//.test(entry);
+const publicFiles = entries
+  .filter(isFile)
+  .map((entry) => path.normalize(`${entry}.ts`))
+  .sort();
+
+const resolved = (checker, symbol) =>
+  symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
 function exportsOf(files) {
   const { compilerOptions } = JSON.parse(readFileSync("tsconfig.json", "utf8"));
   const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, process.cwd());
-  const program = ts.createProgram(files, { ...options, types: ["node"] });
+  // `node_modules` can be a link to that of another clone.
+  const paths = { ...options.paths, "@pulumiverse/talos": [path.resolve("sdks/talos/index.ts")] };
+  const program = ts.createProgram(files, { ...options, paths, types: ["node"] });
   const checker = program.getTypeChecker();
   const of = (file) =>
     checker
@@ -39,8 +50,7 @@ function api() {
     ...entries.filter((entry) => !isFile(entry)).map((entry) => `entry ${entry}`),
     ...symbols[0].flatMap((exported) => {
       const { name } = exported;
-      const isAlias = exported.flags & ts.SymbolFlags.Alias;
-      const symbol = isAlias ? checker.getAliasedSymbol(exported) : exported;
+      const symbol = resolved(checker, exported);
       const value = symbol.flags & ts.SymbolFlags.Value ? [`value ${name}`] : [];
       if (!(symbol.flags & ts.SymbolFlags.Type)) return value;
       const properties = checker
@@ -53,18 +63,30 @@ function api() {
 }
 
 function exportsByFile() {
-  const files = entries
-    .filter(isFile)
-    .map((entry) => path.normalize(`${entry}.ts`))
-    .sort();
-  return exportsOf(files).symbols.flatMap((symbols, index) =>
-    symbols.length === 0 ? [] : `${files[index]}: ${symbols.map(({ name }) => name).join(" ")}`,
+  return exportsOf(publicFiles).symbols.flatMap((symbols, index) =>
+    symbols.length === 0
+      ? []
+      : `${publicFiles[index]}: ${symbols.map(({ name }) => name).join(" ")}`,
   );
 }
 
-const report = { api, exports: exportsByFile }[process.argv[2]];
+function types() {
+  const modules = {
+    ".": "api.ts",
+    "./features": "features/index.ts",
+    "./talos": "sdks/talos/index.ts",
+  };
+  const files = [...publicFiles, ...entries.flatMap((entry) => modules[entry] ?? [])];
+  const { checker, symbols } = exportsOf(files);
+  const exported = symbols.flatMap((ofFile, index) =>
+    ofFile.map((symbol) => [`${files[index]}: ${symbol.name}`, resolved(checker, symbol)]),
+  );
+  return [JSON.stringify(typeGraph(checker, exported))];
+}
+
+const report = { api, exports: exportsByFile, types }[process.argv[2]];
 if (report === undefined) {
-  process.stderr.write("Usage: node tools/package/report.js api|exports\n");
+  process.stderr.write("Usage: node tools/package/report.js api|exports|types\n");
   process.exitCode = 2;
 } else {
   process.stdout.write(`${report().join("\n")}\n`);

@@ -225,6 +225,11 @@ export const releases: readonly Drill[] = [
     run: updateCompleteExample(releaseCommit, "home"),
   },
   {
+    name: "release-0-4",
+    description: "a cluster of 0.4.0 is updated in the same way",
+    run: updateCompleteExample(releaseCommits["0.4.0"], "hybrid"),
+  },
+  {
     name: "release-0-3",
     description: "a cluster of 0.3.0 is updated in the same way",
     run: updateCompleteExample(releaseCommits["0.3.0"], "hybrid"),

@@ -41,6 +41,7 @@ export const sequences = {
   upgradeOneNode: ["upgrade-one-node"],
   release: ["release"],
   releaseHome: ["release-home"],
+  release04: ["release-0-4"],
   release03: ["release-0-3"],
   olderRelease: ["older-release"],
   package: ["package"],
