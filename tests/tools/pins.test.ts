@@ -1,6 +1,7 @@
 import { charts } from "../../catalog";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { defaultVersions } from "../../catalog/images";
+import { plugins } from "../../catalog/plugins";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { generatorContract, pluginLibrary } from "../../config/planning/talosLibrary";
@@ -70,6 +71,15 @@ describe("a version that is pinned in two places is the same", () => {
       charts.certManager.version,
     );
   });
+
+  it.each(["hcloud", "proxmoxve"] as const)(
+    "for the plugin %s, and its build in drills",
+    (name) => {
+      expect(text(`tools/providers/${name}/main.go`)).toContain(
+        `version = "${plugins[name].version}"`,
+      );
+    },
+  );
 
   it("for the CRDs of the Gateway API", () => {
     expect(required("gateway-api", "sigs.k8s.io/gateway-api")).toBe(gatewayApiVersion);
