@@ -54,6 +54,31 @@ export function refreshInterval(
 
 const storeRef = (name: string) => ({ name, kind: "ClusterSecretStore" });
 
+/** Names that External Secrets' own conversion leaves invalid: it keeps the letters and digits of every script. */
+const unconvertible = String.raw`^\.$|^\.\.|[\s\S]{254}|[^\x00-\x7f\P{L}]|[^\x00-\x7f\P{N}]`;
+
+/**
+ * Vault accepts any name. One that a Secret cannot have would fail each synchronization, and so keep revoked keys.
+ * The first source converts all names, and a hash keeps `müller` and `möller` apart. The second has only the valid
+ * ones, because an empty name is dropped. So `a_b` always wins over `a b`.
+ */
+const wholeEntry = (key: string): { extract: { key: string } }[] =>
+  [
+    [
+      {
+        transform: {
+          template: `{{ if regexMatch \`${unconvertible}\` .value }}{{ sha256sum .value | trunc 8 }}-{{ trunc 64 .value }}{{ else }}{{ .value }}{{ end }}`,
+        },
+      },
+      { regexp: { source: String.raw`[^\w.-]`, target: "_" } },
+    ],
+    [
+      {
+        regexp: { source: String.raw`^(?:\.|\.\.[\s\S]*|([\w.-]{1,253})|[\s\S]*)$`, target: "$1" },
+      },
+    ],
+  ].map((rewrite) => ({ extract: { key }, rewrite }));
+
 /** Copies the keys of a service's entry to a Secret. */
 export function externalSecretSpec({ service, secretClass, refresh, keys }: ServiceSecretArgs) {
   return {
@@ -67,7 +92,7 @@ export function externalSecretSpec({ service, secretClass, refresh, keys }: Serv
       deletionPolicy: "Retain",
     },
     ...(keys === undefined
-      ? { dataFrom: [{ extract: { key: service } }] }
+      ? { dataFrom: wholeEntry(service) }
       : {
           data: keys.map((key) => ({ secretKey: key, remoteRef: { key: service, property: key } })),
         }),

@@ -12,6 +12,7 @@ import {
 import { type Authority, selfSigned } from "../../simulation/certificates";
 import { type ApiObject, described, referenceTo } from "../kubernetes/apiObject";
 import { fullName } from "./images";
+import { extractedKeys } from "./secretKeys";
 import { provisioner, storageClass } from "./volumes";
 
 /* docs/tests.md lists every change that this file makes. */
@@ -68,9 +69,7 @@ function externalSecret(object: ApiObject, owner: string, { vault = {} }: Adapta
     throw new Error(`${owner}: Vault has no ${what}. Fix: add it to 'vault' of the drill`);
   };
   const entry = (key: string) => ownValue(vault, key) ?? missing(`entry '${key}'`);
-  const whole = objectsAt(spec, "dataFrom").flatMap((one) =>
-    Object.entries(entry(textAt(one, "extract", "key"))),
-  );
+  const whole = extractedKeys(objectsAt(spec, "dataFrom"), entry);
   const single = objectsAt(spec, "data").map((one): [string, string] => {
     const [key, property] = [textAt(one, "remoteRef", "key"), textAt(one, "remoteRef", "property")];
     const value = ownValue(entry(key), property) ?? missing(`key '${property}' in '${key}'`);

@@ -37,6 +37,8 @@ describe("applications that 3ec78f5 deployed", () => {
       "add metadata.annotations",
       'add metadata.annotations["pulumi.com/patchFieldManager"]',
       'add metadata.annotations["pulumi.com/waitFor"]',
+      "add spec.dataFrom[0].rewrite",
+      "add spec.dataFrom[1]",
       "add spec.egress[3]",
       "add spec.egress[4]",
       "add spec.strategy.rollingUpdate",

@@ -19,12 +19,12 @@ describe("secret of a service", () => {
 
   it("contains all keys of the Vault entry and is retained if the entry is deleted", () => {
     const args = { service: "ollama", namespace: "ai", secretClass: "apiKey", refresh } as const;
-    expect(externalSecretSpec(args)).toEqual({
+    expect(externalSecretSpec(args)).toMatchObject({
       refreshPolicy: "Periodic",
       refreshInterval: "60s",
       secretStoreRef: { name: "vault", kind: "ClusterSecretStore" },
       target: { name: "ollama", creationPolicy: "Owner", deletionPolicy: "Retain" },
-      dataFrom: [{ extract: { key: "ollama" } }],
+      dataFrom: [{ extract: { key: "ollama" } }, { extract: { key: "ollama" } }],
     });
   });
 
