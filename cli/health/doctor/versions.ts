@@ -12,8 +12,9 @@ import {
 } from "../../../config/versions";
 import { tryReadJson } from "../../base/files/tryRead";
 import { pathCommand } from "../../base/tools/ensureTools";
+import { nodeAdvisory } from "../../base/tools/nodeAdvisory";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
-import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
+import { type Check, type CheckContext, type Finding, ok, problem, warning } from "../checks/check";
 
 type Comparison = (installed: string, required: string) => boolean;
 
@@ -30,6 +31,7 @@ interface Tool {
   /** The supported versions, with one version number in the text. */
   readonly required: string;
   readonly isSupported: Comparison;
+  readonly advisoryOf?: typeof nodeAdvisory;
   /** The command that installs the tool. */
   readonly fix: string;
 }
@@ -61,6 +63,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       args: ["--version"],
       required: supportedNode.text,
       isSupported: supportedNode.includes,
+      advisoryOf: nodeAdvisory,
       fix: `install the newest Node.js 24, or: ${onPath}`,
     },
     fromVersion(textAt(manifest, "devDependencies", "@pulumi/pulumi"), "pulumi", "version"),
@@ -114,7 +117,9 @@ async function checkTool(context: CheckContext, tool: Tool): Promise<Finding> {
   const installed = await installedVersion(context, name, args);
   if (installed === undefined) return problem(name, "is not installed", fix);
   const seen = `${installed}, required: ${required}`;
-  return isSupported(installed, required) ? ok(name, seen) : problem(name, seen, fix);
+  if (!isSupported(installed, required)) return problem(name, seen, fix);
+  const advisory = tool.advisoryOf?.(installed);
+  return advisory ? warning(name, advisory.seen, advisory.fix) : ok(name, seen);
 }
 
 /** Checks that all tools are installed in supported versions. */

@@ -342,7 +342,14 @@ describe("the check of the tools", () => {
 
   it.each([
     ["v22.20.0", "problem"],
-    ["v22.21.0", "ok"],
+    ["v22.21.0", "warning"],
+    ["v22.23.4", "ok"],
+    ["v24.5.0", "warning"],
+    ["v24.22.0", "warning"],
+    ["v24.22.1", "ok"],
+    ["v25.9.0", "warning"],
+    ["v26.12.0", "warning"],
+    ["v26.12.1", "ok"],
   ])("requires a Node.js that runs hybrid: %s", async (output, outcome) => {
     expect((await check("versions", printing(output)))[0]?.outcome).toBe(outcome);
   });
