@@ -28,7 +28,7 @@ const definitions =
 /** CNI plugin and Gateway controller. */
 export const cilium = {
   name: "cilium",
-  source: "1.20.5, helm.cilium.io",
+  source: "1.20.6, helm.cilium.io",
   nextVersion: {
     oneMinorAtATime: true,
     needs: "The last patch release first, and the Gateway API version that it requires.",
@@ -38,7 +38,7 @@ export const cilium = {
   chart: "cilium",
   repository: "https://helm.cilium.io",
   // Before 1.20.2, a Gateway published the addresses of all nodes, including home nodes.
-  version: "1.20.5",
+  version: "1.20.6",
   timeoutSeconds: 900,
   atomic: false,
   definitionUrls: [

@@ -26,7 +26,7 @@ export const images = {
 
 export const vaultImages = {
   // OpenBao 2.7 needs plugins to unseal with awskms, gcpckms and azurekeyvault. The pods do not have them.
-  openbao: { registry: "quay.io", repository: "openbao/openbao", tag: "2.6.5" },
+  openbao: { registry: "quay.io", repository: "openbao/openbao", tag: "2.6.6" },
   vault: { registry: "docker.io", repository: "hashicorp/vault", tag: "2.2.2" },
 } as const;
 

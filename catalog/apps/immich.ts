@@ -108,7 +108,7 @@ export const immich: ReadyMade = {
     const isStored = source === "database";
     const relay = isStored ? facts.relay : undefined;
     return {
-      image: "ghcr.io/immich-app/immich-server:v3.4.0",
+      image: "ghcr.io/immich-app/immich-server:v3.4.1",
       site: "home",
       port,
       cache: "valkey",
@@ -130,7 +130,7 @@ export const immich: ReadyMade = {
       containers: [
         {
           name: "machine-learning",
-          image: "ghcr.io/immich-app/immich-machine-learning:v3.4.0",
+          image: "ghcr.io/immich-app/immich-machine-learning:v3.4.1",
           env: { IMMICH_HOST: "127.0.0.1", HOME: "/cache" },
           mounts: ["/cache"],
           memoryMiB: 512,

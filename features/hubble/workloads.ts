@@ -20,7 +20,7 @@ import { ciliumCluster, clientSecret, namespace } from "./certificates";
 
 const images = {
   /** Of the same minor version as Cilium. */
-  relay: "quay.io/cilium/hubble-relay:v1.20.5",
+  relay: "quay.io/cilium/hubble-relay:v1.20.6",
   page: "quay.io/cilium/hubble-ui:v0.13.6",
   backend: "quay.io/cilium/hubble-ui-backend:v0.13.6",
 } as const;

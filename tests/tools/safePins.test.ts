@@ -1,4 +1,10 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { defaultVersions, images, vaultImages } from "../../catalog/images";
+import { nodeAdvisory } from "../../cli/base/tools/nodeAdvisory";
+import { completeWord } from "../../cli/commands/completion/definition";
+import { type JsonObject, textAt } from "../../config/json";
+import { packageDirectory } from "../../config/root";
 import { isOlder, tagOf } from "../../config/versions";
 import { imageTag as harbor } from "../../features/harbor/chart";
 import { image as authentik } from "../../features/login/authentik/chart";
@@ -12,9 +18,40 @@ it.each([
   ["Grafana", "13.2.8", "CVE-2026-111006", tagOf(monitoring.grafana)],
   ["Harbor", "2.15.3", "GHSA-qj39-pjf2-wmrc", harbor],
   ["MariaDB", "11.8.9", "CVE-2026-61081", defaultVersions.mariaDb],
+  ["OpenBao", "2.6.6", "CVE-2026-147656", vaultImages.openbao.tag],
   ["rclone", "1.76.0", "GHSA-hwj7-wp9g-wrv9", tagOf(images.rclone)],
   ["Valkey", "9.1.5", "CVE-2026-125940", tagOf(images.valkey)],
   ["Vault", "2.2.2", "CVE-2026-92735", vaultImages.vault.tag],
 ])("pins %s at %s or newer, which fixes %s", (_name, lowest, _advisory, pinned) => {
   expect(isOlder(pinned, lowest)).toBe(false);
+});
+
+it.each([
+  ["package.json", ["optionalDependencies", "node"]],
+  ["package-lock.json", ["packages", "node_modules/node", "version"]],
+])("%s allows no Node.js with an advisory", (file, keys) => {
+  const json = JSON.parse(readFileSync(`${packageDirectory}/${file}`, "utf8")) as JsonObject;
+  const release = textAt(json, ...keys).replace("^", "");
+  expect(release).toMatch(/^\d+\.\d+\.\d+$/);
+  expect(nodeAdvisory(release)).toBeUndefined();
+});
+
+it.each([
+  [["--version"], true],
+  [["status", "--json", "--help"], false],
+  [["completion", "bash"], false],
+  [[completeWord, "sta"], false],
+])("runs %j with an old Node.js, and warns: %s", (words, warns) => {
+  const old =
+    'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"24.21.0"})';
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    ["--import", old, "start.js", "cli/main.ts", ...words],
+    { cwd: packageDirectory, encoding: "utf8" },
+  );
+  expect(status).toBe(0);
+  expect(stdout).not.toContain("compromised");
+  expect(stderr).toMatch(
+    warns ? /^warning: node: 24\.21\.0 .*\n {2}Fix: install Node\.js 24\.22\.1/ : /^$/,
+  );
 });
