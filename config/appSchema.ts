@@ -358,7 +358,7 @@ const entry = z.strictObject({
     .array(directoryPath)
     .optional()
     .describe(
-      "Confirms that the files of these deployed volumes are in the directories of `shared` that replace them (docs/apps.md#where-the-photos-go).",
+      "Confirms that the files of these deployed volumes are in the directories of `shared` that replace them, and that no file of yours is in a directory that the application cleans (docs/apps.md#where-the-photos-go).",
     ),
   mounts,
   user: userId

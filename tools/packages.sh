@@ -20,6 +20,7 @@ need() { # need <package> <command or file …>: adds the package if one of them
 need age age age-keygen
 need bzip2 bzip2
 need rclone rclone
+need rsync rsync
 need python3 python3
 need pyflakes3 pyflakes3
 need shellcheck shellcheck

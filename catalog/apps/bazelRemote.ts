@@ -22,6 +22,8 @@ export const bazelRemote: ReadyMade = {
     secret: "PASSWORD",
     note: "Put both into ~/.netrc, and pass the address to Bazel as --remote_cache.",
   },
+  // It takes them for the directories of its first versions.
+  cleans: { directories: ["/data/ac", "/data/cas", "/data/raw"], startedMark: "/data/cas.v2" },
   settings: ({ own }) => ({
     image: "docker.io/buchgr/bazel-remote-cache:v2.6.2",
     site: "home",

@@ -142,6 +142,11 @@ export const gitea: ReadyMade = {
       : { reason: "Gitea can require only one group", edit: "list one group in 'groups'" },
   firstLogin: { user: administrator, secret: "ADMIN_PASSWORD", path: "/user/login" },
   volumesAreReplaced: true,
+  // Each start deletes what is older than three days.
+  cleans: {
+    directories: ["/var/lib/gitea/tmp"],
+    startedMark: "${GITEA_APP_INI:-/etc/gitea/app.ini}",
+  },
   settings(facts) {
     const { database, login } = facts;
     const setup = [

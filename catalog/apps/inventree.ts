@@ -63,6 +63,8 @@ export const inventree: ReadyMade = {
   login: { mode: "oidc", redirects: ["/accounts/sso/login/callback/"] },
   needsHostname: true,
   firstLogin: { user: "admin", secret: "INVENTREE_ADMIN_PASSWORD" },
+  // `invoke update` collects the static files with `--clear`.
+  cleans: { directories: [`${data}/static`], startedMark: `${data}/config.yaml` },
   settings: ({ login, groups, relay, variables }) => ({
     image: "docker.io/inventree/inventree:1.5.7",
     site: "home",

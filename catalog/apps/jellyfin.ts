@@ -71,6 +71,11 @@ export const jellyfin: ReadyMade = {
     secret: "ADMIN_PASSWORD",
     note: "An installation that had an administrator before keeps that one. Add libraries in the dashboard.",
   },
+  // Daily tasks delete old files, and each start empties /cache/transcodes.
+  cleans: {
+    directories: ["/cache", "/config/log"],
+    startedMark: "${JELLYFIN_DATA_DIR:-/config}/data",
+  },
   settings: (facts) => ({
     image: "ghcr.io/jellyfin/jellyfin:12.4",
     site: "home",

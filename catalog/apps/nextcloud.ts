@@ -1,8 +1,55 @@
 import { type ReadyMade, type Relay, untilStopped } from "./entry";
+import { systemFiles } from "./foreignFiles";
 import { rootFiles } from "./roots";
 
 const wwwData = 33;
 const occ = "php /var/www/html/occ";
+
+/**
+ * The entry point copies the program with `rsync --delete`. The function adds options to that call:
+ *
+ * - A first start stops at foreign files, which Apache would serve to everyone.
+ * - An update deletes only what the list of the previous version names.
+ * - Without a list, it cannot tell old files from foreign ones inside the program's directories, and moves both aside.
+ */
+const update = String.raw`html=/var/www/html work=$(mktemp -d)
+list=$html/config/program-files.txt begun=$html/.first-start aside=$html/data/replaced-$(date +%Y%m%d-%H%M%S)
+(cd /usr/src/nextcloud && find . -mindepth 1) | cut -c 2- | LC_ALL=C sort >"$work/new"
+rsync() {
+  case " $* " in *" --del"*) ;; *) command rsync "$@"; return ;; esac
+  if [ ! -f $html/version.php ]; then
+    command rsync "$@" --dry-run -8 --checksum --itemize-changes ${systemFiles.map((name) => `--exclude '${name}'`).join(" ")} >"$work/changes"
+    found=$(grep -aE -m 1 '^(\*deleting .*[^/]$|>fc)' "$work/changes" | cut -c 13-)
+    while IFS= read -r file; do
+      [ ! -d "/usr/src/nextcloud$file" ] || [ ! -f "$html$file" ] || found=$(echo "$file" | cut -c 2-)
+    done <"$work/new"
+    if [ -n "$found" ] && [ ! -e $begun ]; then
+      echo "$html: expected no files before the first start, got $found. Fix: in 'shared', mount your files outside $html (docs/ready-made.md#nextcloud)" >&2
+      exit 1
+    fi
+    touch $begun
+    command rsync "$@" --filter 'P *'
+  elif [ -s $list ]; then
+    LC_ALL=C comm -13 $list "$work/new" | while IFS= read -r file; do
+      [ ! -f "$html$file" ] || command rsync --relative "$html/.$file" "$aside/"
+    done
+    LC_ALL=C comm -23 $list "$work/new" | sed 's/[[*?]/\\&/g; s/^/R /' >"$work/rules"
+    command rsync "$@" --filter "merge $work/rules" --filter 'P *'
+  else
+    cut -d ' ' -f 5 /proc/self/mountinfo | sed -n "s|^$html\(/.*\)|P \1\nP \1/**|p" >"$work/rules"
+    command rsync "$@" --filter "merge $work/rules" --filter 'P /*' --checksum --backup --backup-dir "$aside"
+  fi
+}
+(
+  export NEXTCLOUD_UPDATE=1
+  set -- true
+  . /entrypoint.sh
+)
+if ! cmp -s "$work/new" $list; then
+  cp "$work/new" $list.new
+  mv $list.new $list
+fi
+rm -rf $begun "$work"`;
 
 /** Adds the passwords to the options inside PHP: the node's list of processes shows arguments. */
 const passwordOptions = `<?php array_push($_SERVER["argv"], "--admin-pass=" . getenv("ADMIN_PASSWORD"), "--database-pass=" . getenv("PGPASSWORD"));`;
@@ -85,6 +132,15 @@ export const nextcloud: ReadyMade = {
   rootVariables: { NC_default_certificates_bundle_path: rootFiles.all },
   needsHostname: true,
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", path: "/login?direct=1" },
+  dataDirectories: ["/var/www/html/data"],
+  shareRisk: (path) =>
+    /^\/var\/www\/html\/(?!(config|custom_apps|data|themes)\/)/.test(`${path}/`)
+      ? {
+          reason:
+            "Nextcloud serves the files there without a login, so its first start stops if it finds any",
+          edit: "keep your own files out of it (docs/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
+        }
+      : undefined,
   settings: ({ login, relay, own, files }) => ({
     image: "docker.io/library/nextcloud:34.0.6-apache",
     site: "home",
@@ -112,7 +168,7 @@ export const nextcloud: ReadyMade = {
     }),
     setup: [
       // Copies the program into the volume, and upgrades an installation.
-      { name: "update", script: "NEXTCLOUD_UPDATE=1 /entrypoint.sh true" },
+      { name: "update", script: update },
       { name: "install", user: wwwData, script: install },
     ],
     containers: [

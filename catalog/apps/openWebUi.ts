@@ -65,6 +65,11 @@ export const openWebUi: ReadyMade = {
     isStateless(facts)
       ? undefined
       : "its volume has its data, unless it has a database and a bucket for uploads (STORAGE_PROVIDER in 'env')",
+  // Each start replaces its files.
+  cleans: {
+    directories: ["/app/backend/open_webui/static"],
+    startedMark: `\${DATA_DIR:-${data}}/uploads`,
+  },
   settings(facts) {
     const { database, login, hostname, variables } = facts;
     const models = clusterModels(facts, "OPENAI_API_BASE_URL", "OPENAI_API_KEY");

@@ -38,6 +38,8 @@ export const paperless: ReadyMade = {
   // Its step creates the allowed groups, but admits others too.
   groupGap: () => ({ reason: "Paperless-ngx gives each of them an account" }),
   firstLogin: { user: "admin", secret: "PAPERLESS_ADMIN_PASSWORD" },
+  // A start that finds no current search index empties its directory.
+  cleans: { directories: [`${home}/data/index`], startedMark: `${home}/data/migration_lock` },
   settings({ login, sharedStorage, own, variables, ...facts }) {
     const relay = variables.includes("PAPERLESS_EMAIL_HOST") ? undefined : facts.relay;
     const hasInbox = sharedStorage && own["site"] !== "vps";

@@ -58,6 +58,7 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
   const secretsIn = byNamespace("kubernetes:core/v1:Secret");
   const configMapsIn = byNamespace("kubernetes:core/v1:ConfigMap");
   const cronJobsIn = byNamespace("kubernetes:batch/v1:CronJob");
+  const deploymentsIn = byNamespace("kubernetes:apps/v1:Deployment");
   const outputs = new Map(
     Object.entries(resources)
       .filter(([urn]) => urn.includes("hybrid:app:App::"))
@@ -93,6 +94,10 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
     const secrets = secretsIn(name).map(nameOf);
     const hasExternalPods = secrets.includes(variablesSecret);
     const hasProxy = configMapsIn(name).map(nameOf).includes(loginObjectOf(name));
+    const mountPaths = deploymentsIn(name)
+      .flatMap((one) => objectsAt(one, "spec", "template", "spec", "containers"))
+      .flatMap((container) => objectsAt(container, "volumeMounts"))
+      .map((mount) => textAt(mount, "mountPath"));
     return {
       name,
       volumes,
@@ -100,6 +105,7 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
       services: servicesBySecrets(name, secrets, hasProxy),
       backedUp: backedUpClaims(cronJobsIn(name)),
       hostnames: toStrings(urls).map((url) => url.replace("https://", "")),
+      ...(mountPaths.length > 0 && { mountPaths }),
       ...(isHomeOnly && { isHomeOnly }),
       ...(hasExternalPods && { hasExternalPods }),
     };

@@ -55,6 +55,8 @@ export type App = Omit<
     readonly shares?: Settings["shares"];
     /** The paths of a ready-made application's volumes at which `shared` has a directory instead. */
     readonly replacedVolumes?: readonly string[];
+    /** By path in `shared`, the directories in which a ready-made application deletes foreign files. */
+    readonly cleanedShares?: Readonly<Record<string, readonly string[]>>;
     /** Default: that of a hybrid cluster. */
     readonly placement?: ClusterPlacement;
     /** `gateway.proxy.address`. */

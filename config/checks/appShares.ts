@@ -6,6 +6,7 @@ import { isOtherServer } from "../backups/databaseWarnings";
 import { containersOf, isSetupStep } from "../planning/appContainers";
 import { mountsOf } from "../planning/appPaths";
 import type { App } from "../planning/apps";
+import { entryOf } from "../planning/readyMadeSettings";
 import { formatValue, type Problem } from "../problem";
 import { appProblem, appWarning, completeAppsOf } from "./appEntries";
 import type { Check } from "./check";
@@ -25,10 +26,31 @@ function databasePaths(app: App): readonly string[] {
   ].flatMap((path) => path ?? []);
 }
 
+/** Only warnings: earlier releases have accepted these paths, and the first start checks the files. */
+const risksOf = ({ path, entry, app }: ResolvedApp): readonly Problem[] =>
+  Object.keys(app.shared ?? {}).flatMap((mountPath) => {
+    const risk = app.cleanedShares?.[mountPath]?.includes(mountPath)
+      ? {
+          reason: `'${app.name}' deletes files there, also those that it did not create`,
+          edit: "keep your own files out of it, or choose another path",
+        }
+      : entryOf(entry)?.shareRisk?.(mountPath);
+    return risk
+      ? appWarning(
+          path,
+          "shared",
+          `${mountPath} is unsafe for your files: ${risk.reason}`,
+          risk.edit,
+        )
+      : [];
+  });
+
 function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readonly Problem[] {
   const { replacedVolumes = [] } = app;
   const databases = databasePaths(app);
-  const unconfirmable = (entry.copiedToShare ?? []).filter((one) => !replacedVolumes.includes(one));
+  const unconfirmable = (entry.copiedToShare ?? []).filter(
+    (one) => !replacedVolumes.includes(one) && !app.cleanedShares?.[one],
+  );
   return [
     ...sharedDirectoriesOf(app, exports).flatMap(({ mountPath, share, storage, directory }) => {
       const replaces = replacedVolumes.includes(mountPath);
@@ -77,4 +99,7 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
 
 /** Checks the exports that applications name, and keeps databases off them. */
 export const appShares: Check = (settings) =>
-  completeAppsOf(settings).flatMap((app) => problemsOf(app, settings as Exports));
+  completeAppsOf(settings).flatMap((app) => [
+    ...problemsOf(app, settings as Exports),
+    ...risksOf(app),
+  ]);

@@ -1,3 +1,4 @@
+import { isWithin } from "../../catalog/apps/foreignFiles";
 import { isExternal } from "../apps/external";
 import { type AppService, servicesOf } from "../apps/services";
 import type { AppEntry } from "../checks/appEntries";
@@ -22,6 +23,8 @@ export interface DeployedApp {
   /** The claims that have backups. */
   readonly backedUp?: readonly string[];
   readonly hostnames?: readonly string[];
+  /** What the containers of its Deployment mount. Absent without one. */
+  readonly mountPaths?: readonly string[];
 }
 
 export interface DeployedVolume {
@@ -46,13 +49,48 @@ const uncopiedOf = (existing: readonly DeployedVolume[], app: App): readonly str
       !app.copiedToShare?.includes(mount),
   );
 
+/** A new shared directory of a deployed application that hides its data, or that its program cleans. */
+function newShareProblems(
+  before: DeployedApp | undefined,
+  { path, app }: AppEntry<App>,
+): readonly Problem[] {
+  const mountPaths = before?.mountPaths;
+  if (mountPaths === undefined) return [];
+  return Object.keys(app.shared ?? {})
+    .filter((mount) => !mountPaths.includes(mount) && !app.copiedToShare?.includes(mount))
+    .flatMap((mount) => {
+      const refuse = (message: string, step: string): Problem => ({
+        path: `${path}.shared`,
+        message,
+        ...editFix(`${step}, then add 'copiedToShare: [${mount}]' at hybrid:${path}`),
+      });
+      const cleaned = app.cleanedShares?.[mount]?.join(", ");
+      if (cleaned !== undefined) {
+        return refuse(
+          `'${app.name}' would delete the files in ${cleaned}`,
+          "move your own files out of that shared directory",
+        );
+      }
+      return app.replacedVolumes?.includes(mount) &&
+        mountPaths.some((other) => isWithin(mount, other))
+        ? refuse(
+            `hides the files that '${app.name}' has in ${mount}`,
+            "copy the files (docs/apps.md#move-a-volume-to-a-share)",
+          )
+        : [];
+    });
+}
+
 /** Changes that an existing volume cannot take: another site, machine or datastore, or a smaller size. */
 export const volumeProblems = (
   deployed: readonly DeployedApp[],
   entries: readonly AppEntry<App>[],
 ): readonly Problem[] =>
   entries.flatMap(({ path, app }): readonly Problem[] => {
-    const existing = deployed.find(({ name }) => name === app.name)?.volumes ?? [];
+    const before = deployed.find(({ name }) => name === app.name);
+    const ofShares = newShareProblems(before, { path, app });
+    if (ofShares.length > 0) return ofShares;
+    const existing = before?.volumes ?? [];
     const kept = Object.entries(app.volumes).flatMap(([mount, wantedGiB]) =>
       existing
         .filter(({ name }) => name === volumeName(mount))

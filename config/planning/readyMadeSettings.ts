@@ -1,5 +1,6 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
+import { cleanedPartsOf, foreignFilesStep } from "../../catalog/apps/foreignFiles";
 import { homeSiteOf } from "../absentKeys";
 import { withOwnVersion } from "../apps/ownVersion";
 import type { AppSettings } from "../appSchema";
@@ -96,6 +97,21 @@ function keptVariables(ofEntry: unknown, own: unknown, { variables }: EntryFacts
   return { ...Object.fromEntries(kept), ...mapOf(own) };
 }
 
+function cleanedSharesOf(
+  entry: ReadyMade,
+  shared: Keys,
+  cluster: object,
+): Record<string, readonly string[]> {
+  const isReadOnly = (directory = ""): boolean =>
+    valueAt(cluster, "shares", /^[^:]+(?=:)/.exec(directory)?.[0] ?? "", "readOnly") === true;
+  return Object.fromEntries(
+    Object.keys(shared)
+      .filter((mount) => !isReadOnly(textOf(shared[mount])))
+      .map((mount) => [mount, cleanedPartsOf(entry, mount)] as const)
+      .filter(([, parts]) => parts.length > 0),
+  );
+}
+
 /** The settings of a ready-made application under those of its owner. Other applications stay as they are. */
 export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluster: object): Own {
   const entry = entryOf(own);
@@ -105,15 +121,20 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
   const ofEntry = withOwnVersion(entry, entry.settings(facts), own);
   const isShared = (path: string): boolean => Object.hasOwn(mapOf(mine["shared"]), path);
   const volumes = Object.entries(mapOf(ofEntry["volumes"]));
-  const replacedVolumes = volumes.map(([path]) => path).filter(isShared);
-  const settings: Keys =
-    replacedVolumes.length === 0
-      ? ofEntry
-      : {
-          ...ofEntry,
-          replacedVolumes,
-          volumes: Object.fromEntries(volumes.filter(([path]) => !isShared(path))),
-        };
+  const replacedVolumes = [
+    ...volumes.map(([path]) => path),
+    ...(entry.dataDirectories ?? []),
+  ].filter(isShared);
+  const cleanedShares = cleanedSharesOf(entry, mapOf(mine["shared"]), cluster);
+  const guard = foreignFilesStep(entry, Object.values(cleanedShares).flat());
+  const settings: Keys = {
+    ...ofEntry,
+    ...(guard && { cleanedShares, setup: [guard, ...listOf(ofEntry["setup"])] }),
+    ...(replacedVolumes.length > 0 && {
+      replacedVolumes,
+      volumes: Object.fromEntries(volumes.filter(([path]) => !isShared(path))),
+    }),
+  };
   const maps = ["files", "templates", ...(entry.volumesAreReplaced ? [] : ["volumes"])];
   // A file of the owner replaces one of the entry, also of the other kind.
   const ownFiles = {

@@ -1,6 +1,7 @@
 import { imageFindings, space } from "../../cli/health/doctor/space";
 import type { CheckContext } from "../../cli/health/checks/check";
 import { backupLines } from "../../cli/deploy/preview/backups";
+import { appsInState } from "../../components/apps/deployedApps";
 import { completeAppsOf } from "../../config/checks/appEntries";
 import { type JsonObject, objectsAt, textAt } from "../../config/json";
 import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
@@ -152,6 +153,67 @@ it.each([
   expect(/database of immich has a backup, and its files in (\S+) have none/.exec(text)?.[1]).toBe(
     path,
   );
+});
+
+const sharing = (use: string, path: string) => ({
+  use,
+  hostname: "app.example.org",
+  shared: { [path]: "files" },
+});
+
+it.each([
+  ["/var/www/html/data", ["nextcloud /tank/files true", "nextcloud var-www-html application"]],
+  ["/var/www/html", ["nextcloud /tank/files true"]],
+  ["/var/www/html/photos", ["nextcloud var-www-html application"]],
+])("gives a Nextcloud with a share at %s the claims %j", async (path, expected) => {
+  const { claims } = await objectsOf(stack([sharing("nextcloud", path)]));
+  expect(claims).toEqual(["nextcloud /tank", ...expected]);
+});
+
+it.each([
+  ["nextcloud", "/var/www/html", true],
+  ["nextcloud", "/var/www/html/database", true],
+  ["nextcloud", "/var/www/html/data", false],
+  ["nextcloud", "/mnt/documents", false],
+  ["jellyfin", "/cache", true],
+  ["jellyfin", "/cache/films", true],
+  ["jellyfin", "/cached", false],
+  ["bazel-remote", "/data", false],
+])("accepts %s with a share at %s, and warns: %s", (use, path, warns) => {
+  const { problems, warnings } = validate(stack([sharing(use, path)]), features);
+  expect(problems).toEqual([]);
+  expect(warnings.some(({ message }) => message.startsWith(`${path} is unsafe`))).toBe(warns);
+});
+
+it.each([
+  ["nextcloud", "/var/www/html/data", "hides the files"],
+  ["jellyfin", "/cache/films", "would delete the files"],
+])("adds to a deployed %s a share at %s only after the confirmation", async (use, path, text) => {
+  const deployed = async (app: object) => {
+    const { requests } = await recordStack(stack([app]), features);
+    return appsInState(
+      Object.fromEntries(
+        requests.map(({ type, name, properties }) => [
+          `hybrid:app:App$${type}::${name}`,
+          { outputs: properties },
+        ]),
+      ),
+    );
+  };
+  const app = sharing(use, path);
+  const entries = (more = {}) => completeAppsOf(settingsOf(stack([{ ...app, ...more }])));
+  const without = await deployed({ ...app, shared: {} });
+  expect(volumeProblems(without, entries())[0]?.message).toContain(text);
+  expect(volumeProblems(without, entries({ copiedToShare: [path] }))).toEqual([]);
+  expect(volumeProblems(await deployed(app), entries())).toEqual([]);
+  expect(volumeProblems([], entries())).toEqual([]);
+});
+
+it("does not guard a read-only export in a directory that the program cleans", () => {
+  const cleaned = (directory: string) =>
+    completeAppsOf(settingsOf(stack([{ use: "jellyfin", shared: { "/cache/a": directory } }])))[0]
+      ?.app.cleanedShares;
+  expect([cleaned("films:."), cleaned("films")]).toEqual([undefined, { "/cache/a": ["/cache/a"] }]);
 });
 
 describe("the check of the space", () => {

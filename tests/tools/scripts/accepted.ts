@@ -29,6 +29,7 @@ const accepted: readonly Accepted[] = [
     reason: "it continues another script, which sets its variables and `set -e`",
   },
   { codes: [1091], lines: /source \.\/trim\.sh/, reason: "each module has its own trim.sh" },
+  { codes: [1091], lines: /\. \/entrypoint\.sh/, reason: "the image has this file" },
   { codes: [1087], lines: /\$bucket\[\[:space:\]\]/, reason: "a class of grep; sh has no arrays" },
   { codes: [2002], lines: /cat \S+ 2>\/dev\/null \|/, reason: "a missing file counts as empty" },
   { codes: [2034], lines: /\bfor attempt in |^ *attempt=0$/, reason: "a counter of attempts" },

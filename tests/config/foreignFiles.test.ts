@@ -1,0 +1,128 @@
+import { spawnSync } from "node:child_process";
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { AppSettings } from "../../config/appSchema";
+import { withReadyMade } from "../../config/planning/readyMadeSettings";
+
+let root = "";
+beforeEach(() => {
+  root = mkdtempSync(path.join(tmpdir(), "foreign-"));
+});
+afterEach(() => {
+  rmSync(root, { recursive: true });
+});
+
+function write(file: string, text = "mine"): void {
+  mkdirSync(path.dirname(root + file), { recursive: true });
+  writeFileSync(root + file, text);
+}
+const read = (file: string): string => readFileSync(root + file, "utf8");
+const belowRoot = (script: string): string =>
+  script.replaceAll(
+    /(?<=[ ="-])\/(app|var|usr|etc|home|proc|data|cache|config|entrypoint)\b/g,
+    `${root}$&`,
+  );
+const firstStep = (own: Partial<AppSettings>) => withReadyMade(own, {}).setup?.[0];
+const start = (own: Partial<AppSettings>) =>
+  spawnSync("/bin/sh", ["-ec", belowRoot(firstStep(own)?.script ?? "exit 9")], {
+    env: { PATH: process.env["PATH"], TMPDIR: root },
+    encoding: "utf8",
+  });
+
+it.each([
+  ["jellyfin", "/cache", "/film.mkv", "/config/data/jellyfin.db"],
+  ["jellyfin", "/cache/films", "/film.mkv", "/config/data/jellyfin.db"],
+  ["bazel-remote", "/data", "/raw/photo.dng", "/data/cas.v2/00/a"],
+  ["open-webui", "/app/backend/open_webui/static", "/a.png", "/app/backend/data/uploads/a"],
+  ["gitea", "/var/lib/gitea", "/tmp/draft", "/etc/gitea/app.ini"],
+  ["inventree", "/home/inventree/data", "/static/a", "/home/inventree/data/config.yaml"],
+  ["paperless", "/usr/src/paperless/data", "/index/a", "/usr/src/paperless/data/migration_lock"],
+] as const)(
+  "stops only the first start of %s whose share at %s has %s",
+  (use, mount, file, own) => {
+    const app = { use, shared: { [mount]: "files" } };
+    write(`${mount}/@eaDir/index`);
+    expect(start(app).status).toBe(0);
+    write(mount + file);
+    const { status, stderr } = start(app);
+    expect([status, stderr]).toEqual([1, expect.stringContaining(`got ${root}${mount}${file};`)]);
+    write(own);
+    expect(start(app).status).toBe(0);
+  },
+);
+
+it("adds no step for a share that no program cleans", () => {
+  expect(firstStep({ use: "jellyfin", shared: { "/media": "media" } })).toEqual(
+    firstStep({ use: "jellyfin" }),
+  );
+});
+
+describe("Nextcloud's copy of its program", () => {
+  const html = "/var/www/html";
+  /** A model of the image's entry point, with real rsync. */
+  const entryPoint = `set -eu
+if [ "$NEXTCLOUD_UPDATE" = 1 ] && ! cmp -s /usr/src/nextcloud/version.php ${html}/version.php; then
+  rsync -rI --delete --exclude config/ --exclude data/ --exclude version.php /usr/src/nextcloud/ ${html}/
+  mkdir -p ${html}/config ${html}/data
+  rsync -I /usr/src/nextcloud/version.php ${html}/
+fi
+exec "$@"`;
+
+  function startVersion(version: string) {
+    rmSync(`${root}/usr`, { recursive: true, force: true });
+    for (const file of ["version.php", "index.html", `apps/v${version}/[id].php`]) {
+      write(`/usr/src/nextcloud/${file}`, version);
+    }
+    write("/entrypoint.sh", belowRoot(entryPoint));
+    write("/proc/self/mountinfo", `2 1 0:1 / ${root}${html}/apps/mounted rw\n`);
+    write(`${html}/data/letter.txt`);
+    return start({ use: "nextcloud" });
+  }
+  const setAside = (file: string): readonly string[] =>
+    globSync(`${root}${html}/data/replaced-*`).map((one) => readFileSync(`${one}/${file}`, "utf8"));
+
+  it.each(["tax 2025.pdf", "photos/a.jpg", "index.html", "apps/a.apk", "apps"])(
+    "stops a first start at %s",
+    (file) => {
+      write(`${html}/${file}`);
+      const { status, stderr } = startVersion("1");
+      expect([status, stderr]).toEqual([1, expect.stringContaining(`got ${file}. Fix:`)]);
+      expect(read(`${html}/${file}`)).toBe("mine");
+    },
+  );
+
+  it("continues an interrupted first start", () => {
+    for (const file of [".first-start", "index.html"]) write(`${html}/${file}`, "");
+    expect(startVersion("1").status).toBe(0);
+    expect(read(`${html}/index.html`)).toBe("1");
+  });
+
+  it("deletes only the files of the previous version at an update", () => {
+    startVersion("1");
+    const foreign = ["tax.pdf", "photos/a.jpg", "apps/own/a.php", "apps/v1/i.php"];
+    for (const file of [...foreign, "apps/v2/[id].php"]) write(`${html}/${file}`);
+    expect(startVersion("2").status).toBe(0);
+    for (const file of foreign) expect(read(`${html}/${file}`)).toBe("mine");
+    expect(existsSync(`${root}${html}/apps/v1/[id].php`)).toBe(false);
+    expect(setAside("apps/v2/[id].php")).toEqual(["mine"]);
+    expect(read(`${html}/index.html`)).toBe("2");
+  });
+
+  it("deletes nothing at the update of an installation without a list", () => {
+    const foreign = ["tax.pdf", "photos/a.jpg", "apps/mounted/a.php"];
+    for (const file of [...foreign, "version.php", "apps/v1/a.php"]) write(`${html}/${file}`);
+    expect(startVersion("2").status).toBe(0);
+    for (const file of foreign) expect(read(`${html}/${file}`)).toBe("mine");
+    expect(existsSync(`${root}${html}/apps/v1`)).toBe(false);
+    expect(setAside("apps/v1/a.php")).toEqual(["mine"]);
+  });
+});
