@@ -275,12 +275,13 @@ export class Lifecycle {
       found = (await model.update?.(change)) ?? {};
       return { id, outputs: { ...this.previewOutputs(target, olds, news), ...found } };
     });
-    // An update ends with a read, which also finds the entries that others have added to a list.
-    const longer = Object.entries(found).filter(([key, list]) => {
+    // An update ends with a read, which also finds the entries that others have added to a list, and empty ones.
+    const lists = Object.entries(found).filter(([key, list]) => {
       const own = outputs[key];
-      return Array.isArray(list) && Array.isArray(own) && list.length > own.length;
+      if (!Array.isArray(list) || !Array.isArray(own)) return false;
+      return list.length > own.length || model.behavior?.properties[key]?.isComputed === true;
     });
-    return { ...outputs, ...Object.fromEntries(longer) };
+    return { ...outputs, ...Object.fromEntries(lists) };
   }
 
   /** @throws VendorError for a missing object, if the official plugin also fails */

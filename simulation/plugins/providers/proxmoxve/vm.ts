@@ -13,6 +13,13 @@ import type { RetryPolicy, VendorResource } from "../../vendorResource";
 
 const block = (value: Value | undefined): Properties => (isProperties(value) ? value : {});
 
+const isCard = (slot: Properties): boolean => flag(slot["enabled"], true);
+
+/** What the provider reads for a slot between two cards. */
+const emptySlot: Properties = { enabled: false, bridge: "", model: "", macAddress: "", vlanId: 0 };
+
+const cardModels = splitWords("e1000 e1000e rtl8139 virtio vmxnet3");
+
 const configOf = (inputs: Properties): VmConfig => ({
   name: text(inputs["name"]) ?? "",
   cores: number(block(inputs["cpu"])["cores"]) ?? 1,
@@ -21,10 +28,12 @@ const configOf = (inputs: Properties): VmConfig => ({
   addresses: blocks(block(inputs["initialization"])["ipConfigs"]).flatMap(
     ({ ipv4 }) => text(block(ipv4)["address"])?.split("/", 1) ?? [],
   ),
-  nics: blocks(inputs["networkDevices"]).map(({ bridge, vlanId }) => ({
-    bridge: text(bridge) ?? "vmbr0",
-    vlanId: number(vlanId) ?? null,
-  })),
+  nics: blocks(inputs["networkDevices"])
+    .filter(isCard)
+    .map(({ bridge, vlanId }) => ({
+      bridge: text(bridge) ?? "vmbr0",
+      vlanId: number(vlanId) ?? null,
+    })),
   mappings: blocks(inputs["hostpcis"]).flatMap(({ mapping }) => text(mapping) ?? []),
   isProtected: flag(inputs["protection"], false),
   stored: inputs,
@@ -39,7 +48,8 @@ const deviceKinds = splitWords(`
 function updated(stored: Properties, olds: Properties, news: Properties): Properties {
   const kept = deviceKinds.flatMap((kind) => {
     const devices = stored[kind];
-    const isSame = isDeepStrictEqual(olds[kind] ?? [], news[kind] ?? []);
+    const isComputed = kind === "networkDevices" && news[kind] === undefined;
+    const isSame = isComputed || isDeepStrictEqual(olds[kind] ?? [], news[kind] ?? []);
     return isSame && devices !== undefined ? [[kind, devices] as const] : [];
   });
   return { ...news, ...Object.fromEntries(kept) };
@@ -70,7 +80,9 @@ function read(cluster: ProxmoxCluster, id: string, recorded: Properties): Proper
     cpu: { ...block(stored["cpu"]), cores: config.cores },
     memory: { ...block(stored["memory"]), dedicated: config.memoryMiB },
     disks: blocks(stored["disks"]).filter((disk) => slots.includes(text(disk["interface"]))),
-    networkDevices: blocks(stored["networkDevices"]).map((nic, index) => {
+    networkDevices: blocks(stored["networkDevices"]).map((nic, _slot, all) => {
+      if (!isCard(nic)) return emptySlot;
+      const index = all.filter(isCard).indexOf(nic);
       const { bridge = "", vlanId = null } = config.nics[index] ?? {};
       return { ...nic, macAddress, bridge, vlanId: vlanId ?? 0 };
     }),
@@ -103,6 +115,14 @@ export const hostlessId = (imported: string): string => imported.replace(/^[^/:]
 /** Uses the same requests as the official provider. */
 export const vm: VendorResource<ProxmoxCluster> = {
   importedId: hostlessId,
+  checkInputs: ({ networkDevices }) =>
+    blocks(networkDevices)
+      .map(({ model }) => text(model) ?? "virtio")
+      .filter((model) => !cardModels.includes(model))
+      .map((model) => ({
+        property: "networkDevices",
+        reason: `expected model to be one of ${JSON.stringify(cardModels)}, got ${model}`,
+      })),
   create: async (requests, { inputs }) => {
     const { vmId } = await requests.send(
       "create",
