@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import {
   type Json,
@@ -55,49 +54,11 @@ async function deployedDevices(vm: Vm, key: string): Promise<readonly Json[]> {
   return isList(devices) ? devices : [];
 }
 
-/** Proxmox has further models, which the provider reads but rejects as inputs. */
-const cardModels = ["e1000", "e1000e", "rtl8139", "virtio", "vmxnet3"];
-
-const isEmptySlot = (card: Json): boolean =>
-  textAt(card, "model") === "" || valueAt(card, "enabled") === false;
-
-/** The settings of a card that are not off. */
-const settingsOf = (card: Json): JsonObject =>
-  Object.fromEntries(
-    Object.entries(asInput(card)).filter(([key, value]) => key !== "macAddress" && Boolean(value)),
-  );
-
-/**
- * The node's card and the added ones; the position of a card is its slot. No input equals what the provider reads
- * for an empty slot or a further model. Such a VM gets no list, which keeps all cards, until its own card changes.
- */
-export async function withAddedNetworkCards(
-  vm: Vm,
-  own: JsonObject,
-): Promise<JsonObject[] | undefined> {
-  const [first = {}, ...added] = await deployedDevices(vm, "networkDevices");
-  const isRepeatable = added.every((card) => cardModels.includes(textAt(card, "model")));
-  if (!isRepeatable && isDeepStrictEqual(settingsOf(first), settingsOf(own))) return undefined;
-  const repeated = added.map((card): JsonObject =>
-    // An absent bridge would mean vmbr0.
-    isEmptySlot(card) ? { enabled: false } : { bridge: "", ...asInput(card) },
-  );
-  return [own, ...repeated];
-}
-
-/** The program does not know of a creation that an option of Pulumi causes: `--replace` or `--refresh`. */
-export const rejectVmWithoutCard = (name: string): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(
-    `${name}-network-card`,
-    ({ newInputs }) => {
-      if (objectsAt(newInputs as Json, "networkDevices").length > 0) return;
-      throw new Error(
-        `${name}: not created, because the provider cannot repeat the network cards that were added to the former VM. ` +
-          `Fix: hybrid replace-node ${name} --stack ${pulumi.getStack()}`,
-      );
-    },
-    { onDryRun: true },
-  );
+/** The cards after the first. The position of a card is its slot, so an empty slot is a disabled card. */
+export const addedNetworkCards = async (vm: Vm): Promise<readonly JsonObject[]> =>
+  (await deployedDevices(vm, "networkDevices"))
+    .slice(1)
+    .map((card) => (textAt(card, "model") === "" ? { enabled: false } : asInput(card)));
 
 type PciDevice = JsonObject & { readonly device: string };
 
@@ -122,22 +83,12 @@ export async function withAddedPciDevices(vm: Vm, gpu: JsonObject): Promise<PciD
  */
 export const rejectRemovedHardware = (name: string, gpuMapping?: string): pulumi.ResourceHook =>
   new pulumi.ResourceHook(`${name}-added-hardware`, ({ oldOutputs, newInputs }) => {
-    const addedSlots = (vm: unknown, kind: string): readonly unknown[] => {
-      const devices = valueAt(vm as Json, kind);
-      return (isList(devices) ? devices : []).flatMap((one, index): unknown[] => {
-        if (kind === "networkDevices") return index === 0 || isEmptySlot(one) ? [] : [index];
-        return textAt(one, "mapping") === gpuMapping ? [] : [textAt(one, "device")];
-      });
-    };
-    const kinds = [
-      ...(objectsAt(newInputs as Json, "networkDevices").length === 0 ? [] : ["networkDevices"]),
-      ...(gpuMapping === undefined ? [] : ["hostpcis"]),
-    ];
-    const isKept = (kind: string): boolean =>
-      isDeepStrictEqual(addedSlots(newInputs, kind), addedSlots(oldOutputs, kind));
-    if (kinds.every(isKept)) return;
+    const kinds = ["networkDevices", ...(gpuMapping === undefined ? [] : ["hostpcis"])];
+    const count = (vm: unknown, kind: string): number =>
+      objectsAt(vm as Json, kind).filter((one) => textAt(one, "mapping") !== gpuMapping).length;
+    if (kinds.every((kind) => count(newInputs, kind) >= count(oldOutputs, kind))) return;
     throw new Error(
-      `${name}: not changed, because the provider would remove a network card or PCI device that was added in Proxmox, or restore a removed one. ` +
-        "Fix: run this command again, which keeps the devices",
+      `${name}: not changed, because the provider would remove a network card or PCI device that was added in Proxmox. ` +
+        "Fix: run this command again, which keeps the device",
     );
   });

@@ -6,10 +6,9 @@ import { hostOf } from "../../config/planning/topology";
 import { replacedNode } from "../../config/replaceRun";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
 import {
+  addedNetworkCards,
   rejectRemovedHardware,
-  rejectVmWithoutCard,
   undeclaredHardware,
-  withAddedNetworkCards,
   withAddedPciDevices,
 } from "./addedHardware";
 import { highAvailability } from "./highAvailability";
@@ -87,12 +86,10 @@ export function proxmoxMachine(
       ],
       // The default is the host's drive, which needs the privilege Sys.Console on `/`.
       cdrom: { fileId: "none" },
-      networkDevices: withAddedNetworkCards(node, {
-        bridge,
-        model: "virtio",
-        firewall: false,
-        ...(vlanId === undefined ? {} : { vlanId }),
-      }),
+      networkDevices: addedNetworkCards(node).then((added) => [
+        { bridge, model: "virtio", firewall: false, ...(vlanId === undefined ? {} : { vlanId }) },
+        ...added,
+      ]),
       initialization: {
         datastoreId: diskDatastore,
         type: "nocloud",
@@ -126,7 +123,6 @@ export function proxmoxMachine(
       parent,
       hooks: {
         ...opts.hooks,
-        beforeCreate: [rejectVmWithoutCard(node.name), ...(opts.hooks?.beforeCreate ?? [])],
         // Before the gate waits for the control planes.
         beforeUpdate: [
           rejectStaleHost(node.name, () => listVms(clusterName, endpoint, parent)),

@@ -1,6 +1,6 @@
 import { readPlan } from "../../cli/deploy/guard/readPlan";
 import { violations } from "../../cli/deploy/guard/violations";
-import { type JsonObject, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, objectsAt } from "../../config/json";
 import { replaceVariable } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
@@ -94,52 +94,6 @@ it("gives a GPU that was removed by hand a free slot", async () => {
     sound,
     { device: "hostpci1", mapping: "graphics-gpu" },
   ]);
-});
-
-describe("with cards that no input describes", () => {
-  const [gap, card] = [{ enabled: false }, added.networkDevices];
-  const cardsOf = (vmId: number): readonly JsonObject[] =>
-    objectsAt(storedOf(vmId), "networkDevices");
-  function setCards(vmId: number, vlanId: number | null, further: readonly JsonObject[]): void {
-    const networkDevices = [...cardsOf(vmId).slice(0, 1), ...further];
-    const others = further
-      .filter((one) => one !== gap)
-      .map((one) => ({ bridge: textAt(one, "bridge"), vlanId: null }));
-    updateVm(cluster, vmId, {
-      stored: { ...storedOf(vmId), networkDevices },
-      nics: [{ bridge: "vmbr0", vlanId }, ...others],
-    });
-  }
-
-  it("stops before it deletes a card in a slot that was empty before the refresh", async () => {
-    setCards(100, 30, [gap, card]);
-    await pulumi(6, "refresh --yes --skip-preview");
-    setCards(100, 30, [card, card]);
-    await expect(pulumi(6, `${up} --refresh`)).rejects.toThrow("would remove a network card");
-  });
-
-  it("corrects the node's own card, keeps the others, and then has no change", async () => {
-    const [withoutBridge, rare] = [
-      { ...card, bridge: "" },
-      { ...card, model: "e1000-82545em" },
-    ];
-    setCards(100, 30, [gap, withoutBridge]);
-    setCards(101, null, [rare]);
-    await pulumi(6, "refresh --yes --skip-preview");
-    await pulumi(8, up);
-    await pulumi(8, "preview --expect-no-changes");
-    expect(getVm(cluster, 100).config.nics[0]).toEqual({ bridge: "vmbr0", vlanId: null });
-    expect([cardsOf(100), cardsOf(101)]).toMatchObject([
-      [{}, gap, withoutBridge],
-      [{}, rare],
-    ]);
-  });
-
-  it("rejects the preview of a replacement that would have no card", async () => {
-    await expect(pulumi(8, "preview --replace **:VmLegacy::plain")).rejects.toThrow(
-      "Fix: hybrid replace-node plain",
-    );
-  });
 });
 
 it("creates the VM that replaces a node without them", async () => {
