@@ -30,6 +30,10 @@ jobs:
           node-version: "24"
           cache: npm
       - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - uses: actions/cache@v5
+        with:
+          path: ~/.pulumi/plugins
+          key: pulumi-plugins-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}
       - run: hybrid tools
       # Exit code 3, for a check that could not run, fails the job too.
       - run: hybrid doctor --stack "$STACK" --only copies --only state-backup --only prices

@@ -34,6 +34,10 @@ jobs:
       - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       # The Kubernetes plugin leaves a kubeconfig there.
       - run: echo "TMPDIR=$RUNNER_TEMP" >> "$GITHUB_ENV"
+      - uses: actions/cache@v5
+        with:
+          path: ~/.pulumi/plugins
+          key: pulumi-plugins-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('package-lock.json') }}
       - run: hybrid tools
       # Replaces the stack's Hetzner token by a read-only one. The preview shows an update of the provider.
       - run: printf %s "$HCLOUD_READ_TOKEN" | hybrid secret set hcloudToken --stack "$STACK"
@@ -43,6 +47,9 @@ jobs:
           pulumi preview --stack "$STACK" --policy-pack policies --non-interactive
           --json --show-sames > plan.json ||
           { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
+        env:
+          # Pulumi downloads a missing plugin through GitHub's API, which limits anonymous callers.
+          GITHUB_TOKEN: ${{ github.token }}
       # Exit code 1: the plan is refused. 2: the plan could not be checked.
       - run: >-
           hybrid plan-guard --overrides plan-guard.yaml --summary summary.md plan.json

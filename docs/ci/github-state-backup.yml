@@ -44,6 +44,7 @@ jobs:
       - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       # The Kubernetes plugin leaves a kubeconfig there.
       - run: echo "TMPDIR=$RUNNER_TEMP" >> "$GITHUB_ENV"
+      # The runner keeps the plugins in ~/.pulumi/plugins.
       - run: hybrid tools
       # Checked again: the state may have changed since the pull request, and a direct push had no check.
       - if: github.event_name == 'push'
@@ -51,6 +52,9 @@ jobs:
           pulumi preview --stack "$STACK" --policy-pack policies --non-interactive
           --json --show-sames > plan.json ||
           { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
+        env:
+          # Pulumi downloads a missing plugin through GitHub's API, which limits anonymous callers.
+          GITHUB_TOKEN: ${{ github.token }}
       - if: github.event_name == 'push'
         run: hybrid plan-guard --overrides plan-guard.yaml plan.json
       - if: github.event_name == 'push'

@@ -4,6 +4,7 @@ variables:
 # Masked CI/CD variables: PULUMI_CONFIG_PASSPHRASE, PULUMI_BACKEND_URL, HCLOUD_READ_TOKEN, NOTES_TOKEN (a
 # project access token that can write notes), and for a backend in a bucket AWS_ACCESS_KEY_ID and
 # AWS_SECRET_ACCESS_KEY.
+# Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 preview:
   image: node:24-bookworm
   rules:

@@ -4,6 +4,7 @@ variables:
 
 # Masked CI/CD variables: PULUMI_CONFIG_PASSPHRASE, PULUMI_BACKEND_URL, RCLONE_CONFIG_GDRIVE_TOKEN, and for a
 # backend in a bucket AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+# Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 .state:
   image: node:24-bookworm
   # The runner reaches the home LAN and ports 6443 and 50000 of every node.
@@ -13,6 +14,9 @@ variables:
   variables:
     RCLONE_CONFIG_GDRIVE_TYPE: drive
     RCLONE_CONFIG_GDRIVE_SCOPE: drive.file
+    PULUMI_HOME: $CI_PROJECT_DIR/.pulumi-home
+  cache:
+    paths: [.pulumi-home/plugins]
   before_script:
     # GitLab does not guarantee the order of waiting jobs, so each applies the newest commit of the branch.
     - git fetch --depth 1 origin "$CI_DEFAULT_BRANCH" && git checkout --quiet --force FETCH_HEAD

@@ -4,6 +4,7 @@ import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
 import type { ToolName } from "../../base/tools/recipes";
 import type { Invocation } from "../../stack/command";
+import { installPlugins } from "./plugins";
 
 /** No command of hybrid runs these, so a pipeline goes on without them. */
 const forRunbooks: readonly ToolName[] = ["hcloud", "bao"];
@@ -12,7 +13,7 @@ export async function run(invocation: Invocation<{ readonly etcd: boolean }>): P
   const { directory, options, interruption, prepare, terminal } = invocation;
   const etcd: readonly ToolName[] = options.etcd ? ["etcdutl"] : [];
   const clients: readonly ToolName[] = ["talosctl", "kubectl", "helm", "rclone"];
-  const missing: ToolName[] = [];
+  const missing: string[] = [];
   let code: number = exitCodes.success;
   for (const name of [...engineTools, ...clients, ...etcd, ...forRunbooks]) {
     try {
@@ -25,6 +26,7 @@ export async function run(invocation: Invocation<{ readonly etcd: boolean }>): P
       (isWarning ? terminal.warn : terminal.note)(messageOf(error));
     }
   }
+  if (!missing.includes("pulumi")) missing.push(...(await installPlugins(invocation)));
   const result =
     missing.length === 0
       ? "The tools are installed. To use them"

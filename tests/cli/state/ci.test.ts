@@ -128,6 +128,11 @@ describe.each(readdirSync(directory).filter((file) => file.endsWith(".yml")))("%
   const { text } = read(file);
   const steps = text.replaceAll(/#.*/g, "");
 
+  it("keeps the plugins that it downloads, and names the token for Pulumi's own download", () => {
+    expect(/pulumi(-home)?\/plugins|self-hosted/.test(steps)).toBe(steps.includes("hybrid tools"));
+    expect(text.includes("GITHUB_TOKEN")).toBe(steps.includes("pulumi preview"));
+  });
+
   it.each([
     ["node", /setup-node@|image: node:/, /npm /],
     ["hybrid", /npm ci[^]*node_modules\/\.bin/, /hybrid /],

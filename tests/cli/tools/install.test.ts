@@ -8,6 +8,7 @@ import { connect, createServer as createTcpServer, type Server } from "node:net"
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { zipSync } from "fflate";
+import { plugins } from "../../../catalog/plugins";
 import { redirectTarget } from "../../../cli/base/http/redirect";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { install } from "../../../cli/base/tools/install";
@@ -19,7 +20,13 @@ import { runOn } from "../../support/otherMachine";
 import { fillToolCache } from "../../support/toolCache";
 
 const arch = process.arch === "arm64" ? "arm64" : "amd64";
-const program = Buffer.from("#!/bin/sh\necho released\n");
+const pluginList = JSON.stringify(
+  Object.entries(plugins).map(([name, { version }]) => ({ name, version })),
+);
+/** As Pulumi, it has every plugin. */
+const program = Buffer.from(
+  `#!/bin/sh\n[ "$1" = plugin ] && echo '${pluginList}' || echo released\n`,
+);
 const sha256 = (data: Buffer): string => createHash("sha256").update(data).digest("hex");
 const temporary = mkdtempSync(path.join(tmpdir(), "hybrid tools-"));
 const newDirectory = (): string => mkdtempSync(path.join(temporary, "d-"));

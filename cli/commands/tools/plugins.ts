@@ -1,0 +1,83 @@
+import path from "node:path";
+import { type PluginPin, plugins } from "../../../catalog/plugins";
+import { type Json, objectsAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { runPulumi } from "../../../config/pulumi/process";
+import { simulatedVariable } from "../../../config/simulatedRun";
+import { withTemporaryFolder } from "../../base/files/temporaryFolder";
+import { DownloadError, downloadFile, urlOf } from "../../base/tools/download";
+import type { StackContext } from "../../stack/context";
+
+type Context = Pick<StackContext, "interruption" | "progress" | "run" | "terminal">;
+
+/** The file that the engine would find through GitHub's API, which limits anonymous callers. */
+function releaseOf(name: string, { version, server = "" }: PluginPin): string {
+  const [owner = "pulumi", repository = `pulumi-${name}`] = server.split("/").slice(3);
+  const system = `${process.platform}-${process.arch.replace("x64", "amd64")}`;
+  return `github.com/${owner}/${repository}/releases/download/v${version}/pulumi-resource-${name}-v${version}-${system}.tar.gz`;
+}
+
+async function pluginCommand({ run }: Context, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runPulumi(["plugin", ...args], { run });
+  if (code !== 0) throw new Error(stderr.trim().replace(/^[^]*?^error: /m, ""));
+  return stdout;
+}
+
+/** Pulumi's own download has no limit for a stalled transfer, and ignores RELEASE_MIRROR. */
+function install(context: Context, name: string, pin: PluginPin): Promise<void> {
+  const { interruption, progress } = context;
+  const { env } = process;
+  return withTemporaryFolder("plugin", async (directory) => {
+    const file = path.join(directory, "plugin.tar.gz");
+    const url = urlOf(releaseOf(name, pin), env);
+    await downloadFile(url, file, { directory, env, interruption, progress });
+    await pluginCommand(
+      context,
+      "install",
+      "resource",
+      name,
+      pin.version,
+      "--exact",
+      "--file",
+      file,
+    );
+  });
+}
+
+/** Installs the missing provider plugins. A failure is a warning. @returns those that it could not install */
+export async function installPlugins(context: Context): Promise<readonly string[]> {
+  const { interruption, progress, terminal } = context;
+  if (simulatedVariable in process.env || process.env["RELEASES"] === "off") return [];
+  const missing = new Map(Object.entries(plugins));
+  const warn = (subject: string, error: unknown): void => {
+    interruption.throwIfAborted();
+    const fix =
+      error instanceof DownloadError
+        ? "check the network and https_proxy, or set RELEASE_MIRROR"
+        : "check the free space in ~/.pulumi, and that no proxy or mirror replaces the download";
+    terminal.warn(
+      `${subject}: ${messageOf(error)}. Fix: ${fix}. Pulumi also downloads a missing plugin when it needs it (docs/tools.md#provider-plugins)`,
+    );
+  };
+  try {
+    const installed = objectsAt(JSON.parse(await pluginCommand(context, "ls", "--json")) as Json);
+    for (const [name, { version }] of missing) {
+      if (installed.some((one) => one["name"] === name && one["version"] === version))
+        missing.delete(name);
+    }
+    for (const [name, pin] of missing) {
+      const title = `plugin ${name} ${pin.version}`;
+      try {
+        await progress.phase(`downloading the ${title}`, () => install(context, name, pin));
+        missing.delete(name);
+      } catch (error) {
+        // All are on one host.
+        if (error instanceof DownloadError && error.status !== 404) throw error;
+        warn(title, error);
+      }
+    }
+  } catch (error) {
+    warn("plugins", error);
+  }
+  return [...missing.keys()].map((name) => `plugin ${name}`);
+}
