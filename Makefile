@@ -121,7 +121,7 @@ $(call cluster_drills,kubectl helm talosctl,lose-vps lose-both-vps lose-home ren
 $(call cluster_drills,kubectl helm talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
 $(call cluster_drills,kubectl helm talosctl etcdctl,upgrade upgrade-faults upgrade-extensions upgrade-one-node replace-switches change-rules)
 $(call cluster_drills,kubectl helm talosctl etcdctl,complete-hybrid complete-home machine-life)
-$(call cluster_drills,kubectl helm talosctl,remove-app lasting-keys cancelled-runs)
+$(call cluster_drills,kubectl helm talosctl,remove-app lasting-keys cancelled-runs silent-node)
 $(call cluster_drills,kubectl helm talosctl gofakes3,life newcomer app-update restore-home restore-node restore-entry restore-move)
 $(foreach name,life newcomer app-update restore-home restore-node restore-entry restore-move,$(eval DRILL_$(name) += $(RESTIC)))
 DRILL_map := $(CLUSTER_TOOLS) $(LAB_PACKAGES)

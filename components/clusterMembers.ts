@@ -9,6 +9,7 @@ import type { NodeSettings, Role, Settings } from "../config/schema";
 import { generatorContract } from "../config/planning/talosLibrary";
 import type { HeldVersions } from "../config/upgradeRun";
 import { authorityOf } from "./certificates/credentials";
+import { talosWaitHooks } from "./configurationErrors";
 import { vpsFirewallRules } from "./firewallRules";
 import { GateHooks } from "./gate/gateHooks";
 import { bootImages } from "./machines/bootImages";
@@ -166,13 +167,14 @@ export function clusterMembers(
     );
   }
   const first = createNode(firstNode, { machineDependsOn: [], configurationDependsOn: [] });
+  const target = { node: firstNode, address: first.address, clientConfiguration };
   const bootstrap = new talos.machine.Bootstrap(
     name,
     { node: first.address, endpoint: first.address, clientConfiguration },
     {
       ...child,
       dependsOn: [first.configuration],
-      hooks: gate.bootstrap(firstNode.name),
+      hooks: talosWaitHooks(name, "bootstrap", target, gate.bootstrap(firstNode.name)),
       // A cluster is bootstrapped once. A second bootstrap fails after ten minutes.
       protect: true,
       ignoreChanges: ["node", "endpoint", "clientConfiguration"],
@@ -182,7 +184,7 @@ export function clusterMembers(
   new talos.cluster.Kubeconfig(
     name,
     { node: first.address, endpoint: first.address, clientConfiguration },
-    { ...child, dependsOn: [bootstrap] },
+    { ...child, dependsOn: [bootstrap], hooks: talosWaitHooks(name, "kubeconfig", target) },
   );
   const controlPlanes: [TalosNode, ...TalosNode[]] = [first];
   for (const node of laterNodes) {

@@ -1,4 +1,10 @@
+// @lazyImports
 import * as pulumi from "@pulumi/pulumi";
+import { vendorOf } from "../config/planning/topology";
+import type { NodeSettings } from "../config/schema";
+import { decoded, type EncodedCredentials } from "./certificates/credentials";
+import { reportWait, type TalosRequest } from "./machines/talosWait";
+import { closedApi, foreignMachine, waitCauseOf, waitPage } from "./machines/waitCauses";
 
 /** Prints a fix if the provider's error contains `errorText`. The error remains and nothing is retried. */
 const printFix = (
@@ -16,27 +22,6 @@ const printFix = (
     return false;
   });
 
-/**
- * Reports a machine that belongs to another cluster, and the command that resets it. The provider only
- * reports the certificate, after ten minutes.
- */
-export const foreignMachineHook = (
-  nodeName: string,
-  address: pulumi.Output<string>,
-): pulumi.ErrorHook =>
-  printFix(
-    `${nodeName}-foreign`,
-    "signed by unknown authority",
-    address,
-    // Without partition labels, a reset wipes the whole system disk, including its boot loader.
-    (ip) =>
-      `${nodeName} (${ip}): the machine belongs to another Talos cluster and was not changed. ` +
-      "Fix: talosctl --talosconfig <file of the other cluster> " +
-      `-e ${ip} -n ${ip} reset --graceful=false --reboot ` +
-      "--system-labels-to-wipe STATE --system-labels-to-wipe EPHEMERAL, " +
-      "then run 'hybrid up' again. Without that talosconfig: docs/runbooks/replace-nodes.md.",
-  );
-
 /** Reports a change that needs a reboot, for a node that may not reboot automatically. */
 export const rejectedRebootHook = (
   nodeName: string,
@@ -52,14 +37,74 @@ export const rejectedRebootHook = (
       "stack file, run 'hybrid up' again, and remove the setting.",
   );
 
-/** Reports a machine that runs without its Talos API. Talos can hang while it reads the cloud-init drive. */
+/** Reports a machine that belongs to another cluster. `talosWaitHooks` includes this report. */
+export const foreignMachineHook = (
+  nodeName: string,
+  address: pulumi.Output<string>,
+): pulumi.ErrorHook =>
+  printFix(
+    `${nodeName}-foreign`,
+    "signed by unknown authority",
+    address,
+    (ip) => `${nodeName} (${ip}): ${foreignMachine.text}. Fix: ${foreignMachine.fix(ip)}.`,
+  );
+
+/** Reports a machine that runs without its Talos API. `talosWaitHooks` includes this report. */
 export const closedApiHook = (nodeName: string, address: pulumi.Output<string>): pulumi.ErrorHook =>
   printFix(
     `${nodeName}-closed`,
     "connection refused",
     address,
-    (ip) =>
-      `${nodeName} (${ip}): the machine runs, but its Talos API has not started. Fix: open its console. ` +
-      "If the log of a new machine stops after 'downloading config', reset the machine and run " +
-      "'hybrid up' again. Other causes: docs/talos.md#the-talos-api-does-not-start.",
+    (ip) => `${nodeName} (${ip}): ${closedApi.text}. Fix: ${closedApi.fix(ip)}. See ${waitPage}`,
   );
+
+interface TalosTarget {
+  readonly node: NodeSettings;
+  readonly address: pulumi.Output<string>;
+  readonly clientConfiguration: pulumi.Output<EncodedCredentials>;
+}
+
+/**
+ * Adds hooks that report why the Talos provider waits, and why it has given up. They are the innermost ones, because
+ * the others report their own waits.
+ */
+export function talosWaitHooks(
+  name: string,
+  step: TalosRequest["step"],
+  { node, address, clientConfiguration }: TalosTarget,
+  others: pulumi.ResourceHookBinding = {},
+): pulumi.ResourceHookBinding {
+  const [nodeName, vendor] = [node.name, vendorOf(node)];
+  const end = new AbortController();
+  // A report never fails a deployment.
+  const hook = (suffix: string, run: () => void): pulumi.ResourceHook =>
+    new pulumi.ResourceHook(`${name}-${step}-${suffix}`, run, { ignoreErrors: true });
+  const before = hook("sending", () => {
+    pulumi.all([address, clientConfiguration]).apply(([ip, client]) => {
+      const request = { nodeName, vendor, step, address: ip, credentials: decoded(client) };
+      reportWait(request, end.signal).catch(() => undefined);
+    });
+  });
+  const after = hook("sent", () => {
+    end.abort();
+  });
+  const onError = new pulumi.ErrorHook(`${name}-${step}-not-sent`, ({ errors }) => {
+    end.abort();
+    const cause = waitCauseOf(errors.join("\n"));
+    address.apply((ip) => {
+      if (cause)
+        console.error(
+          `${nodeName} (${ip}): ${cause.text}. Fix: ${cause.fix(ip, vendor)}. See ${waitPage}`,
+        );
+    });
+    return false;
+  });
+  return {
+    ...others,
+    beforeCreate: [...(others.beforeCreate ?? []), before],
+    afterCreate: [after, ...(others.afterCreate ?? [])],
+    beforeUpdate: [...(others.beforeUpdate ?? []), before],
+    afterUpdate: [after, ...(others.afterUpdate ?? [])],
+    onError: [onError, ...(others.onError ?? [])],
+  };
+}

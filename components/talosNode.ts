@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { isOwnMachine, type MachineNode } from "../config/planning/topology";
 import type { HomeNodeSettings, NodeSettings, Role, Site, VpsNodeSettings } from "../config/schema";
-import { closedApiHook, foreignMachineHook, rejectedRebootHook } from "./configurationErrors";
+import { rejectedRebootHook, talosWaitHooks } from "./configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
 import { ownMachine, ownMachineHooks } from "./machines/own/ownMachine";
@@ -109,6 +109,7 @@ export class TalosNode extends pulumi.ComponentResource {
     });
     const own = isOwnMachine(node) ? ownMachineHooks(name, node, clientConfiguration) : undefined;
     const gate = args.hooks?.configuration;
+    const target = { node, address: machine.address, clientConfiguration };
     this.configuration = new talos.machine.ConfigurationApply(
       name,
       {
@@ -132,7 +133,7 @@ export class TalosNode extends pulumi.ComponentResource {
         // The trigger covers machines that were lost outside Pulumi.
         replaceWith: [machine.resource],
         replacementTrigger: machine.identity,
-        hooks: {
+        hooks: talosWaitHooks(name, "configuration", target, {
           ...gate,
           ...(own && {
             beforeCreate: [own.before, ...(gate?.beforeCreate ?? [])],
@@ -146,11 +147,9 @@ export class TalosNode extends pulumi.ComponentResource {
           ],
           onError: [
             ...(gate?.onError ?? []),
-            foreignMachineHook(name, machine.address),
-            closedApiHook(name, machine.address),
             ...(mayReboot(node) ? [] : [rejectedRebootHook(name, machine.address)]),
           ],
-        },
+        }),
       },
     );
 

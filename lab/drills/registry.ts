@@ -7,6 +7,7 @@ import { firstCluster } from "../firstCluster/drill";
 import { lastingKeys } from "../firstCluster/lastingKeys";
 import { life } from "../firstCluster/life";
 import { removeApp } from "../firstCluster/removeApp";
+import { silentNode } from "../firstCluster/silentNode";
 import { mapDrill } from "../map/drill";
 import { newcomer } from "../newcomer/drill";
 import { machineLife } from "../ownMachine/life";
@@ -58,6 +59,7 @@ export const drills: readonly Drill[] = [
   changeRules,
   loginRollout,
   removeApp,
+  silentNode,
   cancelledRuns,
   lastingKeys,
   ...losses,

@@ -3,7 +3,9 @@ import {
   closedApiHook,
   foreignMachineHook,
   rejectedRebootHook,
+  talosWaitHooks,
 } from "../../components/configurationErrors";
+import type { NodeSettings } from "../../config/schema";
 import { record } from "../support/record";
 
 describe("the error hooks of a machine configuration", () => {
@@ -56,6 +58,33 @@ describe("the error hooks of a machine configuration", () => {
   it("name the console for a machine whose API does not start", async () => {
     await expect(isRetriedAfter("connect: connection refused", closedApiHook)).resolves.toBe(false);
     expect(printed).toEqual([expect.stringMatching(/Fix: open its console.*reset the machine/)]);
+  });
+
+  it.each([
+    ["i/o timeout", { site: "vps" }, "hybrid:network.adminCidrs"],
+    ["connect: no route to host", { site: "home" }, "proxmox.vlanId"],
+    ["connect: no route to host", { site: "home", machine: {} }, "cable"],
+    ["connect: connection refused", { site: "home" }, "downloading config"],
+    ["x509: certificate signed by unknown authority", { site: "home" }, "-n 10.2.2.1 reset"],
+    ["x509: certificate has expired or is not yet valid", { site: "home" }, "clock"],
+    ["time is not in sync yet", { site: "vps" }, "port 123"],
+  ])("explain '%s' for %j", async (error, place, fix) => {
+    const isRetried = await isRetriedAfter(error, (name, address) => {
+      const node = { name, ...place } as NodeSettings;
+      const clientConfiguration = pulumi.output({
+        caCertificate: "",
+        clientCertificate: "",
+        clientKey: "",
+      });
+      const [hook] =
+        talosWaitHooks(name, "bootstrap", { node, address, clientConfiguration }).onError ?? [];
+      if (hook === undefined) throw new Error("no hook");
+      return hook;
+    });
+    expect([isRetried, ...printed]).toEqual([
+      false,
+      expect.stringMatching(`^pve-0 \\(10.2.2.1\\): .* Fix: .*${fix}`),
+    ]);
   });
 
   it("print nothing for other errors", async () => {

@@ -201,12 +201,32 @@ describe("HybridCluster", () => {
     });
   });
 
+  const gatedSteps = ({ hooks = {} }: { readonly hooks?: object }): string[] =>
+    Object.entries(hooks as Record<string, readonly { name: string }[]>)
+      .filter(([, list]) => list.some(({ name }) => !/-(sending|sent)$/.test(name)))
+      .map(([step]) => step);
+
+  it.each([applyType, "talos:machine/bootstrap:Bootstrap", "talos:cluster/kubeconfig:Kubeconfig"])(
+    "reports the wait of %s between the gate's hooks",
+    (type) => {
+      const names = ofType(built, type).map(({ opts: { hooks = {} } }) =>
+        [
+          hooks.beforeCreate?.at(-1),
+          hooks.afterCreate?.[0],
+          hooks.beforeUpdate?.at(-1),
+          hooks.afterUpdate?.[0],
+          hooks.onError?.[0],
+        ]
+          .map((hook) => /sending$|(not-)?sent$/.exec(hook?.name ?? "")?.[0])
+          .join(),
+      );
+      expect([...new Set(names)]).toEqual(["sending,sent,sending,sent,not-sent"]);
+    },
+  );
+
   it("gates every update of a configuration, and the joins of control planes", () => {
     const hooks = Object.fromEntries(
-      ofType(built, applyType).map(({ name, opts }) => [
-        name,
-        Object.keys(opts.hooks ?? {}).sort(),
-      ]),
+      ofType(built, applyType).map(({ name, opts }) => [name, gatedSteps(opts).sort()]),
     );
     const gated = ["afterCreate", "afterUpdate", "beforeCreate", "beforeUpdate", "onError"];
     expect(hooks).toEqual({
@@ -224,7 +244,7 @@ describe("HybridCluster", () => {
     expect(dependsOn).toEqual(["talos-vps-cp-0"]);
     expect(opts.protect).toBe(true);
     expect(opts.ignoreChanges).toEqual(["node", "endpoint", "clientConfiguration"]);
-    expect(Object.keys(opts.hooks ?? {})).toEqual(["beforeCreate", "afterCreate"]);
+    expect(gatedSteps(opts)).toEqual(["beforeCreate", "afterCreate"]);
   });
 
   it("generates one machine configuration for each role", () => {

@@ -4,6 +4,12 @@
 const stepLine =
   /^ [-+~=<> ]{2} (?<type>[\w-]+:\S+) (?<name>.+?) \**(?:creat|updat|delet|replac|import|refresh|read)(?<ending>ing|ed|e|)\b(?<failure>[\w ]* failed)?/;
 
+/** What a hook prints while it waits for a node, such as `vps-0: waiting for control planes, 50 s: …`. The summary repeats it. */
+const waitLine =
+  /^ .{2} pulumi:pulumi:Stack .*? (?<text>[\w.-]+: waiting for (?:Talos|control planes|the (?:node|installation|Image Factory))\b.*)/;
+/** Most gates open sooner. */
+const quietSeconds = 45;
+
 /** Components and the stack last as long as their children. */
 const isGroup = (type: string): boolean => /^(hybrid:|pulumi:pulumi:Stack$)/.test(type);
 
@@ -18,6 +24,11 @@ export class EngineSteps {
   /** Type and name of each step that has failed. */
   public readonly failed = new Set<string>();
 
+  readonly #waits = new Set<string>();
+
+  /** @param onWait receives each reason of a hook's wait once */
+  public constructor(private readonly onWait?: (text: string) => void) {}
+
   /** Type and name of each step in progress. */
   public get pending(): readonly string[] {
     return [...this.#pending.keys()];
@@ -29,7 +40,18 @@ export class EngineSteps {
     for (const line of lines) this.#readLine(line);
   }
 
+  #readWait(line: string): void {
+    const text = waitLine.exec(line)?.groups?.["text"]?.trimEnd();
+    if (text === undefined) return;
+    const [time = "", seconds = Infinity] = /, (\d+) s(?=:)/.exec(text) ?? [];
+    const reason = text.replace(time, "");
+    if (Number(seconds) < quietSeconds || this.#waits.has(reason)) return;
+    this.#waits.add(reason);
+    this.onWait?.(text);
+  }
+
   #readLine(line: string): void {
+    this.#readWait(line);
     if (line.includes("^C received")) this.#isStopping = true;
     if (/^(Previewing|Updating|Refreshing|Destroying)\b.*\(.+\)/.test(line)) {
       this.#isPreview = line.startsWith("Previewing");
@@ -66,9 +88,12 @@ const section = (output: string, heading: string): string =>
 /** This advisory is a report in every preview, and no finding. */
 export const costPolicy = "monthly-cost-is-shown";
 
+const lastRunOf = (output: string): string =>
+  output.slice(Math.max(0, output.search(/^Updating \(/m)));
+
 /** The violations and the diagnostics with a warning or an error, of the last run in the output. */
 export function findingsOf(output: string): string {
-  const lastRun = output.slice(Math.max(0, output.search(/^Updating \(/m)));
+  const lastRun = lastRunOf(output);
   const violations = section(lastRun, "Policies").match(/^ {8}- \[.*(\n( {10}.*)?$)*/gm) ?? [];
   const diagnostics = section(lastRun, "Diagnostics").split(/^(?= {2}\S)/m);
   return [
@@ -89,6 +114,25 @@ export const warningsOf = (output: string): readonly string[] =>
     (line) => !line.includes(` ${costPolicy} `),
   );
 
+/** If a hook has explained the failure of a node: each error of the run once, and then the explanations. */
+function nodeFailureOf(output: string): string | undefined {
+  const lastRun = lastRunOf(output);
+  const diagnostics = section(lastRun, "Diagnostics");
+  const hints = diagnostics.match(/(?<=^ {4})[\w.-]+ \([\d.]+\): .* Fix: .*/gm);
+  if (hints === null || lastRun.includes("[mandatory]")) return undefined;
+  const errors = diagnostics.split(/^(?= {2}\S)/m).flatMap((block) => {
+    const [heading = ""] = block.trimStart().split("\n");
+    // The provider also logs the error that it returns.
+    const [ofTalos] = block.match(/(?<=^ {4}error: [^]*)rpc error: .*/gm)?.slice(-1) ?? [];
+    if (heading.startsWith("talos:") && ofTalos) return `${heading}\n  error: ${ofTalos}`;
+    const own = block
+      .split(/^(?= {4}(?:error:|warning:|[\w.-]+(?: \([\d.]+\):|: waiting for)) )/m)
+      .filter((entry) => /^ {4}error: (?!update failed)/.test(entry));
+    return own.length > 0 ? `${heading}\n${own.join("").replace(/^ {2}/gm, "").trimEnd()}` : [];
+  });
+  return [...errors, ...hints].join("\n\n");
+}
+
 /** Why a run failed: its findings and the engine's own error, or else the end of its output. */
 export function causeOf(output: string): string {
   const ownError = /^error: [^]*/m.exec(output)?.[0].trimEnd();
@@ -96,7 +140,8 @@ export function causeOf(output: string): string {
     output.includes("PULUMI_K8S_DELETE_UNREACHABLE") &&
     "Do not set PULUMI_K8S_DELETE_UNREACHABLE: it drops every Kubernetes object from the state. " +
       "See docs/runbooks/interrupted-run.md#the-cluster-is-unreachable";
-  const cause = [findingsOf(output), ownError, correction].filter(Boolean).join("\n\n");
+  const findings = nodeFailureOf(output) ?? findingsOf(output);
+  const cause = [findings, ownError, correction].filter(Boolean).join("\n\n");
   return cause || output.trimEnd().split("\n").slice(-15).join("\n");
 }
 

@@ -34,7 +34,7 @@ export function runEngine(
 ): Promise<RunResult> {
   mkdirSync(path.dirname(logFile), { recursive: true });
   appendFileSync(logFile, `$ pulumi ${args.join(" ")}\n`, { mode: 0o600 });
-  const steps = new EngineSteps();
+  const steps = new EngineSteps(progress?.isVerbose === false ? progress.say : undefined);
   return runPulumi(args, {
     stack,
     run,

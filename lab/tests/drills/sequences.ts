@@ -48,6 +48,7 @@ export const sequences = {
   pipelines: ["pipelines"],
   changeRules: ["change-rules"],
   removeApp: ["remove-app"],
+  silentNode: ["silent-node"],
   cancelledRuns: ["cancelled-runs"],
   lastingKeys: ["lasting-keys"],
   loginRollout: ["login-rollout"],

@@ -98,3 +98,43 @@ it.each([
 it("counts the changes of the last run", () => {
   expect(changesOf(preview + steps + failure)).toBe("1 created, 1 updated, 40 unchanged");
 });
+
+const wait = "home-0: waiting for Talos at 10.0.0.5: nothing answers";
+
+it("passes on each reason of a hook's wait once, and that of a gate only if it lasts", () => {
+  const gate = (seconds: number): string =>
+    `home-0: waiting for control planes, ${seconds} s: no etcd`;
+  const said: string[] = [];
+  const engine = new EngineSteps((text) => said.push(text));
+  for (const text of [wait, wait, gate(10), gate(50), gate(60), "home-0: control planes ready"])
+    engine.read(` +  pulumi:pulumi:Stack hybrid-lab creating (31s) ${text}\n`);
+  engine.read(`Diagnostics:\n  pulumi:pulumi:Stack (hybrid-lab):\n    ${wait} again\n`);
+  expect(said).toEqual([wait, gate(50)]);
+});
+
+it("reports an explained failure once, with the other errors and without warnings", () => {
+  const hint = "home-0 (10.0.0.5): nothing answers. Fix: check the bridge";
+  const output = `Updating (lab):
+Diagnostics:
+  pulumi:pulumi:Stack (hybrid-lab):
+    warning: no backups
+    ${wait}
+    ${hint}
+
+    error: update failed
+
+  talos:machine:ConfigurationApply (home-0):
+    error: logged: rpc error: no route to host
+    error: Error applying configuration: rpc error: no route to host
+
+  hcloud:index:Server (vps-0):
+    error: 1 error occurred:
+      * no capacity
+    warning: slow
+`;
+  expect(causeOf(output).split("\n\n")).toEqual([
+    "talos:machine:ConfigurationApply (home-0):\n  error: rpc error: no route to host",
+    "hcloud:index:Server (vps-0):\n  error: 1 error occurred:\n    * no capacity",
+    hint,
+  ]);
+});

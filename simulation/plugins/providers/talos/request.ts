@@ -21,8 +21,9 @@ export function targetOf(inputs: Properties): Target {
 }
 
 const pauseMilliseconds = 100;
-/** The official provider retries for ten minutes. */
-const defaultTimeoutSeconds = 2;
+/** The official provider retries for ten minutes. A drill of that wait sets this variable. */
+export const retrySecondsVariable = "HYBRID_LAB_TALOS_RETRY_SECONDS";
+const defaultTimeoutSeconds = Number(process.env[retrySecondsVariable] ?? 2);
 
 export interface RetryOptions {
   /** The resource's timeout; default: that of the provider. */

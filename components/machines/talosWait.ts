@@ -1,0 +1,77 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Vendor } from "../../config/planning/topology";
+import { mayConnectTo } from "../../config/simulatedRun";
+import type { ClientCredentials } from "../certificates/clientCertificate";
+import { hasEtcdData, listResources } from "../gate/machineState";
+import { callTalos } from "../gate/talosApi";
+import { waitCauseOf, waitPage } from "./waitCauses";
+
+/** A request of the Talos provider. */
+export interface TalosRequest {
+  readonly nodeName: string;
+  readonly vendor: Vendor;
+  readonly step: "configuration" | "bootstrap" | "kubeconfig";
+  readonly address: string;
+  readonly credentials: ClientCredentials;
+}
+
+const pauseSeconds = 8;
+
+/** The error with which Talos would refuse a bootstrap. */
+async function bootstrapError({ address, credentials }: TalosRequest): Promise<string | undefined> {
+  const list = (type: string) => listResources(address, credentials, "runtime", `${type}.v1alpha1`);
+  const [time] = await list("TimeStatuses");
+  if (time?.["synced"] !== true) return "time is not in sync yet";
+  const runtime = (await list("Services")).find(({ id }) => id === "cri");
+  if (runtime?.["healthy"] !== true) return "bootstrap is not available yet";
+  return (await hasEtcdData(address, credentials)) ? "etcd data directory is not empty" : undefined;
+}
+
+/** What answers at the node's address. It only reads. */
+async function answerOf(request: TalosRequest): Promise<string> {
+  const version = (credentials?: ClientCredentials) =>
+    callTalos(request.address, credentials, "/machine.MachineService/Version", new Uint8Array());
+  const own = await version(request.credentials);
+  if ("messages" in own) {
+    const error =
+      request.step === "bootstrap"
+        ? await bootstrapError(request).catch(() => undefined)
+        : undefined;
+    return error ?? "Talos answers as a node of this cluster";
+  }
+  if (own.isClusterNode || waitCauseOf(own.detail)) return own.detail;
+  const anonymous = await version();
+  if ("messages" in anonymous) return "Talos answers in maintenance mode";
+  return anonymous.detail.includes("certificate required") ? "certificate required" : own.detail;
+}
+
+/** Reports each cause of a wait once, when two probes in a row have found it. Rejects when the signal is aborted. */
+export async function reportWait(request: TalosRequest, signal: AbortSignal): Promise<void> {
+  const { nodeName, address, vendor } = request;
+  if (!mayConnectTo(`https://${address}`)) return;
+  const reported = new Set<string>();
+  let previous = "";
+  for (;;) {
+    await sleep(pauseSeconds * 1_000, undefined, { signal, ref: false });
+    // Of an error of OpenSSL, only the reason.
+    const answer = (await answerOf(request)).replace(/.*SSL routines:[^:]*:([^:]*).*/s, "TLS: $1");
+    signal.throwIfAborted();
+    const cause = waitCauseOf(answer);
+    const key = cause?.text ?? (answer.startsWith("Talos") ? answer : "other");
+    if (key === previous && !reported.has(key)) {
+      reported.add(key);
+      const seen = cause ? `${cause.text} (${answer})` : answer;
+      const lead = cause?.isPartOfBoot
+        ? "This is normal while a node boots. If it lasts three minutes,"
+        : "Fix:";
+      // The provider uses a proxy, and our client does not.
+      const advice = cause
+        ? `${lead} ${cause.fix(address, vendor)}`
+        : "If the wait lasts, check the node's address and its console. With https_proxy, add the address to no_proxy";
+      console.error(
+        `${nodeName}: waiting for Talos at ${address}: ${seen}. ${advice}. See ${waitPage}`,
+      );
+    }
+    previous = key;
+  }
+}
