@@ -29,7 +29,10 @@ export function foreignFilesStep(entry: ReadyMade, parts: readonly string[]): ob
 set -- ${parts.join(" ")}
 for directory; do
   [ -d "$directory" ] || continue
-  found=$(find "$directory/" ${systemFiles.map((name) => `-name '${name}' -prune -o`).join(" ")} ! -type d -print | head -n 1)
+  found=$(find "$directory/" ${systemFiles.map((name) => `-name '${name}' -prune -o`).join(" ")} ! -type d -print -quit) || {
+    echo "$directory: expected a readable directory, got the error above. Fix: let user $(id -u) read it, or name an empty directory in 'shared'" >&2
+    exit 1
+  }
   [ -n "$found" ] || continue
   echo "$directory: expected no files before the first start, got $found; ${entry.title} would delete them. Fix: name an empty directory in 'shared'" >&2
   exit 1

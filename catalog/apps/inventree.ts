@@ -64,7 +64,10 @@ export const inventree: ReadyMade = {
   needsHostname: true,
   firstLogin: { user: "admin", secret: "INVENTREE_ADMIN_PASSWORD" },
   // `invoke update` collects the static files with `--clear`.
-  cleans: { directories: [`${data}/static`], startedMark: `${data}/config.yaml` },
+  cleans: {
+    directories: [`${data}/static`],
+    startedMark: `\${INVENTREE_CONFIG_FILE:-${data}/config.yaml}`,
+  },
   settings: ({ login, groups, relay, variables }) => ({
     image: "docker.io/inventree/inventree:1.5.7",
     site: "home",

@@ -2,7 +2,7 @@ import { variablesSecret } from "../../config/apps/external";
 import { loginObjectOf, servicesBySecrets } from "../../config/apps/services";
 import { claimedGib } from "../../config/cost/quantity";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import type { DeployedApp, DeployedVolume } from "../../config/planning/appChanges";
+import type { DeployedApp, DeployedMount, DeployedVolume } from "../../config/planning/appChanges";
 import { resourceType } from "../../config/resourceTypes";
 import { deployedResources } from "../../config/stackState";
 import { toStrings } from "../../config/values";
@@ -11,6 +11,24 @@ import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";
+
+function mountsOf(deployment: JsonObject): readonly DeployedMount[] {
+  const pod = objectAt(deployment, "spec", "template", "spec");
+  const claims = new Map(
+    objectsAt(pod, "volumes").map((one) => [
+      textAt(one, "name"),
+      textAt(one, "persistentVolumeClaim", "claimName"),
+    ]),
+  );
+  return objectsAt(pod, "containers")
+    .flatMap((container) => objectsAt(container, "volumeMounts"))
+    .map((mount) => ({
+      path: textAt(mount, "mountPath"),
+      claim: claims.get(textAt(mount, "name")) ?? "",
+      directory: textAt(mount, "subPath") || ".",
+      isReadOnly: mount["readOnly"] === true,
+    }));
+}
 
 const childrenOfApps = (resources: JsonObject, type: string) =>
   Object.entries(resources).flatMap(([urn, resource]) => {
@@ -94,10 +112,7 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
     const secrets = secretsIn(name).map(nameOf);
     const hasExternalPods = secrets.includes(variablesSecret);
     const hasProxy = configMapsIn(name).map(nameOf).includes(loginObjectOf(name));
-    const mountPaths = deploymentsIn(name)
-      .flatMap((one) => objectsAt(one, "spec", "template", "spec", "containers"))
-      .flatMap((container) => objectsAt(container, "volumeMounts"))
-      .map((mount) => textAt(mount, "mountPath"));
+    const mounts = deploymentsIn(name).flatMap(mountsOf);
     return {
       name,
       volumes,
@@ -105,7 +120,7 @@ export function appsInState(resources: JsonObject): readonly DeployedApp[] {
       services: servicesBySecrets(name, secrets, hasProxy),
       backedUp: backedUpClaims(cronJobsIn(name)),
       hostnames: toStrings(urls).map((url) => url.replace("https://", "")),
-      ...(mountPaths.length > 0 && { mountPaths }),
+      ...(mounts.length > 0 && { mounts }),
       ...(isHomeOnly && { isHomeOnly }),
       ...(hasExternalPods && { hasExternalPods }),
     };

@@ -104,7 +104,7 @@ async function checkApps(settings: Settings): Promise<void> {
     ...closedPorts(settings, inCode),
     // The replacement of a node changes no application.
     ...(replacedNode() === undefined
-      ? [...volumeProblems(deployed, entries), ...takeoverProblems(deployed, entries)]
+      ? [...volumeProblems(deployed, entries, settings), ...takeoverProblems(deployed, entries)]
       : []),
   ].map((problem) => withCodeNames(problem, settings.apps.length, inCode));
   const apps = entries.map(({ app }) => app);

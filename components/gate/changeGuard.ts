@@ -50,7 +50,7 @@ async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<Fix
   const fixedSettings = await checkedFixedSettings(settings);
   if (replacedNode() !== undefined) return fixedSettings;
   // `guardApps` prints the details, but holds back only the applications.
-  const paths = volumeProblems(await deployedApps(), completeAppsOf(settings)).map(
+  const paths = volumeProblems(await deployedApps(), completeAppsOf(settings), settings).map(
     ({ path }) => `hybrid:${path}`,
   );
   if (paths.length > 0) {

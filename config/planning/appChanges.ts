@@ -1,9 +1,11 @@
 import { isWithin } from "../../catalog/apps/foreignFiles";
 import { isExternal } from "../apps/external";
 import { type AppService, servicesOf } from "../apps/services";
+import { type Exports, sharedDirectoriesOf } from "../apps/shares";
 import type { AppEntry } from "../checks/appEntries";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
+import { sharedClaimName } from "../sharedVolume";
 import { volumeName } from "./appNames";
 import { publishedPortsOf, portText } from "./appPorts";
 import type { App } from "./apps";
@@ -24,7 +26,16 @@ export interface DeployedApp {
   readonly backedUp?: readonly string[];
   readonly hostnames?: readonly string[];
   /** What the containers of its Deployment mount. Absent without one. */
-  readonly mountPaths?: readonly string[];
+  readonly mounts?: readonly DeployedMount[];
+}
+
+export interface DeployedMount {
+  readonly path: string;
+  /** Empty for a volume without one. */
+  readonly claim: string;
+  /** In the volume; `.` for all of it. */
+  readonly directory: string;
+  readonly isReadOnly: boolean;
 }
 
 export interface DeployedVolume {
@@ -49,16 +60,23 @@ const uncopiedOf = (existing: readonly DeployedVolume[], app: App): readonly str
       !app.copiedToShare?.includes(mount),
   );
 
-/** A new shared directory of a deployed application that hides its data, or that its program cleans. */
+/** A new or changed shared directory of a deployed application that hides its data, or that its program cleans. */
 function newShareProblems(
   before: DeployedApp | undefined,
   { path, app }: AppEntry<App>,
+  exports: Exports,
 ): readonly Problem[] {
-  const mountPaths = before?.mountPaths;
-  if (mountPaths === undefined) return [];
-  return Object.keys(app.shared ?? {})
-    .filter((mount) => !mountPaths.includes(mount) && !app.copiedToShare?.includes(mount))
-    .flatMap((mount) => {
+  const mounts = before?.mounts;
+  if (mounts === undefined) return [];
+  return sharedDirectoriesOf(app, exports)
+    .filter(({ mountPath }) => !app.copiedToShare?.includes(mountPath))
+    .flatMap(({ mountPath: mount, storage, directory }) => {
+      const atPath = mounts.filter((one) => one.path === mount);
+      const claim = storage && sharedClaimName(storage);
+      if (
+        atPath.some((one) => one.claim === claim && one.directory === directory && !one.isReadOnly)
+      )
+        return [];
       const refuse = (message: string, step: string): Problem => ({
         path: `${path}.shared`,
         message,
@@ -72,7 +90,8 @@ function newShareProblems(
         );
       }
       return app.replacedVolumes?.includes(mount) &&
-        mountPaths.some((other) => isWithin(mount, other))
+        atPath.length === 0 &&
+        mounts.some((other) => isWithin(mount, other.path))
         ? refuse(
             `hides the files that '${app.name}' has in ${mount}`,
             "copy the files (docs/apps.md#move-a-volume-to-a-share)",
@@ -85,11 +104,11 @@ function newShareProblems(
 export const volumeProblems = (
   deployed: readonly DeployedApp[],
   entries: readonly AppEntry<App>[],
+  exports: Exports = {},
 ): readonly Problem[] =>
   entries.flatMap(({ path, app }): readonly Problem[] => {
     const before = deployed.find(({ name }) => name === app.name);
-    const ofShares = newShareProblems(before, { path, app });
-    if (ofShares.length > 0) return ofShares;
+    const ofShares = newShareProblems(before, { path, app }, exports);
     const existing = before?.volumes ?? [];
     const kept = Object.entries(app.volumes).flatMap(([mount, wantedGiB]) =>
       existing
@@ -98,7 +117,9 @@ export const volumeProblems = (
     );
     const uncopied = uncopiedOf(existing, app);
     if (uncopied.length > 0) {
+      // One key confirms both, so the owner must see both.
       return [
+        ...ofShares,
         {
           path: `${path}.shared`,
           message: `replaces the deployed volume ${uncopied.join(", ")} of '${app.name}', whose files would not follow`,
@@ -108,6 +129,7 @@ export const volumeProblems = (
         },
       ];
     }
+    if (ofShares.length > 0) return ofShares;
     const site = kept.find((volume) => volume.site !== app.site)?.site;
     if (site !== undefined) {
       return [

@@ -5,7 +5,9 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  readlinkSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -32,9 +34,9 @@ const belowRoot = (script: string): string =>
     `${root}$&`,
   );
 const firstStep = (own: Partial<AppSettings>) => withReadyMade(own, {}).setup?.[0];
-const start = (own: Partial<AppSettings>) =>
+const start = (own: Partial<AppSettings>, env: NodeJS.ProcessEnv = {}) =>
   spawnSync("/bin/sh", ["-ec", belowRoot(firstStep(own)?.script ?? "exit 9")], {
-    env: { PATH: process.env["PATH"], TMPDIR: root },
+    env: { PATH: `${root}/bin:${process.env["PATH"] ?? ""}`, TMPDIR: root, ...env },
     encoding: "utf8",
   });
 
@@ -59,6 +61,27 @@ it.each([
     expect(start(app).status).toBe(0);
   },
 );
+
+/** Permissions would not stop a test that runs as root. */
+function breakProgram(name: string): void {
+  mkdirSync(`${root}/bin`, { recursive: true });
+  writeFileSync(`${root}/bin/${name}`, "#!/bin/sh\nexit 1", { mode: 0o755 });
+}
+
+it("stops a first start that cannot search the share", () => {
+  write("/cache/film.mkv");
+  breakProgram("find");
+  const { status, stderr } = start({ use: "jellyfin", shared: { "/cache": "files" } });
+  expect([status, stderr]).toEqual([1, expect.stringContaining("expected a readable directory")]);
+});
+
+it("restarts an InvenTree whose configuration is at another path", () => {
+  for (const file of ["static/a", "own.yaml"]) write(`/home/inventree/data/${file}`);
+  const app = { use: "inventree", shared: { "/home/inventree/data": "files" } } as const;
+  expect(start(app, { INVENTREE_CONFIG_FILE: `${root}/home/inventree/data/own.yaml` }).status).toBe(
+    0,
+  );
+});
 
 it("adds no step for a share that no program cleans", () => {
   expect(firstStep({ use: "jellyfin", shared: { "/media": "media" } })).toEqual(
@@ -88,17 +111,52 @@ exec "$@"`;
     return start({ use: "nextcloud" });
   }
   const setAside = (file: string): readonly string[] =>
-    globSync(`${root}${html}/data/replaced-*`).map((one) => readFileSync(`${one}/${file}`, "utf8"));
+    globSync(`${root}${html}/config/replaced-*`).map((one) =>
+      readFileSync(`${one}/${file}`, "utf8"),
+    );
 
-  it.each(["tax 2025.pdf", "photos/a.jpg", "index.html", "apps/a.apk", "apps"])(
-    "stops a first start at %s",
-    (file) => {
-      write(`${html}/${file}`);
-      const { status, stderr } = startVersion("1");
-      expect([status, stderr]).toEqual([1, expect.stringContaining(`got ${file}. Fix:`)]);
-      expect(read(`${html}/${file}`)).toBe("mine");
-    },
-  );
+  it.each([
+    "tax 2025.pdf",
+    "photos/a.jpg",
+    "index.html",
+    "apps/a.apk",
+    "apps",
+    "data/index.html",
+    "data/.htaccess",
+  ])("stops a first start at %s", (file) => {
+    write(`${html}/${file}`);
+    const { status, stderr } = startVersion("1");
+    expect([status, stderr]).toEqual([1, expect.stringContaining(`got ${file}. Fix:`)]);
+    expect(read(`${html}/${file}`)).toBe("mine");
+  });
+
+  it("stops a first start at a link with the name of a directory of the program", () => {
+    mkdirSync(root + html, { recursive: true });
+    symlinkSync("elsewhere", `${root}${html}/apps`);
+    expect(startVersion("1").stderr).toContain("got apps. Fix:");
+  });
+
+  it("saves a link that an update replaces", () => {
+    startVersion("1");
+    symlinkSync("elsewhere", `${root}${html}/apps/v2`);
+    expect(startVersion("2").status).toBe(0);
+    const saved = globSync(`${root}${html}/config/replaced-*`);
+    expect(saved.map((one) => readlinkSync(`${one}/apps/v2`))).toEqual(["elsewhere"]);
+  });
+
+  it("starts with a warning if it cannot write the list", () => {
+    breakProgram("cp");
+    const { status, stderr } = startVersion("1");
+    expect([status, stderr]).toEqual([0, expect.stringMatching(/^warning: .*program-files/)]);
+  });
+
+  it("ignores the list of another version after a restore", () => {
+    startVersion("2");
+    for (const file of ["version.php", "apps/v1/a.php"]) write(`${html}/${file}`, "1");
+    expect(startVersion("2").status).toBe(0);
+    expect(existsSync(`${root}${html}/apps/v1`)).toBe(false);
+    expect(setAside("apps/v1/a.php")).toEqual(["1"]);
+  });
 
   it("continues an interrupted first start", () => {
     for (const file of [".first-start", "index.html"]) write(`${html}/${file}`, "");
@@ -119,7 +177,8 @@ exec "$@"`;
 
   it("deletes nothing at the update of an installation without a list", () => {
     const foreign = ["tax.pdf", "photos/a.jpg", "apps/mounted/a.php"];
-    for (const file of [...foreign, "version.php", "apps/v1/a.php"]) write(`${html}/${file}`);
+    for (const file of [...foreign, "config/config.php", "version.php", "apps/v1/a.php"])
+      write(`${html}/${file}`);
     expect(startVersion("2").status).toBe(0);
     for (const file of foreign) expect(read(`${html}/${file}`)).toBe("mine");
     expect(existsSync(`${root}${html}/apps/v1`)).toBe(false);

@@ -155,6 +155,18 @@ it.each([
   );
 });
 
+const stateWith = async (app: object) => {
+  const { requests } = await recordStack(stack([app]), features);
+  return appsInState(
+    Object.fromEntries(
+      requests.map(({ type, name, properties }) => [
+        `hybrid:app:App$${type}::${name}`,
+        { outputs: properties },
+      ]),
+    ),
+  );
+};
+
 const sharing = (use: string, path: string) => ({
   use,
   hostname: "app.example.org",
@@ -189,24 +201,37 @@ it.each([
   ["nextcloud", "/var/www/html/data", "hides the files"],
   ["jellyfin", "/cache/films", "would delete the files"],
 ])("adds to a deployed %s a share at %s only after the confirmation", async (use, path, text) => {
-  const deployed = async (app: object) => {
-    const { requests } = await recordStack(stack([app]), features);
-    return appsInState(
-      Object.fromEntries(
-        requests.map(({ type, name, properties }) => [
-          `hybrid:app:App$${type}::${name}`,
-          { outputs: properties },
-        ]),
-      ),
-    );
-  };
   const app = sharing(use, path);
   const entries = (more = {}) => completeAppsOf(settingsOf(stack([{ ...app, ...more }])));
-  const without = await deployed({ ...app, shared: {} });
+  const without = await stateWith({ ...app, shared: {} });
   expect(volumeProblems(without, entries())[0]?.message).toContain(text);
   expect(volumeProblems(without, entries({ copiedToShare: [path] }))).toEqual([]);
-  expect(volumeProblems(await deployed(app), entries())).toEqual([]);
+  expect(volumeProblems(await stateWith(app), entries(), settingsOf(stack([app])))).toEqual([]);
   expect(volumeProblems([], entries())).toEqual([]);
+});
+
+it.each([
+  ["cache", "films"],
+  ["films:a", "a"],
+])("refuses to change a cleaned share from %s to %s", async (before, after) => {
+  const app = (directory: string) => ({ use: "jellyfin", shared: { "/cache/a": directory } });
+  const settings = settingsOf(stack([app(after)]));
+  const [problem] = volumeProblems(
+    await stateWith(app(before)),
+    completeAppsOf(settings),
+    settings,
+  );
+  expect(problem?.message).toContain("would delete the files");
+});
+
+it("also asks for a copy if a cleaned share replaces a deployed volume", async () => {
+  const app = sharing("jellyfin", "/cache");
+  const before = await stateWith({ ...app, shared: {} });
+  const problems = volumeProblems(before, completeAppsOf(settingsOf(stack([app]))));
+  expect(problems.map(({ message }) => message)).toEqual([
+    expect.stringContaining("would delete the files"),
+    expect.stringContaining("whose files would not follow"),
+  ]);
 });
 
 it("does not guard a read-only export in a directory that the program cleans", () => {
