@@ -1,17 +1,11 @@
+import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import {
-  type Json,
-  type JsonObject,
-  isList,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../config/json";
+import { type Json, type JsonObject, isList, objectAt, textAt, valueAt } from "../../config/json";
 import { replacedNode } from "../../config/replaceRun";
 import { resourceType } from "../../config/resourceTypes";
 import type { HomeNodeSettings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
+import { refreshCommand } from "./movedVms";
 
 /*
  * The provider reads all hardware of a VM into the state, at a refresh and after each update. It then removes each
@@ -54,11 +48,41 @@ async function deployedDevices(vm: Vm, key: string): Promise<readonly Json[]> {
   return isList(devices) ? devices : [];
 }
 
-/** The cards after the first. The position of a card is its slot, so an empty slot is a disabled card. */
+/** Proxmox has further models, which the provider reads but rejects as inputs. */
+const cardModels = ["e1000", "e1000e", "rtl8139", "virtio", "vmxnet3"];
+
+const isEmptySlot = (card: Json): boolean =>
+  textAt(card, "model") === "" || valueAt(card, "enabled") === false;
+
+/** Why no input equals what the provider has read for a slot, with the fix; undefined if one does. */
+function slotProblem({ vmId }: Vm, card: Json, slot: string): string | undefined {
+  if (isEmptySlot(card)) {
+    return (
+      `each deployment updates the VM, because it has a gap between its network cards, got no ${slot}. ` +
+      `Fix: on its host, add a disconnected card with 'qm set ${vmId} --${slot} virtio,link_down=1'`
+    );
+  }
+  if (cardModels.includes(textAt(card, "model"))) return undefined;
+  return (
+    `the provider rejects the model of the network card ${slot}, got ${textAt(card, "model")}. ` +
+    `Fix: in Proxmox, choose one of ${cardModels.join(", ")}`
+  );
+}
+
+/**
+ * The cards after the first. The position of a card is its slot, so an empty slot is a disabled card. The list is
+ * always needed: without it, the provider removes all cards.
+ */
 export const addedNetworkCards = async (vm: Vm): Promise<readonly JsonObject[]> =>
-  (await deployedDevices(vm, "networkDevices"))
-    .slice(1)
-    .map((card) => (textAt(card, "model") === "" ? { enabled: false } : asInput(card)));
+  (await deployedDevices(vm, "networkDevices")).slice(1).map((card, index) => {
+    const problem = slotProblem(vm, card, `net${index + 1}`);
+    if (problem !== undefined)
+      void pulumi.log.warn(
+        `${vm.name}: ${problem}, then run: ${refreshCommand(vm.name, pulumi.getStack())}`,
+      );
+    // An absent bridge would mean vmbr0.
+    return isEmptySlot(card) ? { enabled: false } : { bridge: "", ...asInput(card) };
+  });
 
 type PciDevice = JsonObject & { readonly device: string };
 
@@ -83,12 +107,19 @@ export async function withAddedPciDevices(vm: Vm, gpu: JsonObject): Promise<PciD
  */
 export const rejectRemovedHardware = (name: string, gpuMapping?: string): pulumi.ResourceHook =>
   new pulumi.ResourceHook(`${name}-added-hardware`, ({ oldOutputs, newInputs }) => {
+    const addedSlots = (vm: unknown, kind: string): readonly unknown[] => {
+      const devices = valueAt(vm as Json, kind);
+      return (isList(devices) ? devices : []).flatMap((one, index): unknown[] => {
+        if (kind === "networkDevices") return index === 0 || isEmptySlot(one) ? [] : [index];
+        return textAt(one, "mapping") === gpuMapping ? [] : [textAt(one, "device")];
+      });
+    };
     const kinds = ["networkDevices", ...(gpuMapping === undefined ? [] : ["hostpcis"])];
-    const count = (vm: unknown, kind: string): number =>
-      objectsAt(vm as Json, kind).filter((one) => textAt(one, "mapping") !== gpuMapping).length;
-    if (kinds.every((kind) => count(newInputs, kind) >= count(oldOutputs, kind))) return;
+    const isKept = (kind: string): boolean =>
+      isDeepStrictEqual(addedSlots(newInputs, kind), addedSlots(oldOutputs, kind));
+    if (kinds.every(isKept)) return;
     throw new Error(
-      `${name}: not changed, because the provider would remove a network card or PCI device that was added in Proxmox. ` +
-        "Fix: run this command again, which keeps the device",
+      `${name}: not changed, because the provider would remove a network card or PCI device that was added in Proxmox, or restore a removed one. ` +
+        "Fix: run this command again, which keeps the devices",
     );
   });

@@ -142,10 +142,15 @@ export class Lifecycle {
 
   /** The changes of an update to these inputs. */
   public changes({ type }: Target, olds: Recorded, news: Properties): Change[] {
-    const { behavior, replaceOnChange = [] } = this.modelOf(type);
+    const { behavior, replaceOnChange = [], rereadLists = [] } = this.modelOf(type);
+    const lists = nonNullProperties(olds.outputs, rereadLists);
     return behavior === undefined
       ? changesBetween(olds.inputs, news, replaceOnChange)
-      : officialChanges(behavior, { ...olds, inputs: priorInputs(olds, behavior) }, news);
+      : officialChanges(
+          behavior,
+          { ...olds, inputs: { ...priorInputs(olds, behavior), ...lists } },
+          news,
+        );
   }
 
   public checkFailures({ type }: Target, inputs: Properties): readonly CheckFailure[] {
@@ -279,7 +284,7 @@ export class Lifecycle {
     const lists = Object.entries(found).filter(([key, list]) => {
       const own = outputs[key];
       if (!Array.isArray(list) || !Array.isArray(own)) return false;
-      return list.length > own.length || model.behavior?.properties[key]?.isComputed === true;
+      return list.length > own.length || model.rereadLists?.includes(key) === true;
     });
     return { ...outputs, ...Object.fromEntries(lists) };
   }

@@ -73,6 +73,8 @@ export interface ResourceModel {
   readonly autonamed?: readonly string[];
   /** Outputs that are secret in addition to secret inputs. */
   readonly secretOutputs?: readonly string[];
+  /** Lists that are stored and compared as the vendor has them, with all keys, also right after an update. */
+  readonly rereadLists?: readonly string[];
   /** Outputs that an import adopts as inputs, for types without `behavior`. */
   readonly importedInputs?: readonly string[];
   /** Returns the id in the state for the id of an import; default: the same. */

@@ -96,7 +96,7 @@ export class Requests<Api> {
 /** The requests of a provider for one resource type. */
 export interface VendorResource<Api> extends Pick<
   ResourceModel,
-  "checkInputs" | "importedId" | "secretOutputs"
+  "checkInputs" | "importedId" | "rereadLists" | "secretOutputs"
 > {
   /** @returns the id, and outputs that the vendor returns only once */
   readonly create: (

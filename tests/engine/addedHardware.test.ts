@@ -1,6 +1,6 @@
 import { readPlan } from "../../cli/deploy/guard/readPlan";
 import { violations } from "../../cli/deploy/guard/violations";
-import { type JsonObject, objectsAt } from "../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../config/json";
 import { replaceVariable } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
@@ -94,6 +94,51 @@ it("gives a GPU that was removed by hand a free slot", async () => {
     sound,
     { device: "hostpci1", mapping: "graphics-gpu" },
   ]);
+});
+
+describe("with cards that no input describes", () => {
+  const [gap, card] = [{ enabled: false }, added.networkDevices];
+  const cardsOf = (vmId: number): readonly JsonObject[] =>
+    objectsAt(storedOf(vmId), "networkDevices");
+  function setCards(vmId: number, vlanId: number | null, further: readonly JsonObject[]): void {
+    const networkDevices = [...cardsOf(vmId).slice(0, 1), ...further];
+    const others = further
+      .filter((one) => one !== gap)
+      .map((one) => ({ bridge: textAt(one, "bridge"), vlanId: null }));
+    updateVm(cluster, vmId, {
+      stored: { ...storedOf(vmId), networkDevices },
+      nics: [{ bridge: "vmbr0", vlanId }, ...others],
+    });
+  }
+
+  it("stops before it deletes a card in a slot that was empty before the refresh", async () => {
+    setCards(100, 30, [gap, card]);
+    await pulumi(6, "refresh --yes --skip-preview");
+    setCards(100, 30, [card, card]);
+    await expect(pulumi(6, `${up} --refresh`)).rejects.toThrow("would remove a network card");
+  });
+
+  const withoutBridge = { ...card, bridge: "" };
+
+  it("keeps all cards in an update, and asks to close a gap", async () => {
+    setCards(100, 30, [gap, withoutBridge]);
+    await pulumi(6, "refresh --yes --skip-preview");
+    expect(await pulumi(6, up)).toContain("qm set 100 --net1 virtio,link_down=1");
+    expect(cardsOf(100)).toMatchObject([{ bridge: "vmbr0" }, gap, withoutBridge]);
+    expect(await pulumi(6, "preview")).toContain("1 to update");
+  });
+
+  it("has no change once the gap is closed", async () => {
+    setCards(100, null, [{ ...withoutBridge, disconnected: true }, withoutBridge]);
+    await pulumi(6, "refresh --yes --skip-preview");
+    expect(await pulumi(6, "preview --expect-no-changes")).not.toContain("qm set");
+  });
+
+  it("names a card whose model the provider rejects", async () => {
+    setCards(100, null, [{ ...card, model: "ne2k_pci" }]);
+    await pulumi(6, "refresh --yes --skip-preview");
+    await expect(pulumi(6, "preview")).rejects.toThrow("card net1, got ne2k_pci. Fix:");
+  });
 });
 
 it("creates the VM that replaces a node without them", async () => {

@@ -54,10 +54,11 @@ export const vmBehavior: ResourceBehavior = {
         initialization.ipConfigs[].ipv6=null initialization.userAccount=null memory
         operatingSystem smbios startup tpmState=null watchdog
       `,
-      "object[] computed": "networkDevices numas=[]",
+      "object[] computed": "numas=[]",
+      // The schema has `networkDevices` as computed, but the bridge turns an absent list into an empty one.
       "object[]": `
         disks hostpcis=[] initialization.ipConfigs=[] rngs=[] serialDevices usbs=[]
-        virtiofs=[]
+        virtiofs=[] networkDevices
       `,
       "string autonamed computed": "name",
       "string computed replaces": `

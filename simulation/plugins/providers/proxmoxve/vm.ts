@@ -48,8 +48,7 @@ const deviceKinds = splitWords(`
 function updated(stored: Properties, olds: Properties, news: Properties): Properties {
   const kept = deviceKinds.flatMap((kind) => {
     const devices = stored[kind];
-    const isComputed = kind === "networkDevices" && news[kind] === undefined;
-    const isSame = isComputed || isDeepStrictEqual(olds[kind] ?? [], news[kind] ?? []);
+    const isSame = isDeepStrictEqual(olds[kind] ?? [], news[kind] ?? []);
     return isSame && devices !== undefined ? [[kind, devices] as const] : [];
   });
   return { ...news, ...Object.fromEntries(kept) };
@@ -115,6 +114,7 @@ export const hostlessId = (imported: string): string => imported.replace(/^[^/:]
 /** Uses the same requests as the official provider. */
 export const vm: VendorResource<ProxmoxCluster> = {
   importedId: hostlessId,
+  rereadLists: ["networkDevices"],
   checkInputs: ({ networkDevices }) =>
     blocks(networkDevices)
       .map(({ model }) => text(model) ?? "virtio")
