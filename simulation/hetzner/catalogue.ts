@@ -18,7 +18,13 @@ export function serverTypeAt(name: string, location: string): ServerType {
 }
 
 /** Images of Hetzner, with the ids 1, 2, … */
-const systemImages = ["ubuntu-22.04", "ubuntu-24.04", "debian-11", "debian-12", "debian-13"];
+export const systemImages: readonly string[] = [
+  "ubuntu-22.04",
+  "ubuntu-24.04",
+  "debian-11",
+  "debian-12",
+  "debian-13",
+];
 
 /** Id of an image, from its id or name. @throws VendorError if it does not exist */
 export function imageIdOf(cloud: HetznerCloud, image: string): number {

@@ -1,19 +1,16 @@
 import { prefixLengthOf } from "../../config/cidr";
 import { ProxmoxCluster } from "../proxmox/cluster";
-import {
-  canAccess,
-  getHost,
-  hosts,
-  isHostDown,
-  proxmoxError,
-  type ProxmoxHost,
-} from "../proxmox/home";
-import { checkPrivileges, hasPrivilege, privilegesAt } from "../proxmox/permissions";
-import { disksOf } from "../proxmox/volumes";
+import { getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
+import { checkPrivileges, hasPrivilege } from "../proxmox/permissions";
 import { setting } from "../settings";
 import type { Store } from "../store";
 import { VendorError } from "../vendorError";
-import type { Reply, Request } from "./request";
+import { accessRoutes } from "./proxmox/access";
+import { type Call, taskRoutes } from "./proxmox/call";
+import { clusterObjectRoutes } from "./proxmox/clusterObjects";
+import { storageRoutes } from "./proxmox/storage";
+import { vmRoutes } from "./proxmox/vms";
+import { notSimulated, type Reply, type Request, route, type Routes } from "./request";
 
 /** The network configuration of the first bridge of each host. */
 export interface HostNetwork {
@@ -55,105 +52,60 @@ function interfacesOf(cluster: ProxmoxCluster, host: ProxmoxHost, lan: HostNetwo
   return [{ iface: "eno1", type: "eth" }, ...(isVisible ? bridges.toReversed() : [])];
 }
 
-function ofHost(cluster: ProxmoxCluster, host: ProxmoxHost, path: string): unknown {
-  const lan = setting(cluster.store, hostNetworkSetting, labNetwork);
-  if (path === "network") return interfacesOf(cluster, host, lan);
-  if (path === "dns") {
-    checkPrivileges(cluster, `/nodes/${host.name}`, "Sys.Audit");
-    return Object.fromEntries(lan.nameservers.map((one, index) => [`dns${index + 1}`, one]));
-  }
-  if (path === "storage") {
-    return host.datastores.map(({ id, type, contents, isShared, sizeGiB }) => ({
-      storage: id,
-      type,
-      content: contents.join(","),
-      active: 1,
-      shared: isShared ? 1 : 0,
-      avail: sizeGiB * 2 ** 30,
-    }));
-  }
-  const [, datastore] = /^storage\/([^/]+)\/content$/.exec(path) ?? [];
-  if (datastore !== undefined) {
-    return cluster
-      .all("volume")
-      .filter((one) => one.datastoreId === datastore && canAccess(cluster.store, host.name, one))
-      .map(({ id, sizeGiB }) => ({ volid: id, size: sizeGiB * 2 ** 30 }));
-  }
-  const [, vmId] = /^qemu\/(\d+)\/config$/.exec(path) ?? [];
-  if (vmId === undefined) return undefined;
-  const { addresses } = cluster.get("vm", vmId).config;
-  return Object.fromEntries([
-    ...addresses.map((one, index) => [`ipconfig${index}`, `ip=${one}/24`] as const),
-    ...disksOf(cluster, Number(vmId)).map(
-      ({ id, sizeGiB }, index) => [`scsi${index}`, `${id},size=${sizeGiB}G`] as const,
-    ),
-  ]);
-}
+const lanOf = ({ store }: ProxmoxCluster): HostNetwork =>
+  setting(store, hostNetworkSetting, labNetwork);
 
-function resources(cluster: ProxmoxCluster): readonly object[] {
-  const { store } = cluster;
-  return [
-    ...cluster.all("vm").map(({ vmId, node, status, config }) => ({
-      type: "qemu",
-      vmid: vmId,
-      node,
-      // Only its host knows them.
-      ...(isHostDown(store, node) ? { status: "unknown" } : { status, name: config.name }),
-      maxmem: config.memoryMiB * mib,
-    })),
-    ...hosts(store).map(({ name, memoryMiB, cores = defaultCores }) => ({
+const listedVms = (cluster: ProxmoxCluster): readonly object[] =>
+  cluster.all("vm").map(({ vmId, node, status, config }) => ({
+    type: "qemu",
+    vmid: vmId,
+    node,
+    // Only its host knows them.
+    ...(isHostDown(cluster.store, node) ? { status: "unknown" } : { status, name: config.name }),
+    maxmem: config.memoryMiB * mib,
+  }));
+
+const listedHosts = ({ store }: ProxmoxCluster): readonly object[] =>
+  hosts(store).map(({ name, memoryMiB, cores = defaultCores }) => ({
+    type: "node",
+    node: name,
+    ...(isHostDown(store, name)
+      ? { status: "offline" }
+      : { status: "online", maxmem: memoryMiB * mib, maxcpu: cores }),
+  }));
+
+/** A handler returns the value of `data`. */
+const routes: Routes<Call> = {
+  ...accessRoutes,
+  ...clusterObjectRoutes,
+  ...storageRoutes,
+  ...taskRoutes,
+  ...vmRoutes,
+  "GET version": () => ({ release: "9.0", version: "9.0.10" }),
+  "GET pools": () => [],
+  "GET cluster/config/qdevice": () => ({}),
+  "GET cluster/resources": ({ cluster, sent }) => [
+    ...listedVms(cluster),
+    ...(sent["type"] === "vm" ? [] : listedHosts(cluster)),
+  ],
+  "GET cluster/status": ({ cluster }) => {
+    checkPrivileges(cluster, "/", "Sys.Audit");
+    return hosts(cluster.store).map(({ name }) => ({
       type: "node",
-      node: name,
-      ...(isHostDown(store, name)
-        ? { status: "offline" }
-        : { status: "online", maxmem: memoryMiB * mib, maxcpu: cores }),
-    })),
-  ];
-}
-
-/** The value of `data`; undefined for a path that is not simulated. */
-function dataAt(cluster: ProxmoxCluster, path: string): unknown {
-  const { store } = cluster;
-  switch (path) {
-    case "access/permissions": {
-      const held = privilegesAt(cluster, "/").map((privilege) => [privilege, 1] as const);
-      return { "/": Object.fromEntries(held) };
-    }
-    case "cluster/status":
-      checkPrivileges(cluster, "/", "Sys.Audit");
-      return hosts(store).map(({ name }) => ({
-        type: "node",
-        name,
-        online: isHostDown(store, name) ? 0 : 1,
-      }));
-    case "cluster/resources":
-      return resources(cluster);
-    case "cluster/config/qdevice":
-      return {};
-    default: {
-      const [, host, rest = ""] = /^nodes\/([^/]+)\/(.+)$/.exec(path) ?? [];
-      return host === undefined ? undefined : ofHost(cluster, getHost(store, host), rest);
-    }
-  }
-}
-
-/** Deletes a disk, and returns null, as with the parameter `delay`; undefined for another path. */
-function deleteAt(cluster: ProxmoxCluster, path: string): null | undefined {
-  const [, host = "", datastore, volume] =
-    /^nodes\/([^/]+)\/storage\/([^/]+)\/content\/([^/]+)$/.exec(path) ?? [];
-  if (volume === undefined) return undefined;
-  getHost(cluster.store, host);
-  checkPrivileges(cluster, `/storage/${datastore}`, "Datastore.Allocate");
-  cluster.request("delete_volume", () => {
-    const { id, attachedTo } = cluster.get("volume", decodeURIComponent(volume));
-    if (attachedTo !== null)
-      throw proxmoxError(500, `zfs error: cannot destroy '${id}': dataset is busy`);
-    cluster.objects("volume").remove(id);
-  });
-  return null;
-}
-
-const handlers: Readonly<Record<string, typeof dataAt>> = { GET: dataAt, DELETE: deleteAt };
+      name,
+      online: isHostDown(cluster.store, name) ? 0 : 1,
+    }));
+  },
+  "GET nodes": ({ cluster }) => listedHosts(cluster),
+  "GET nodes/*/network": ({ cluster }, host) =>
+    interfacesOf(cluster, getHost(cluster.store, host), lanOf(cluster)),
+  "GET nodes/*/dns": ({ cluster }, host) => {
+    checkPrivileges(cluster, `/nodes/${host}`, "Sys.Audit");
+    return Object.fromEntries(
+      lanOf(cluster).nameservers.map((one, index) => [`dns${index + 1}`, one]),
+    );
+  },
+};
 
 const failure = (status: number, phrase: string): Reply => ({
   status,
@@ -161,22 +113,30 @@ const failure = (status: number, phrase: string): Reply => ({
   body: { data: null },
 });
 
-/** Answers the requests of the commands. @param tokens `user@realm!token=uuid` */
+/** Answers the requests of the commands and of the provider. @param tokens `user@realm!token=uuid` */
 export function proxmoxReply(
   store: Store,
   tokens: readonly string[],
-  { method, url, authorization }: Request,
+  { method, url, authorization, body }: Request,
 ): Reply {
   const token = authorization.replace(/^PVEAPIToken=/, "");
   if (!tokens.includes(token)) return failure(401, "Authentication failed!");
   const cluster = new ProxmoxCluster(store, { account: token.split("=")[0] ?? "" });
   const path = url.pathname.replace("/api2/json/", "");
+  const handler = route(routes, method, path);
+  if (handler === undefined)
+    return failure(notSimulated, `Method '${method} /${path}' not implemented`);
+  const parameters = new URLSearchParams([...url.searchParams, ...new URLSearchParams(body)]);
+  const sent = Object.fromEntries(
+    [...parameters.keys()].map((key) => [key, parameters.getAll(key).join(",")]),
+  );
   try {
-    const data = handlers[method]?.(cluster, path);
-    if (data !== undefined) return { status: 200, body: { data } };
-    return failure(501, `Method '${method} /${path}' not implemented`);
+    // Proxmox forwards the request to this host.
+    const [, host] = /^nodes\/([^/]+)/.exec(path) ?? [];
+    if (host !== undefined) getHost(store, host);
+    return { status: 200, body: { data: handler({ cluster, sent }) ?? null } };
   } catch (error) {
     if (!(error instanceof VendorError)) throw error;
-    return failure(Number(error.code), error.message);
+    return failure(Number(error.code) || 500, error.message);
   }
 }

@@ -19,6 +19,8 @@ export interface VendorAccounts {
   readonly publicAddress?: string;
   /** Called with each request, before it is answered. */
   readonly beforeReply?: (request: Request) => void;
+  /** Called with each request after its execution. If it returns true, the client gets no reply. */
+  readonly withholds?: (request: Request, reply: Reply) => boolean;
 }
 
 export interface ServedVendors {
@@ -46,7 +48,7 @@ async function listen(server: Server): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands use them. */
+/** Serves the HTTP APIs of the simulated vendors on this machine, as far as the commands and providers use them. */
 export async function serveVendors(store: Store, accounts: VendorAccounts): Promise<ServedVendors> {
   const requests: Request[] = [];
   const listener =
@@ -63,7 +65,10 @@ export async function serveVendors(store: Store, accounts: VendorAccounts): Prom
         };
         requests.push(request);
         accounts.beforeReply?.(request);
-        const { status, phrase, body } = replyTo(request);
+        const reply = replyTo(request);
+        if (accounts.withholds?.(request, reply) === true) return;
+        const { status, phrase, body } = reply;
+        if (typeof body !== "string") response.setHeader("content-type", "application/json");
         response
           .writeHead(status, phrase)
           .end(typeof body === "string" ? body : JSON.stringify(body));

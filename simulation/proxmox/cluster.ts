@@ -62,6 +62,15 @@ const faults: Readonly<Record<FaultKind, readonly [reason: string, code: string]
   storageFull: ["zfs error: cannot create dataset: out of space", taskFailedCode],
 };
 
+/** The errors for a missing object, where they do not end with "does not exist". */
+const absences: Readonly<Partial<Record<Kind, (id: string) => string>>> = {
+  mapping: (id) => `mapping '${id}' not found`,
+  haResource: (id) => `no such resource '${id}'`,
+  haRule: (id) => `no such ha rule '${id}'`,
+  user: (id) => `no such user ('${id}')`,
+  token: (id) => id.replace(/(.*)!(.*)/, "no such token '$2' for user '$1'"),
+};
+
 /** The simulated Proxmox cluster at home. */
 export class ProxmoxCluster {
   readonly #faults: Faults;
@@ -86,8 +95,8 @@ export class ProxmoxCluster {
   /** @throws VendorError if it does not exist */
   public get<K extends Kind>(kind: K, id: string): Kinds[K] {
     const object = this.objects(kind).get(id);
-    if (object === undefined) throw proxmoxError(500, `${kind} '${id}' does not exist`);
-    return object;
+    if (object !== undefined) return object;
+    throw proxmoxError(500, absences[kind]?.(id) ?? `${kind} '${id}' does not exist`);
   }
 
   /** Adds an object. @throws VendorError if the id exists */

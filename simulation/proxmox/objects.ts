@@ -13,6 +13,8 @@ export interface VmConfig {
   readonly isProtected: boolean;
   /** Further settings, by their name in the provider. They do not affect the simulation. */
   readonly stored: Readonly<Record<string, Json>>;
+  /** All settings by their name in Proxmox, for a VM that was created through the HTTP API. */
+  readonly options?: Readonly<Record<string, string>>;
 }
 
 export interface Vm {

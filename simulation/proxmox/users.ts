@@ -24,11 +24,10 @@ export const updateUser = (cluster: ProxmoxCluster, user: User): void => {
   });
 };
 
-/** Deletes a user with its tokens and ACL entries. */
+/** Deletes a user with its tokens and ACL entries. Succeeds if it does not exist. */
 export function deleteUser(cluster: ProxmoxCluster, id: string): void {
   cluster.request("delete_user", () => {
     checkUserPrivileges(cluster);
-    cluster.get("user", id);
     for (const token of cluster.all("token")) {
       if (token.id.startsWith(`${id}!`)) cluster.objects("token").remove(token.id);
     }

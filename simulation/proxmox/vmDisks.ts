@@ -41,6 +41,23 @@ export const attachVolume = (cluster: ProxmoxCluster, volumeId: string, vmId: nu
     return attached;
   });
 
+export function resizeDisk(
+  cluster: ProxmoxCluster,
+  vmId: number,
+  slot: string,
+  sizeGiB: number,
+): void {
+  const check = (): void => {
+    checkPrivileges(cluster, `/vms/${vmId}`, "VM.Config.Disk");
+  };
+  cluster.task("resize_disk", ["resize", `${vmId}`, getVm(cluster, vmId).node], check, () => {
+    const disk = disksOf(cluster, vmId).find(({ attachedTo }) => attachedTo?.slot === slot);
+    if (disk === undefined) throw proxmoxError(500, `disk '${slot}' does not exist`);
+    if (sizeGiB < disk.sizeGiB) throw proxmoxError(500, "shrinking disks is not supported");
+    cluster.objects("volume").put(disk.id, { ...disk, sizeGiB });
+  });
+}
+
 export function deleteVolume(cluster: ProxmoxCluster, volumeId: string): void {
   cluster.request("delete_volume", () => {
     const { attachedTo, datastoreId } = cluster.get("volume", volumeId);

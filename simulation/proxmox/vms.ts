@@ -15,6 +15,8 @@ export interface DiskRequest {
   readonly sizeGiB: number;
   /** Id of an image file. */
   readonly importFrom?: string;
+  /** Default: the next `disk-N`. */
+  readonly name?: string;
 }
 
 export interface VmRequest {
@@ -83,6 +85,11 @@ function nextVmId(cluster: ProxmoxCluster): number {
   return vmId;
 }
 
+export function nextMacAddress({ store }: ProxmoxCluster): string {
+  const number = store.next("proxmox mac").toString(16).toUpperCase().padStart(6, "0");
+  return `BC:24:11:${(number.match(/../g) ?? []).join(":")}`;
+}
+
 /** @throws VendorError if it does not exist */
 export const getVm = (cluster: ProxmoxCluster, vmId: number): Vm => cluster.get("vm", `${vmId}`);
 
@@ -106,16 +113,15 @@ export function createVm(cluster: ProxmoxCluster, request: VmRequest): Vm {
     throw proxmoxError(500, `unable to create VM ${vmId} - ${reason}`);
   };
   return cluster.task("create_vm", ["qmcreate", `${vmId}`, node], check, () => {
-    for (const { slot, datastoreId, sizeGiB } of disks) {
+    for (const { slot, importFrom: _image, ...disk } of disks) {
       const attachedTo = { vmId, slot };
-      allocate(cluster, { node, datastoreId, sizeGiB, ownerVmId: vmId, attachedTo });
+      allocate(cluster, { ...disk, node, ownerVmId: vmId, attachedTo });
     }
-    const number = cluster.store.next("proxmox mac").toString(16).toUpperCase().padStart(6, "0");
     return cluster.add("vm", `${vmId}`, {
       vmId,
       node,
       generation: cluster.store.next(`proxmox generation ${vmId}`),
-      macAddress: `BC:24:11:${(number.match(/../g) ?? []).join(":")}`,
+      macAddress: nextMacAddress(cluster),
       firstNics: settings.nics ?? [],
       status: "stopped",
       config: { ...defaults, ...settings },

@@ -45,13 +45,17 @@ export class ProviderWorld {
   }
 
   /** Expects no drift of the resources, then deletes them in reverse order. */
-  public async expectNoDriftAndDelete(all: readonly Resource[]): Promise<void> {
+  public async expectNoDriftAndDelete(
+    all: readonly Resource[],
+    unreadable?: RegExp,
+  ): Promise<void> {
     for (const resource of all) {
       const { inputs, outputs } = resource;
       expect(await this.lifecycle.read(resource, resource)).toMatchObject({ inputs, outputs });
     }
     for (const resource of all.toReversed()) {
       await this.lifecycle.delete(resource, resource);
+      if (unreadable?.test(resource.type) === true) continue;
       expect(await this.lifecycle.read(resource, resource)).toBeUndefined();
     }
   }

@@ -105,7 +105,7 @@ it("creates the program's resources without drift, and deletes them", async () =
   const [, id = "", secret = ""] = /^(csi@pve!csi)=([0-9a-f-]{36})$/.exec(token) ?? [];
   expect(authenticated(world.store, id, secret).caller.account).toBe(id);
   expect(() => authenticated(world.store, id, "wrong")).toThrow("invalid token value!");
-  await world.expectNoDriftAndDelete(all);
+  await world.expectNoDriftAndDelete(all, /:(Pci|UserLegacy|Token)$/);
   expect(cluster.allObjects()).toEqual([]);
 });
 
@@ -236,4 +236,23 @@ it("finds a migrated VM only by a refresh, after which its old host requires a r
   expect(world.lifecycle.changes(vm, refreshed, vm.inputs)).toContainEqual(
     expect.objectContaining({ replaces: true }),
   );
+});
+
+it.each([
+  ["Pci", "mapping 'gpu' not found"],
+  ["UserLegacy", "no such user ('csi@pve')"],
+  ["Token", "no such token 'csi' for user 'csi@pve'"],
+])("fails to refresh a deleted %s, as the provider does", async (type, error) => {
+  const made = (await createHome()).find((one) => one.type.endsWith(`:${type}`));
+  if (made === undefined) throw new Error(`no ${type}`);
+  await world.lifecycle.delete(made, made);
+  await expect(world.lifecycle.read(made, made)).rejects.toThrow(error);
+});
+
+it("removes every network card if the list is absent, as the provider does", async () => {
+  const vm = await createVm();
+  const { networkDevices: _cards, ...news } = vm.inputs;
+  expect(world.lifecycle.changes(vm, vm, news)).not.toEqual([]);
+  await world.lifecycle.update(vm, vm, news);
+  expect(cluster.get("vm", vm.id).config.nics).toEqual([]);
 });

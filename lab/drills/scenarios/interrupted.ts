@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Finished } from "../../lab";
+import { without } from "../../../cli/deploy/removal/stateEdits";
+import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
+import type { Finished, Lab } from "../../lab";
 import { leftovers } from "../../leftovers";
 import { recoverLab, unlockLab } from "../../recover/recoverLab";
 import { labProcesses } from "../../supervisor/labProcesses";
@@ -17,6 +19,16 @@ const processes = {
   proxmoxve: /\/plugins\/main\.ts proxmoxve/,
 };
 type Victim = keyof typeof processes;
+
+/** A refresh fails at a deleted user, token or mapping, so the runbook removes it from the state. */
+async function forgetUnreadable({ cli, world }: Lab): Promise<void> {
+  const [state, objects] = [await cli.state(), new ProxmoxCluster(world).allObjects()];
+  const gone = state.deployment.resources.filter(
+    ({ type, id }) =>
+      /^proxmoxve:.*:(UserLegacy|Token|Pci)$/.test(type) && !objects.some((one) => one.id === id),
+  );
+  if (gone.length > 0) await cli.importState(without(state, gone));
+}
 
 /** Runs a command, and kills one of its processes after it has printed some lines. */
 async function kill(
@@ -71,6 +83,7 @@ async function round(context: DrillContext, seed: number): Promise<void> {
     });
   }
   await context.step(`seed ${seed}: 'destroy' completes`, async () => {
+    await forgetUnreadable(lab);
     const { code, output } = await lab.destroy({ refreshes: true });
     context.check("'pulumi destroy' succeeds", code === 0 ? "" : output, "");
     context.check("the state matches the vendors", await disagreements(lab), []);

@@ -53,6 +53,11 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
     "add the privilege to the token's role on the Proxmox host: " +
       "'pveum role modify hybrid --append 1 --privs <privilege>'",
   ],
+  // The provider does not recognize these errors, so a refresh fails.
+  [
+    /no such (user|token)|mapping '.*' not found/,
+    "see docs/runbooks/interrupted-run.md#after-pulumi-destroy",
+  ],
   [/No route to host/, "start the host, or see docs/runbooks/proxmox-hosts.md#a-host-is-lost"],
   [/out of space/, "free space on the datastore, or set another one in the stack file"],
   [/is locked/, "wait until the backup or other task has ended, then run 'pulumi up' again"],
@@ -140,8 +145,8 @@ const mapping: ClusterResource = {
       deleteMapping(api, id);
     }),
   read: (cluster, id) => {
-    const found = cluster.objects("mapping").get(id);
-    return found && { name: found.name, maps: found.maps.map((entry) => ({ ...entry })) };
+    const found = cluster.get("mapping", id);
+    return { name: found.name, maps: found.maps.map((entry) => ({ ...entry })) };
   },
 };
 

@@ -62,7 +62,6 @@ export const proxmoxveTable: ProviderTable = {
     },
     "proxmoxve:index/userLegacy:UserLegacy": {
       library: "sdk",
-      missing: "fails",
       imported: splitWords(`
         userId comment enabled email expirationDate firstName groups keys lastName
       `),

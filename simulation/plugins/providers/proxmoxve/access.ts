@@ -54,8 +54,8 @@ export const user: VendorResource<ProxmoxCluster> = {
       deleteUser(api, id);
     }),
   read: (cluster, id) => {
-    const found = cluster.objects("user").get(id);
-    return found && { userId: id, comment: found.comment, enabled: found.isEnabled };
+    const found = cluster.get("user", id);
+    return { userId: id, comment: found.comment, enabled: found.isEnabled };
   },
 };
 
@@ -76,9 +76,8 @@ export const token: VendorResource<ProxmoxCluster> = {
       deleteToken(api, id);
     }),
   read: (cluster, id) => {
-    const found = cluster.objects("token").get(id);
+    const found = cluster.get("token", id);
     const [userId = "", tokenName = ""] = id.split("!");
-    if (found === undefined) return undefined;
     const { comment, hasSeparatedPrivileges: privilegesSeparation } = found;
     return { userId, tokenName, comment, privilegesSeparation };
   },

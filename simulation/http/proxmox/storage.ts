@@ -1,0 +1,74 @@
+import { canAccess, getHost, proxmoxError } from "../../proxmox/home";
+import { deleteFile, download } from "../../proxmox/hostObjects";
+import { checkPrivileges } from "../../proxmox/permissions";
+import type { Routes } from "../request";
+import { type Call, task } from "./call";
+
+const gib = 2 ** 30;
+/** Of each download. No URL is contacted. */
+const fileBytes = 200 * 2 ** 20;
+
+function contentOf({ cluster, sent }: Call, host: string, datastore: string): readonly object[] {
+  return [...cluster.all("volume"), ...cluster.all("file")]
+    .filter((one) => one.datastoreId === datastore && canAccess(cluster.store, host, one))
+    .map((one) =>
+      "fileName" in one
+        ? { volid: one.id, content: one.contentType, format: "qcow2", size: fileBytes }
+        : {
+            volid: one.id,
+            content: "images",
+            format: "raw",
+            size: one.sizeGiB * gib,
+            vmid: one.ownerVmId,
+          },
+    )
+    .filter(({ content }) => (sent["content"] ?? content) === content);
+}
+
+function deleteDisk({ cluster }: Call, datastore: string, id: string): void {
+  checkPrivileges(cluster, `/storage/${datastore}`, "Datastore.Allocate");
+  cluster.request("delete_volume", () => {
+    if (cluster.get("volume", id).attachedTo !== null)
+      throw proxmoxError(500, `zfs error: cannot destroy '${id}': dataset is busy`);
+    cluster.objects("volume").remove(id);
+  });
+}
+
+/** A path can name a volume with or without its datastore. */
+const volumeId = (datastore: string, name: string): string =>
+  name.includes(":") ? name : `${datastore}:${name}`;
+
+export const storageRoutes: Routes<Call> = {
+  "GET nodes/*/storage": ({ cluster }, host) =>
+    getHost(cluster.store, host).datastores.map(({ id, type, contents, isShared, sizeGiB }) => ({
+      storage: id,
+      type,
+      content: contents.join(","),
+      active: 1,
+      shared: isShared ? 1 : 0,
+      avail: sizeGiB * gib,
+    })),
+  "GET nodes/*/storage/*/content": contentOf,
+  "GET nodes/*/storage/*/content/*": ({ cluster }, _host, datastore, name) => ({
+    format: "raw",
+    size: cluster.get("volume", volumeId(datastore, name)).sizeGiB * gib,
+  }),
+  "DELETE nodes/*/storage/*/content/*": (call, host, datastore, name) => {
+    const id = volumeId(datastore, name);
+    const upid = task(call.cluster, host, "imgdel", () => {
+      if (/:(import|iso)\//.test(id)) deleteFile(call.cluster, id, host);
+      else deleteDisk(call, datastore, id);
+    });
+    return "delay" in call.sent ? null : upid;
+  },
+  "GET nodes/*/query-url-metadata": ({ cluster, sent: { url = "" } }) => {
+    checkPrivileges(cluster, "/", "Sys.Audit", "Sys.Modify");
+    return { filename: url.split("/").at(-1), size: fileBytes };
+  },
+  "POST nodes/*/storage/*/download-url": ({ cluster, sent }, node, datastoreId) => {
+    const { content: contentType = "", filename: fileName = "", url = "" } = sent;
+    return task(cluster, node, "download", () =>
+      download(cluster, { node, datastoreId, contentType, fileName, url }),
+    );
+  },
+};
