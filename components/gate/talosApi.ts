@@ -11,6 +11,7 @@ type Response =
       /** Whether the machine has shown a certificate of the cluster. */
       readonly isClusterNode: boolean;
       readonly isTimeout: boolean;
+      readonly code: grpc.status;
     };
 
 /** The cause in gRPC's message about a failed connection, without Node's advice to trust the system's roots. */
@@ -64,7 +65,7 @@ export function callTalos(
         const isTimeout = code === grpc.status.DEADLINE_EXCEEDED;
         const detail = isTimeout ? `no response within ${timeoutSeconds} s` : causeOf(details);
         if (credentials && !isClusterNode) noteFailedConnection(address, apiPort);
-        resolve({ detail, isClusterNode, isTimeout });
+        resolve({ detail, isClusterNode, isTimeout, code });
       })
       .on("end", () => {
         resolve({ messages });

@@ -56,6 +56,27 @@ export const programDrill = (
   },
 });
 
+const talosCluster = (...args: readonly string[]): Drill =>
+  programDrill(
+    "talos-cluster",
+    "the four nodes of 'first-up' alone: join without discovery, gate, etcd snapshot, clean shutdown",
+    "lab/talosCluster/main.ts",
+    ...args,
+  );
+
+const firstUp: Drill = {
+  name: "first-up",
+  description:
+    "'hybrid init' and 'hybrid up' on one and on four real Talos nodes: no change, a patch, a refresh",
+  run: async (context) => {
+    await context.step("one node", () => talosCluster("--one-node").run(context));
+    await context.step("one node, after a failed deployment of 0.5.0", () =>
+      talosCluster("--one-node", "--stopped", "--only", "again").run(context),
+    );
+    await context.step("three control planes and a worker", () => talosCluster().run(context));
+  },
+};
+
 export const serviceDrills: readonly Drill[] = [
   ...Object.entries(services).map(([name, description]) =>
     programDrill(name, description, `lab/${name}/main.ts`),
@@ -81,11 +102,8 @@ export const serviceDrills: readonly Drill[] = [
     "real Flux installs a chart on a real node: it uses its database, is scraped, and alerts",
     "features/gitops/drill/chart.ts",
   ),
-  programDrill(
-    "talos-cluster",
-    "Kubernetes on four real Talos nodes: join without discovery, gate, etcd snapshot, clean shutdown",
-    "lab/talosCluster/main.ts",
-  ),
+  firstUp,
+  talosCluster(),
   programDrill(
     "real-node",
     "two real kubelets: confinement, pod network, DNS, memory limits, a killed node",

@@ -40,7 +40,7 @@ interface FirstCluster {
 }
 
 export function checkEnd(
-  context: DrillContext,
+  context: Pick<DrillContext, "check">,
   end: Finished,
   code: number,
   ...texts: string[]

@@ -25,6 +25,14 @@ export async function startVendors(
   changeSetting(world, hostNetworkSetting, lan);
   changeSetting(world, networkSettings.homeAddress, accounts.publicAddress);
   await startSupervisor(directory, "fast");
+  return serveOwnerVendors(world, accounts);
+}
+
+/** The APIs of the vendors and the Image Factory alone. */
+export async function serveOwnerVendors(
+  world: Lab["world"],
+  accounts: VendorAccounts,
+): Promise<OwnerVendors> {
   const [vendors, factory] = await Promise.all([
     serveVendors(world, accounts),
     serveImageFactory(world),

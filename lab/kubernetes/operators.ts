@@ -94,9 +94,12 @@ async function createCorefile(client: ApiClient): Promise<void> {
   await client.apply(talosCoreDns, { manager: "talos" });
 }
 
-const operators: readonly Controller[] = [
+const talosControllers: readonly Controller[] = [
   { name: "talos (simulated)", reconcile: defineTalosAccounts },
   { name: "talos manifests (simulated)", reconcile: createCorefile },
+];
+
+export const operators: readonly Controller[] = [
   { name: "operators (simulated)", reconcile: reportSuccess },
   {
     name: "mariadb-operator (simulated)",
@@ -114,4 +117,5 @@ export const simulateOperators = (
   client: WatchedClient,
   options: ControllerOptions,
   world?: Store,
-): Promise<void> => runControllers(client, [...operators, volumes(world)], options);
+): Promise<void> =>
+  runControllers(client, [...talosControllers, ...operators, volumes(world)], options);

@@ -11,6 +11,9 @@ void servePlugin({
   },
   talos: async (world) => {
     const { talos } = await import("../../simulation/plugins/providers/talos");
+    if (process.env["HYBRID_REAL_TALOS"] !== undefined) {
+      return talos(world, { api: (await import("./realTalos")).realTalos });
+    }
     const { awaitApi } = await import("./awaitApi");
     return talos(world, { awaitApi });
   },

@@ -1,4 +1,4 @@
-# The nodes of the drills `talos` and `talos-cluster`. `make setup` leaves them out.
+# The nodes of the drills `talos`, `first-up` and `talos-cluster`. `make setup` leaves them out.
 
 TALOS_NODE := .tools/talos-node
 TALOS_PROGRAMS := $(addprefix $(TALOS_NODE)/,init machined)
@@ -25,7 +25,8 @@ $(TALOS_NODE)/container: $(addprefix tools/talos-node/,container.sh skeleton.sh 
 	@tools/packages.sh talos-cluster
 	@$(STEP) talos-container "assembling the Talos container" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
-DRILL_talos-cluster := $(TALOS_NODE)/container $(REAL_NODE_TOOLS) $(TALOSCTL) $(STATE_TOOLS)
+DRILL_talos-cluster := $(TALOS_NODE)/container $(CLUSTER_TOOLS) $(REAL_NODE_TOOLS) $(TALOSCTL) $(STATE_TOOLS) $(BIN)/helm
+DRILL_first-up := $(DRILL_talos-cluster)
 # Only Debian has its packages. Elsewhere the drill is skipped, and the others run.
 IS_DEBIAN = $(shell grep -sx ID=debian /etc/os-release)
 test-clusters: $(if $(IS_DEBIAN),$(TALOS_NODE)/container)

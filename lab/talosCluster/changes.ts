@@ -3,9 +3,9 @@ import { apiUrl } from "../../components/kubeconfig";
 import { seconds } from "../daemons/command";
 import { clientsOf, type Context, eventually, expectWholeCluster } from "./checks";
 import type { TalosCluster } from "./cluster";
-import { Gate } from "./gate";
-import { releasePatches } from "./join";
+import { ownEndpoints, withInputs } from "./earlierReleases";
 import type { TalosContainer } from "./node";
+import { addPatch, up } from "./project";
 
 /** Talos replaces the pod of the API server for it. */
 const newFlag = { cluster: { apiServer: { extraArgs: { "event-ttl": "2h" } } } };
@@ -36,21 +36,19 @@ async function readyDuring(
   return rounds;
 }
 
-/** Changes all nodes at once, as the engine does: only the gate orders them. @returns the API servers that were not ready at some time */
+/** Runs `hybrid up`, which must change the machine config of these nodes alone. @returns the API servers that were not ready at some time */
 async function update(
   context: Context,
-  patchesOf: (node: TalosContainer) => readonly object[],
+  changed: readonly TalosContainer[],
 ): Promise<readonly string[]> {
   const { stage: cluster } = context;
-  const gate = await Gate.open(cluster);
-  const change = async (node: TalosContainer): Promise<void> => {
-    const output = await gate.pass("Update", node, () =>
-      cluster.apply(node, patchesOf(node), "--mode=auto"),
-    );
-    const isApplied = output.includes("Applied configuration without a reboot");
-    context.check(`${node.name} needs no reboot`, isApplied || output, true);
-  };
-  const rounds = await readyDuring(cluster, () => Promise.all(cluster.nodes.map(change)));
+  const before = cluster.nodes.map(({ applyModes }) => applyModes.length);
+  const rounds = await readyDuring(cluster, () => up(context));
+  context.check(
+    "how each node has applied its config",
+    cluster.nodes.map(({ applyModes }, at) => [...new Set(applyModes.slice(before[at]))]),
+    cluster.nodes.map((node) => (changed.includes(node) ? ["auto(no_reboot)"] : [])),
+  );
   const counts = rounds.map(({ length }) => length);
   context.measure(
     "ready API servers",
@@ -76,21 +74,27 @@ const expectOwnEndpoints = (context: Context, expected: readonly string[]): Prom
     return (await Promise.all(names)).flat();
   });
 
-export async function changes(context: Context): Promise<void> {
+export async function patch(context: Context): Promise<void> {
   const { stage: cluster } = context;
-  const names = cluster.controlPlanes.map(({ name }) => name);
-  const flagOf = (node: TalosContainer): readonly object[] =>
-    cluster.controlPlanes.includes(node) ? [newFlag] : [];
+  const { lastNode } = cluster;
+  addPatch(cluster.owner, lastNode.name, { machine: { nodeLabels: { patched: "once" } } });
+  await update(context, [lastNode]);
+  await eventually(context, "nodes with the label", `node/${lastNode.name}`, () =>
+    cluster.kubectl("get", "nodes", "--selector=patched=once", "--output=name"),
+  );
+}
+
+export async function changes(context: Context): Promise<void> {
+  const { owner, controlPlanes } = context.stage;
+  const names = controlPlanes.map(({ name }) => name);
   await context.step("a new flag of the API servers, and the endpoints of 0.4.0", async () => {
-    const away = await update(context, (node) => [
-      ...flagOf(node),
-      ...releasePatches(cluster, node),
-    ]);
+    addPatch(owner, "controlplane", newFlag);
+    const away = await withInputs(owner, ownEndpoints, () => update(context, controlPlanes));
     context.check("API servers that have restarted", away, names);
     await expectOwnEndpoints(context, names);
   });
   await context.step("the update from 0.4.0: today's endpoints", async () => {
-    const away = await update(context, flagOf);
+    const away = await update(context, controlPlanes);
     context.measure("API servers that were not ready", away.join(", ") || "none");
     await expectOwnEndpoints(context, []);
     await expectWholeCluster(context);

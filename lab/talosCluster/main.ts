@@ -4,12 +4,13 @@ import { options, runDrills } from "../daemons/run";
 import { childrenOf, ownCgroups } from "../realNode/cgroups";
 import { drillCgroups, runWithCgroups } from "../realNode/run";
 import { TalosCluster } from "./cluster";
-import { drills, missingForTalosCluster } from "./drills";
+import { drills, missingForTalosCluster, oneNodeDrills } from "./drills";
 import { condaPrograms, workDirectory } from "./node";
 
 /*
- * `node start.js lab/talosCluster/main.ts [--only <scenario>] [--release] [--logs <directory>] [--record <directory>]`:
+ * `node start.js lab/talosCluster/main.ts [--one-node] [--only <scenario>] [--release | --stopped] [--logs <directory>] [--record <directory>]`:
  * the drill of Kubernetes on real Talos. With `--release`, the nodes get the cluster endpoints of 0.4.0, and the drill fails.
+ * With `--stopped`, the first deployment continues one that has failed with the inputs of 0.5.0.
  */
 
 /** What Talos and the kubelet create. */
@@ -42,8 +43,9 @@ runWithCgroups(
   () => missing,
   Object.values(condaPrograms),
   async (cgroups) => {
-    const cluster = await TalosCluster.open(cgroups);
-    const code = await runDrills(cluster, drills);
+    const isOneNode = process.argv.includes("--one-node");
+    const cluster = await TalosCluster.open(cgroups, isOneNode);
+    const code = await runDrills(cluster, isOneNode ? oneNodeDrills : drills);
     if (code !== 0) console.log(await cluster.diagnosis());
     if (options.logs !== undefined) cluster.keepLogs(options.logs);
     return code;

@@ -3,7 +3,6 @@ import path from "node:path";
 import { programNames } from "../controlPlane/programs";
 import { run } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";
-import { cni } from "../realNode/configuration";
 import { ConfinedNode, type Confinement } from "../realNode/confinedNode";
 import { layerOf, type Packages } from "../realNode/layers";
 import { drillAddress } from "../realNode/network";
@@ -59,7 +58,6 @@ export class TalosContainer extends ConfinedNode {
     writeFileSync(at("etc/hostname"), plan.name);
     // Without it, a node in maintenance mode asks public resolvers.
     writeFileSync(at("etc/resolv.conf"), `nameserver ${drillAddress}\n`);
-    writeFileSync(at("etc/cni/net.d/pods.conflist"), JSON.stringify(cni(plan.index, 1_500)));
     await run("chown", ["-hR", `${node.rootId}:${node.rootId}`, node.directory]);
     await run("mount", ["--bind", "-o", "ro", `${builtRoot}/usr`, at("usr")]);
     await run("mount", ["--bind", "-o", "ro", programs, at("usr/local/bin")]);
@@ -74,6 +72,17 @@ export class TalosContainer extends ConfinedNode {
   /** The user of the machine that Talos runs as. */
   public get user(): number {
     return Number(/^Uid:\s+(\d+)/m.exec(readFileSync(`/proc/${this.init}/status`, "utf8"))?.[1]);
+  }
+
+  /** Undefined in maintenance mode. */
+  public get machineConfig(): string | undefined {
+    const file = `${this.directory}/system/state/config.yaml`;
+    return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+  }
+
+  /** The mode of each request to apply a machine config. */
+  public get applyModes(): readonly string[] {
+    return this.console().match(/(?<=apply config request: mode )\S+/g) ?? [];
   }
 
   /** The output of `machined` in all boots. */

@@ -25,7 +25,7 @@ export async function pulls(context: Context): Promise<void> {
   );
   for (const [name, [image]] of Object.entries(failures)) {
     const spec = {
-      nodeName: "worker",
+      nodeName: cluster.lastNode.name,
       automountServiceAccountToken: false,
       containers: [{ name, image }],
     };

@@ -2,6 +2,7 @@ import { containerStatuses } from "../../components/kubernetes/imagePulls";
 import { type JsonObject, numberAt, textAt, valueAt } from "../../config/json";
 import type { ApiObject } from "../kubernetes/apiObject";
 import { type Context, eventually, expectWholeCluster } from "./checks";
+import { vmName } from "./cluster";
 import { keep, observe } from "./recording";
 
 const namespace = "shutdown";
@@ -17,7 +18,7 @@ function workload(kind: string, name: string, exitCode: number, isCritical: bool
     ...(isCritical && { readinessProbe: { tcpSocket: { port: 8_200 } } }),
   };
   const spec = {
-    nodeSelector: { "kubernetes.io/hostname": "cp-a" },
+    nodeSelector: { "kubernetes.io/hostname": vmName(0) },
     automountServiceAccountToken: false,
     ...(isCritical && { priorityClassName: "system-cluster-critical" }),
     containers: [container],

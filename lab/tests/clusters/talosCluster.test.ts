@@ -2,13 +2,16 @@ import { once } from "node:events";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { until } from "../../daemons/command";
 import { readyTimeoutSeconds } from "../../daemons/timeouts";
-import { drills, missingForTalosCluster } from "../../talosCluster/drills";
+import { drills, missingForTalosCluster, oneNodeDrills } from "../../talosCluster/drills";
 import { describeDrill, startDrill } from "../services/ownProcess";
 
 const unchanged = "of this machine: unchanged";
 
-function start(): { drill: ReturnType<typeof startDrill>; output: () => string } {
-  const drill = startDrill("talosCluster");
+function start(...options: readonly string[]): {
+  drill: ReturnType<typeof startDrill>;
+  output: () => string;
+} {
+  const drill = startDrill("talosCluster", ...options);
   let text = "";
   for (const stream of [drill.stdout, drill.stderr]) {
     stream?.setEncoding("utf8").on("data", (more: string) => (text += more));
@@ -19,24 +22,32 @@ function start(): { drill: ReturnType<typeof startDrill>; output: () => string }
 describeDrill(
   "Kubernetes on real Talos",
   () => {
-    it("passes every scenario, and leaves the machine unchanged", async () => {
-      const { drill, output } = start();
+    it.each([
+      ["one node", ["--one-node"], oneNodeDrills],
+      [
+        "a failed deployment of 0.5.0",
+        ["--one-node", "--stopped", "--only", "again"],
+        [{ name: "again" }],
+      ],
+      ["four nodes", [], drills],
+    ])("passes with %s, and leaves the machine unchanged", async (_, options, scenarios) => {
+      const { drill, output } = start(...options);
       await once(drill, "close");
-      for (const { name } of drills) expect(output()).toContain(`\n${name}: passed`);
+      for (const { name } of scenarios) expect(output()).toContain(`\n${name}: passed`);
       expect(output()).toContain(unchanged);
       expect(drill.exitCode).toBe(0);
     });
 
     it("leaves nothing behind after Ctrl-C", async () => {
-      const { drill, output } = start();
+      const { drill, output } = start("--one-node");
       const closed = once(drill, "close");
       const hasPods = (): Promise<boolean> =>
-        Promise.resolve(drill.exitCode !== null || output().includes("\n  bootstrap: "));
+        Promise.resolve(drill.exitCode !== null || output().includes("\n  pod network: "));
       await until(hasPods, readyTimeoutSeconds);
       const processes = descendants(drill.pid ?? 0);
       drill.kill("SIGINT");
       await closed;
-      expect(output()).toContain("\n  bootstrap: ");
+      expect(output()).toContain("\n  pod network: ");
       expect(output()).toContain(unchanged);
       expect(drill.exitCode).toBe(130);
       // The first process of a namespace closes its output before the kernel has removed it.

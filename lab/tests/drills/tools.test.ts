@@ -55,6 +55,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["rfc2136", rfc2136Needs.programs],
   ["state", stateNeeds.programs],
   ["talos", talosNeeds.programs],
+  ["first-up", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
   ["talos-cluster", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
   ["vault", vaultNeeds(flavors.openbao).programs],
   ["hashicorp-vault", vaultNeeds(flavors.vault).programs],

@@ -17,15 +17,23 @@ import {
 import { talosTable } from "../tables/talos";
 import { type Properties, isProperties, secret } from "../values";
 import { type AwaitApi, bootstrap } from "./talos/bootstrap";
-import { kubeconfig } from "./talos/kubeconfig";
+import { administratorKubeconfig, kubeconfig } from "./talos/kubeconfig";
 import { newMachineSecrets, secretsYaml } from "./talos/machineSecrets";
-import { type RetryOptions, retry, targetOf } from "./talos/request";
+import { type RetryOptions, retry, type TalosApi, targetOf } from "./talos/request";
 
 interface TalosOptions {
   readonly vendors?: readonly MachineVendor[];
   /** Waits until the Kubernetes API of a control plane responds. Set only with a real control plane. */
   readonly awaitApi?: AwaitApi;
+  /** Default: that of the simulated machines. */
+  readonly api?: TalosApi;
 }
+
+const simulatedApi = (api: MachineApi): TalosApi => ({
+  applyConfiguration: api.applyConfiguration.bind(api),
+  bootstrap: api.bootstrap.bind(api),
+  kubeconfig: (target) => administratorKubeconfig(api.kubernetesAccess(target)),
+});
 
 /** Adds the provider's summary to an error of `talosctl`. */
 const failed =
@@ -35,7 +43,7 @@ const failed =
   };
 
 /** The configuration of one machine. Like the official provider, it does not read the machine's configuration. */
-function configurationApply(api: MachineApi): ResourceModel {
+function configurationApply({ retrySeconds, ...api }: TalosApi): ResourceModel {
   async function apply(inputs: Properties, options: RetryOptions): Promise<Properties> {
     const input = text(inputs["machineConfigurationInput"]) ?? "";
     const machineConfiguration = await patchConfiguration(
@@ -43,7 +51,7 @@ function configurationApply(api: MachineApi): ResourceModel {
       texts(inputs["configPatches"]),
     ).catch(failed("Error applying config patches"));
     const mode = inputs["applyMode"] === "no_reboot" ? "no_reboot" : "auto";
-    await retry("Error applying configuration", options, () =>
+    await retry("Error applying configuration", { ...options, retrySeconds }, () =>
       api.applyConfiguration(targetOf(inputs), machineConfiguration, mode),
     );
     return { endpoint: text(inputs["node"]) ?? "", resolvedApplyMode: mode, machineConfiguration };
@@ -85,9 +93,12 @@ async function generatedConfiguration(args: Properties): Promise<Properties> {
 /** The simulated provider plugin of Talos. Secrets, certificates and configurations are real. */
 export function talos(
   store: Store,
-  { vendors = machineVendors(store), awaitApi }: TalosOptions = {},
+  {
+    vendors = machineVendors(store),
+    awaitApi,
+    api = simulatedApi(new MachineApi(store, vendors)),
+  }: TalosOptions = {},
 ): ProviderModel {
-  const api = new MachineApi(store, vendors);
   return {
     name: "talos",
     bridge: setting<string | undefined>(store, talosBridgeSetting, undefined),

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Store } from "../../../store";
-import type { MachineApi } from "../../../talos/machineApi";
 import { type Created, type ResourceModel, InitFailedError, VendorError } from "../../model";
-import { type RetryOptions, retry, targetOf } from "./request";
+import { type RetryOptions, retry, type TalosApi, targetOf } from "./request";
 
 /** @throws VendorError with the reason if the API does not respond */
 export type AwaitApi = (directory: string, address: string, options: RetryOptions) => Promise<void>;
@@ -13,7 +12,7 @@ const id = "machine_bootstrap";
 /** The bootstrap of etcd. Updates and deletions do not affect the machine, as with the official provider. */
 export function bootstrap(
   store: Store,
-  api: MachineApi,
+  { retrySeconds, ...api }: TalosApi,
   awaitApi: AwaitApi = () => Promise.resolve(),
 ): ResourceModel {
   /** If the API does not respond, the bootstrap stays in the state, because it cannot be repeated. */
@@ -35,9 +34,9 @@ export function bootstrap(
     isStateOnly: true,
     create: async ({ type, inputs, inventory, ...options }) => {
       const target = targetOf(inputs);
-      await retry("Error bootstrapping node", options, () => {
-        api.bootstrap(target);
-      });
+      await retry("Error bootstrapping node", { ...options, retrySeconds }, () =>
+        api.bootstrap(target),
+      );
       const { node, endpoint } = target;
       inventory.put({ type, id, inputs: { node }, outputs: { endpoint } });
       return awaitStart(node, endpoint, options);

@@ -1,8 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Target } from "../../../talos/connection";
+import type { ApplyMode } from "../../../talos/machineApi";
 import { text } from "../../inputs";
 import { VendorError } from "../../model";
 import { type Properties, isProperties } from "../../values";
+
+/** The requests of the provider to a machine. Each throws a VendorError with the gRPC status. */
+export interface TalosApi extends Pick<RetryOptions, "retrySeconds"> {
+  readonly applyConfiguration: (target: Target, text: string, mode: ApplyMode) => Promise<unknown>;
+  readonly bootstrap: (target: Target) => unknown;
+  readonly kubeconfig: (target: Target) => Promise<string>;
+}
 
 /** The machine that the inputs of a resource name. */
 export function targetOf(inputs: Properties): Target {
@@ -30,6 +38,8 @@ export interface RetryOptions {
   readonly timeoutSeconds?: number;
   /** Aborted when the run is cancelled. */
   readonly signal: AbortSignal;
+  /** Replaces the short time after which a simulated machine is given up. */
+  readonly retrySeconds?: number | undefined;
 }
 
 /**
@@ -39,10 +49,10 @@ export interface RetryOptions {
  */
 export async function retry<T>(
   summary: string,
-  { timeoutSeconds = defaultTimeoutSeconds, signal }: RetryOptions,
+  { retrySeconds = defaultTimeoutSeconds, timeoutSeconds = retrySeconds, signal }: RetryOptions,
   request: () => Promise<T> | T,
 ): Promise<T> {
-  const deadline = performance.now() + Math.min(timeoutSeconds, defaultTimeoutSeconds) * 1_000;
+  const deadline = performance.now() + Math.min(timeoutSeconds, retrySeconds) * 1_000;
   for (;;) {
     try {
       return await request();
