@@ -3,7 +3,7 @@ import { runInside } from "../daemons/inside";
 import { missingPrerequisites } from "../daemons/prerequisites";
 import { argumentOf, keepLogs, options, runDrills } from "../daemons/run";
 import { drills, longDrills, volumeNeeds } from "./drills";
-import { recordTo } from "./recorded";
+import { copySettings, recordTo } from "./recorded";
 import { restoreTimes } from "./restoreTimes";
 import { VolumeStage } from "./stage";
 
@@ -20,7 +20,8 @@ runInside(
     const usual = process.argv.includes("--long") ? longDrills : drills;
     const scenarios = table === undefined ? usual : [restoreTimes(table)];
     const chosen = options.record === undefined ? scenarios : [recordTo(options.record)];
-    const code = await runDrills(await VolumeStage.open(), chosen);
+    const stage = await VolumeStage.open(options.record === undefined ? {} : copySettings);
+    const code = await runDrills(stage, chosen);
     keepLogs(podDirectory);
     return code;
   },

@@ -81,12 +81,17 @@ export class VolumeStage implements DaemonStage {
     public readonly proxy: FaultyProxy,
   ) {}
 
-  public static async open(): Promise<VolumeStage> {
+  /** @param wiki further settings of that application */
+  public static async open(wiki: JsonObject = {}): Promise<VolumeStage> {
     const tls = await localHosts([bucketHost, nodeName, serverHost]);
     const proxy = new FaultyProxy(bucketPort + 1, bucketPort);
     await startBucket(tls, "127.0.0.1", proxy.port);
     const objects = await renderApps(
-      settings({ apps, sharedStorage, appBackups: { ...appBackups, cron } }),
+      settings({
+        apps: apps.map((app) => (app.name === "wiki" ? { ...app, ...wiki } : app)),
+        sharedStorage,
+        appBackups: { ...appBackups, cron },
+      }),
     );
     console.error("starting a control plane …");
     const { kubeconfig, adminKubeconfig } = await startAlone("/run/control-plane");

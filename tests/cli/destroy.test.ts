@@ -48,6 +48,7 @@ import { allocate } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
 import { closeFakes, FakeCluster, fakeProject, fakeStackFile } from "../support/fakeCluster";
 import { pulumiProgram, stateText } from "../support/fakePulumi";
+import { recordedReleases } from "../support/recordedState";
 import { fakeContext, hetznerAt, runHybrid } from "../support/runHybrid";
 import { settingsInput } from "../support/settings";
 import { tokens, useWorld } from "./init/vendors";
@@ -70,7 +71,7 @@ const resource = (types: string, name: string, more: Partial<Resource> = {}): Re
 const names = (resources: readonly Resource[]): readonly string[] => resources.map(resourceNameOf);
 const pvc = (digit: number): string => `pvc-00000000-0000-4000-8000-00000000000${digit}`;
 
-describe.each(["576cf37", "f4e3235", "f328bef9", "2984b9e6"])("the state of %s", (commit) => {
+describe.each(recordedReleases)("the state of %s", (commit) => {
   const state = recorded(commit);
   const { resources } = state.deployment;
   const { kept, inCluster, deleted } = fatesOf(resources);

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
+import { objectAt, objectsAt, textAt } from "../../config/json";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,
@@ -54,6 +55,32 @@ const unprotected = ({ steps, protectedUrns }: RecordedPreview): readonly string
   steps
     .filter((step) => protectedUrns.has(step.old?.urn ?? "") && step.new?.protect === false)
     .map(({ urn }) => urn);
+
+/** For each node, the changed inputs that reach it. The provider keeps `timeouts` to itself. */
+const machineConfigChanges = (steps: readonly Step[]): readonly (readonly string[])[] =>
+  steps
+    .filter(({ type }) => type.endsWith(":ConfigurationApply"))
+    .map(({ op, diffs, detailedDiff }) => {
+      const changed = [...(diffs ?? []), ...Object.keys(detailedDiff ?? {})];
+      if (op === "update" && changed.length > 0)
+        return changed.filter((key) => !key.startsWith("timeouts"));
+      return op === "same" ? [] : [op];
+    });
+
+function expectSamePlaceOfNextcloud(steps: readonly Step[]): void {
+  const step = steps.find(({ urn }) => /:Deployment::.*-app-nextcloud-server$/.test(urn));
+  const [before, after] = [step?.old, step?.new].map((side) => {
+    const pod = objectAt(side?.inputs, "spec", "template", "spec");
+    return objectsAt(objectsAt(pod, "containers")[0], "volumeMounts")
+      .filter((mount) => textAt(mount, "mountPath").startsWith("/var/www/html"))
+      .map((mount) => [
+        mount,
+        objectsAt(pod, "volumes").find(({ name }) => name === mount["name"]),
+      ]);
+  });
+  expect(before).toHaveLength(1);
+  expect(after).toEqual(before);
+}
 
 const currentIndex = readFileSync(path.join(root, "index.ts"), "utf8");
 
@@ -155,6 +182,16 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     }
   });
 
+  if (release === "b0135dea") {
+    it("changes no machine config, so no node reboots", () => {
+      expect(machineConfigChanges(preview.steps)).toEqual([[], [], [], [], []]);
+    });
+
+    it("keeps the place of Nextcloud's files", () => {
+      expectSamePlaceOfNextcloud(preview.steps);
+    });
+  }
+
   it("keeps every deletion protection", () => {
     expect(unprotected(preview)).toEqual([]);
   });
@@ -162,6 +199,15 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
   it("keeps the shape of every stack output", () => {
     expect(shapeDifferences(preview.outputs, recordedOutputs(release))).toEqual([]);
   });
+});
+
+it("keeps an existing machine of 0.5.0 with its machine config, and a Nextcloud on a share", async () => {
+  const preview = await previewRecorded("b0135dea-machine");
+  const { code, stdout, stderr, steps } = preview;
+  expect(code === 0 ? "" : `${stdout}${stderr}`).toBe("");
+  expect([...losses(steps), ...unprotected(preview)]).toEqual([]);
+  expect(machineConfigChanges(steps)).toEqual([[]]);
+  expectSamePlaceOfNextcloud(steps);
 });
 
 it("keeps metrics-server for the tenants when monitoring is switched off", async () => {

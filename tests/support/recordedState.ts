@@ -50,6 +50,8 @@ export interface Step {
     readonly inputs: Properties;
     readonly outputs: Properties;
   } | null;
+  /** Top-level properties that change. */
+  readonly diffs?: readonly string[];
   /** Top-level properties that require a replacement. */
   readonly keys?: readonly string[];
   readonly detailedDiff: Readonly<Record<string, { readonly diffKind: string }>> | null;
