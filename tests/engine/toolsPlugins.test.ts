@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -13,21 +14,53 @@ import { runHybrid } from "../support/runHybrid";
 
 let directory: string;
 let asked: string[];
-/** By plugin: a status, or a body that is no archive. */
-let faults: Record<string, number | string>;
+/** By plugin, or by `<plugin> sums`: a status, or a change of the body. */
+let faults: Record<string, number | ((body: Buffer) => Buffer | string)>;
 let mirror: Listener;
+
+const arch = process.arch === "arm64" ? "arm64" : "amd64";
+const owners: Readonly<Record<string, string>> = { proxmoxve: "muhlba91", talos: "pulumiverse" };
+
+/** The files of all releases, by their paths. */
+function releases(): ReadonlyMap<string, readonly [key: string, body: Buffer]> {
+  const files = new Map<string, readonly [string, Buffer]>();
+  for (const [name, { version }] of Object.entries(plugins)) {
+    const location = `/github.com/${owners[name] ?? "pulumi"}/pulumi-${name}/releases/download/v${version}`;
+    const program = `pulumi-resource-${name}`;
+    const file = `${program}-v${version}-linux-${arch}.tar.gz`;
+    writeFileSync(path.join(directory, program), "#!/bin/sh\n", { mode: 0o755 });
+    const archive = execFileSync("tar", ["-cz", "-C", directory, program]);
+    const sum = (algorithm: string): string => createHash(algorithm).update(archive).digest("hex");
+    // GoReleaser writes the first form, and `shasum` the second.
+    const line = ["kubernetes", "proxmoxve"].includes(name)
+      ? `${sum("sha256")}  ${file}`
+      : `${sum("sha1")}  ./${file}`;
+    const list = Buffer.from(`${"0".repeat(64)}  ${file}.sbom.json\n${line}\n`);
+    files.set(`${location}/pulumi-${name}_${version}_checksums.txt`, [`${name} sums`, list]);
+    files.set(`${location}/${file}`, [name, archive]);
+  }
+  return files;
+}
+
+function expectInstalled(): void {
+  for (const [name, { version }] of Object.entries(plugins)) {
+    const folder = path.join(directory, "plugins", `resource-${name}-v${version}`);
+    expect(readdirSync(folder)).toEqual([`pulumi-resource-${name}`]);
+  }
+}
 
 beforeEach(async () => {
   [directory, asked, faults] = [mkdtempSync(path.join(tmpdir(), "hybrid-test-")), [], {}];
   writeFileSync(path.join(directory, "Pulumi.yaml"), "{ name: hybrid, runtime: nodejs }");
   writeFileSync(path.join(directory, "package.json"), "{}");
+  const files = releases();
   const server = createServer(({ url = "" }, response) => {
     asked.push(url);
-    const [program = "", name = ""] = /pulumi-resource-(\w+)/.exec(url) ?? [];
-    writeFileSync(path.join(directory, program), "#!/bin/sh\n", { mode: 0o755 });
-    const body = faults[name] ?? execFileSync("tar", ["-cz", "-C", directory, program]);
-    if (typeof body === "number") response.writeHead(body).end();
-    else response.end(body);
+    const [key = "", body] = files.get(url) ?? [];
+    const fault = faults[key];
+    if (body === undefined) response.writeHead(404).end();
+    else if (typeof fault === "number") response.writeHead(fault).end();
+    else response.end(fault?.(body) ?? body);
   });
   mirror = await listen(server, "127.0.0.1", 0);
 });
@@ -52,37 +85,46 @@ const hybridTools = (env: NodeJS.ProcessEnv = {}) =>
 
 it("installs each pinned plugin from its release, and downloads it once", async () => {
   expect(await hybridTools()).toMatchObject({ code: 0, stderr: "" });
-  for (const [name, { version }] of Object.entries(plugins)) {
-    const folder = path.join(directory, "plugins", `resource-${name}-v${version}`);
-    expect(readdirSync(folder)).toEqual([`pulumi-resource-${name}`]);
-  }
+  expectInstalled();
   expect((await hybridTools()).stdout).toMatch(/^The tools are installed/);
-  const owners: Readonly<Record<string, string>> = { proxmoxve: "muhlba91", talos: "pulumiverse" };
-  const arch = process.arch === "arm64" ? "arm64" : "amd64";
-  expect(asked).toEqual(
-    Object.entries(plugins).map(
-      ([name, { version }]) =>
-        `/github.com/${owners[name] ?? "pulumi"}/pulumi-${name}/releases/download/v${version}/pulumi-resource-${name}-v${version}-linux-${arch}.tar.gz`,
-    ),
-  );
+  expect(asked).toEqual([...releases().keys()]);
 });
 
-it("warns of a missing and of a corrupted release, and installs those two at the next run", async () => {
-  faults = { hcloud: 404, random: "<html>Log in</html>" };
+it("installs no missing, changed, truncated or unlisted file, and tries those at the next run", async () => {
+  faults = {
+    hcloud: 404,
+    // Another time in the header: the archive stays valid.
+    kubernetes: (body) => Buffer.from(body).fill(1, 4, 8),
+    random: (body) => body.subarray(0, -4),
+    "talos sums": () => "<html>Log in</html>",
+  };
   const { code, stdout, stderr } = await hybridTools();
   expect([code, stdout]).toEqual([
     0,
-    expect.stringContaining("Not installed: plugin hcloud, plugin random."),
+    expect.stringContaining(
+      "Not installed: plugin hcloud, plugin kubernetes, plugin random, plugin talos.",
+    ),
   ]);
-  expect(stderr).toMatch(
-    /^warning: plugin hcloud .*404\. Fix: .*\nwarning: plugin random .*Fix: .*\n$/,
-  );
+  expect(stderr.trimEnd().split("\n")).toEqual([
+    expect.stringMatching(/^warning: plugin hcloud .*404\. Fix: /),
+    expect.stringMatching(/^warning: plugin kubernetes .*got \w{64}, expected \w{64}\. Fix: /),
+    expect.stringMatching(/^warning: plugin random .*got \w{40}, expected \w{40}\. Fix: /),
+    expect.stringMatching(/^warning: plugin talos .*expected one in \S+_checksums.txt\. Fix: /),
+  ]);
   [faults, asked] = [{}, []];
-  expect([(await hybridTools()).stderr, asked.length]).toEqual(["", 2]);
+  expect([(await hybridTools()).stderr, asked.length]).toEqual(["", 8]);
+});
+
+it("completes an installation that was killed", async () => {
+  const folder = path.join(directory, "plugins", `resource-talos-v${plugins.talos.version}`);
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(`${folder}.partial`, "");
+  expect(await hybridTools()).toMatchObject({ code: 0, stderr: "" });
+  expectInstalled();
 });
 
 it("asks a failing host once, and warns once", async () => {
-  faults = { hcloud: 503 };
+  faults = { "hcloud sums": 503 };
   const { code, stderr } = await hybridTools();
   expect([code, asked.length]).toEqual([0, 1]);
   expect(stderr).toMatch(/^warning: plugins: .*503\. Fix: check the network.*\n$/);

@@ -11,9 +11,9 @@ import type { Installation } from "./installation";
 import { isChart, type Tool } from "./recipes";
 
 /** A list has checksums with file names, or one checksum alone. It may be signed. */
-const publishedSum = (list: string, file: string): string | undefined =>
-  [...list.matchAll(/^([0-9a-f]{64})(?:[ \t]+(?:\*|\.\/)?(\S+))?[ \t\r]*$/gm)].find(
-    ([, , name = file]) => name === file,
+export const publishedSum = (list: string, file: string, digits = 64): string | undefined =>
+  [...list.matchAll(/^([0-9a-f]+)(?:[ \t]+(?:\*|\.\/)?(\S+))?[ \t\r]*$/gm)].find(
+    ([, sum, name = file]) => sum?.length === digits && name === file,
   )?.[1];
 
 /** Writes the members of an archive to a directory, without their folders. */

@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { type PluginPin, plugins } from "../../../catalog/plugins";
 import { type Json, objectsAt } from "../../../config/json";
@@ -6,15 +8,42 @@ import { runPulumi } from "../../../config/pulumi/process";
 import { simulatedVariable } from "../../../config/simulatedRun";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { DownloadError, downloadFile, urlOf } from "../../base/tools/download";
+import type { Installation } from "../../base/tools/installation";
+import { publishedSum } from "../../base/tools/release";
 import type { StackContext } from "../../stack/context";
 
 type Context = Pick<StackContext, "interruption" | "progress" | "run" | "terminal">;
 
-/** The file that the engine would find through GitHub's API, which limits anonymous callers. */
-function releaseOf(name: string, { version, server = "" }: PluginPin): string {
+/**
+ * Downloads the file that the engine would find through GitHub's API, which limits anonymous callers.
+ *
+ * @returns its path
+ * @throws Error unless it has the published checksum
+ */
+async function fetchPlugin(
+  name: string,
+  { version, server = "" }: PluginPin,
+  installation: Installation,
+): Promise<string> {
+  const { directory, env } = installation;
   const [owner = "pulumi", repository = `pulumi-${name}`] = server.split("/").slice(3);
+  const location = `github.com/${owner}/${repository}/releases/download/v${version}`;
+  const download = (file: string): Promise<string> =>
+    downloadFile(urlOf(`${location}/${file}`, env), path.join(directory, file), installation);
   const system = `${process.platform}-${process.arch.replace("x64", "amd64")}`;
-  return `github.com/${owner}/${repository}/releases/download/v${version}/pulumi-resource-${name}-v${version}-${system}.tar.gz`;
+  const archive = `pulumi-resource-${name}-v${version}-${system}.tar.gz`;
+  const sums = `${repository}_${version}_checksums.txt`;
+  await download(sums);
+  const list = readFileSync(path.join(directory, sums), "utf8");
+  const [file, sha256] = [path.join(directory, archive), await download(archive)];
+  // The releases of hcloud, random and talos have only SHA-1.
+  const expected = publishedSum(list, archive) ?? publishedSum(list, archive, 40);
+  const found =
+    expected?.length === 40 ? createHash("sha1").update(readFileSync(file)).digest("hex") : sha256;
+  if (found === expected) return file;
+  throw new Error(
+    `${archive}: its checksum is not the published one, got ${found}, expected ${expected ?? `one in ${sums}`}`,
+  );
 }
 
 async function pluginCommand({ run }: Context, ...args: readonly string[]): Promise<string> {
@@ -28,9 +57,7 @@ function install(context: Context, name: string, pin: PluginPin): Promise<void> 
   const { interruption, progress } = context;
   const { env } = process;
   return withTemporaryFolder("plugin", async (directory) => {
-    const file = path.join(directory, "plugin.tar.gz");
-    const url = urlOf(releaseOf(name, pin), env);
-    await downloadFile(url, file, { directory, env, interruption, progress });
+    const file = await fetchPlugin(name, pin, { directory, env, interruption, progress });
     await pluginCommand(
       context,
       "install",
@@ -54,7 +81,7 @@ export async function installPlugins(context: Context): Promise<readonly string[
     const fix =
       error instanceof DownloadError
         ? "check the network and https_proxy, or set RELEASE_MIRROR"
-        : "check the free space in ~/.pulumi, and that no proxy or mirror replaces the download";
+        : "check that no proxy or mirror replaces the download, and the free space in ~/.pulumi";
     terminal.warn(
       `${subject}: ${messageOf(error)}. Fix: ${fix}. Pulumi also downloads a missing plugin when it needs it (docs/tools.md#provider-plugins)`,
     );
