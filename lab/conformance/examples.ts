@@ -119,7 +119,7 @@ export const examples: Readonly<Record<string, Properties>> = {
   "talos:machine/configurationApply:ConfigurationApply": {
     node: "192.0.2.5",
     clientConfiguration: { caCertificate: "a", clientCertificate: "b", clientKey: "c" },
-    machineConfigurationInput: "version: v1alpha1",
+    machineConfigurationInput: "version: v1alpha1\nmachine: {}",
   },
   "talos:machine/secrets:Secrets": { talosVersion: "v1.13.9" },
 };

@@ -113,19 +113,22 @@ it("passes on each reason of a hook's wait once, and that of a gate only if it l
 });
 
 it("reports an explained failure once, with the other errors and without warnings", () => {
-  const hint = "home-0 (10.0.0.5): nothing answers. Fix: check the bridge";
+  const hint = "home-0 (10.0.0.5): its Talos API has not started. Fix: open its console";
+  // As the Talos plugin words it.
+  const error =
+    'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 10.0.0.5:50000: connect: connection refused"';
   const output = `Updating (lab):
 Diagnostics:
   pulumi:pulumi:Stack (hybrid-lab):
     warning: no backups
+    error: update failed
+
     ${wait}
     ${hint}
 
-    error: update failed
-
   talos:machine:ConfigurationApply (home-0):
-    error: logged: rpc error: no route to host
-    error: Error applying configuration: rpc error: no route to host
+    error: [ERROR] ${error}: Error applying configuration
+    error: Error applying configuration: ${error}
 
   hcloud:index:Server (vps-0):
     error: 1 error occurred:
@@ -133,7 +136,7 @@ Diagnostics:
     warning: slow
 `;
   expect(causeOf(output).split("\n\n")).toEqual([
-    "talos:machine:ConfigurationApply (home-0):\n  error: rpc error: no route to host",
+    `talos:machine:ConfigurationApply (home-0):\n  error: ${error}`,
     "hcloud:index:Server (vps-0):\n  error: 1 error occurred:\n    * no capacity",
     hint,
   ]);
