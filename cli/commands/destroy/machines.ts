@@ -1,3 +1,5 @@
+import { isOwnMachine } from "../../../config/planning/topology";
+import type { NodeSettings } from "../../../config/schema";
 import { NotYet } from "../../base/wait";
 import { type Destruction, remainsIn } from "../../deploy/removal/record";
 import type { StackContext } from "../../stack/context";
@@ -9,10 +11,22 @@ import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines
 export type OwnMachines = NonNullable<Destruction["machines"]>;
 
 /** Also those that were off during an earlier destruction. */
-export function machinesIn(resources: readonly Resource[]): OwnMachines {
-  const deployed = deployedMachines(resources)
-    .filter(({ address }) => address !== "")
-    .map(({ name, address, mac }) => ({ name, address, mac }));
+export async function machinesIn(
+  context: Pick<StackContext, "readHardware">,
+  resources: readonly Resource[],
+  nodes: readonly NodeSettings[],
+): Promise<OwnMachines> {
+  const found = deployedMachines(resources).map(
+    async ({ name, address, mac }): Promise<OwnMachines> => {
+      if (address !== "") return [{ name, address, mac }];
+      // A failed deployment can have sent a machine config that the state lacks.
+      const node = nodes.find((one) => one.name === name);
+      if (!isOwnMachine(node)) return [];
+      const answer = await new Machines(context, resources).read(node.address);
+      return hasMac(answer, mac) && answer.isNode ? [{ name, address: node.address, mac }] : [];
+    },
+  );
+  const deployed = (await Promise.all(found)).flat();
   const all = [...remainsIn(resources).unresetMachines, ...deployed];
   return [...new Map(all.map((one) => [one.mac, one])).values()];
 }

@@ -96,7 +96,7 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
     );
   }
   if (skippedSite !== undefined) warnings.push(`everything at the site ${skippedSite} stays`);
-  const machines = started?.machines ?? machinesIn(resources);
+  const machines = started?.machines ?? (await machinesIn(invocation, resources, settings.nodes));
   if (skippedSite !== "home")
     warnings.push(...(await silentMachines(invocation, resources, machines)).map(notResetText));
   const keptClaims = (started?.keptClaims ?? [
