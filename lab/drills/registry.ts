@@ -24,6 +24,8 @@ import { upgrade } from "../upgrade/drill";
 import { upgradeExtensions } from "../upgrade/extensions";
 import { upgradeFaults } from "../upgrade/faults";
 import { upgradeOneNode } from "../upgrade/oneNode";
+import { providers } from "../providers/drill";
+import { providerMachines } from "../providers/machines";
 import type { Drill } from "./drill";
 import { featureDrills } from "./features";
 import { again } from "./scenarios/again";
@@ -50,6 +52,8 @@ export const drills: readonly Drill[] = [
   life,
   firstCluster,
   adminAddress,
+  providers,
+  providerMachines,
   again,
   updates,
   appUpdate,

@@ -29,6 +29,7 @@ export const sequences = {
   firstCluster: ["first-cluster"],
   newcomer: ["newcomer"],
   adminAddress: ["admin-address"],
+  providers: ["provider-machines", "providers"],
   destroy: ["destroy"],
   restoreHome: ["restore-home"],
   restoreNode: ["restore-node"],
