@@ -45,6 +45,13 @@ async function hybrid(
 const machinesOf = ({ context }: Production): readonly Machine[] =>
   machineVendors(context.stage.lab.world).flatMap((vendor) => vendor.machines());
 
+/** A replacement takes the disks from the old inputs, which a refresh has rewritten. */
+function checkBootImages({ context }: Production): void {
+  const vms = new ProxmoxCluster(context.stage.lab.world).all("vm");
+  const empty = vms.filter(({ config }) => !config.options?.["scsi0"]?.includes("import-from="));
+  context.check("VMs without the Talos image", empty.map(({ vmId }) => vmId), []);
+}
+
 /** A project of `hybrid init` gets the settings of `Pulumi.prod.yaml`, on the networks of the lab. */
 async function createProject({ context, owner, vendors, accounts }: Production): Promise<void> {
   const example = readStackFile(root, "prod")
@@ -106,6 +113,7 @@ async function deployment(production: Production): Promise<void> {
     servers.filter(({ id }) => !machines.some((one) => one.id === id)),
     [],
   );
+  checkBootImages(production);
   const vms = nodes.filter(isVm);
   context.check(
     "the system disks of the VMs",
@@ -156,6 +164,7 @@ async function replacement(production: Production, node: string): Promise<void> 
     added.map(({ name, addresses }) => [name, addresses]),
     [[node, machines.find(({ name }) => name === node)?.addresses]],
   );
+  checkBootImages(production);
   context.check("the vendors have the same objects and volumes", objects(), before);
 }
 

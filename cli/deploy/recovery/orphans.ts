@@ -12,7 +12,7 @@ import {
   type PreviewStep,
 } from "../../stack/state/candidates";
 import { jsonOf, RecoveryError } from "../../stack/state/engine";
-import { refresh, withResources } from "../../stack/state/stateEdits";
+import { refresh, withChanges, withResources } from "../../stack/state/stateEdits";
 import { isBootstrap, withBootstrap } from "./bootstrap";
 import { findId } from "./findId";
 import { incompleteResources, readIncomplete } from "./incomplete";
@@ -107,6 +107,11 @@ class OrphanImport {
     const imported = [...ids.keys()];
     const state = await this.#setProgramInputs(imported);
     const incomplete = incompleteVms(state, imported, this.unfinished);
+    // The error shows the plan guard that the VM has no data. A small disk alone does not prove that.
+    const killed = incomplete
+      .filter((urn) => this.unfinished.includes(urn))
+      .map((urn) => [urn, { initErrors: ["creating the VM: the run was killed"] }] as const);
+    if (killed.length > 0) await this.pulumi.importState(withChanges(state, new Map(killed)));
     for (const [{ urn, name, inputs, hasLostSecret }, id] of ids) {
       if (this.unfinished.includes(urn) && inputs["iso"] !== undefined) {
         this.log(
