@@ -38,8 +38,10 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
   const [found] = records.clusters.entries();
   const network = readNetwork(store, vendors);
   const outside = ownMachineApis(store, network, found?.[0]);
-  if (found === undefined)
-    return { ...emptyLab, ...(outside.length > 0 && { machineApis: outside }) };
+  if (found === undefined) {
+    const machineApis = [...outside, ...newServerApis(records, network)];
+    return { ...emptyLab, ...(machineApis.length > 0 && { machineApis }) };
+  }
   const [clusterId, cluster] = found;
   const { keys, serviceCidr, podCidr, serviceAccountIssuer, bootstrapId, margin } = cluster;
   const machines = machinesOf(records, network, clusterId, cluster);
@@ -71,6 +73,13 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
 /** Whether the operator can connect to a port. The lab listens only on such ports. */
 const isReachable = (network: Network, machine: Machine, port: number): boolean =>
   network.unreachableReason("operator", machine, { protocol: "tcp", port }) === undefined;
+
+/** The gate asks the first server of a cluster before the update that completes its creation. */
+const newServerApis = ({ machines }: Records, network: Network): readonly DesiredMachineApi[] =>
+  network.machines
+    .filter(({ id, site }) => site === "vps" && machines.get(id) === undefined)
+    .filter((machine) => isReachable(network, machine, machineApiPort))
+    .map(({ addresses: [address = ""] }) => ({ address, authority: "maintenance mode" }));
 
 /** The existing machines outside the bootstrapped cluster: in maintenance mode, or with another machine config. */
 function ownMachineApis(

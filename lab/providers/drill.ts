@@ -49,7 +49,11 @@ const machinesOf = ({ context }: Production): readonly Machine[] =>
 function checkBootImages({ context }: Production): void {
   const vms = new ProxmoxCluster(context.stage.lab.world).all("vm");
   const empty = vms.filter(({ config }) => !config.options?.["scsi0"]?.includes("import-from="));
-  context.check("VMs without the Talos image", empty.map(({ vmId }) => vmId), []);
+  context.check(
+    "VMs without the Talos image",
+    empty.map(({ vmId }) => vmId),
+    [],
+  );
 }
 
 /** A project of `hybrid init` gets the settings of `Pulumi.prod.yaml`, on the networks of the lab. */
