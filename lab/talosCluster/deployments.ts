@@ -1,9 +1,10 @@
 import { passphraseFile } from "../../cli/stack/passphrase";
+import { listEtcdMembers } from "../../components/gate/etcdMembers";
 import { run } from "../daemons/command";
 import { checkEnd } from "../firstCluster/drill";
 import { stack } from "../firstCluster/owner";
 import { choosePlugins } from "../plugins/choice";
-import { type Context, expectWholeCluster } from "./checks";
+import { clientsOf, type Context, eventually, expectWholeCluster } from "./checks";
 import { ownEndpoints, partialTimeouts, withInputs } from "./earlierReleases";
 import { init, up, upArguments } from "./project";
 import { bootWithVm, runOperators } from "./standIns";
@@ -30,6 +31,19 @@ async function firstDeployment(context: Context): Promise<void> {
   });
 }
 
+/** Only a worker waits long enough for this query: the plugin configures a control plane at once. */
+async function expectMaintenanceMode(context: Context): Promise<void> {
+  const { lastNode, controlPlanes } = context.stage;
+  if (controlPlanes.includes(lastNode)) return;
+  const { talos } = await clientsOf(context.stage);
+  await eventually(
+    context,
+    "the gate's client sees maintenance mode",
+    "foreign machine",
+    async () => (await listEtcdMembers(lastNode.address, talos)).kind,
+  );
+}
+
 export async function join(context: Context): Promise<void> {
   const { stage: cluster } = context;
   const links = (await run("ip", ["route"])).match(/^default|(?<= dev )\S+/gm);
@@ -38,7 +52,7 @@ export async function join(context: Context): Promise<void> {
   await context.step("hybrid init", () => init(context));
   await Promise.all([
     firstDeployment(context),
-    runOperators(context),
+    runOperators(context).then(() => expectMaintenanceMode(context)),
     ...cluster.nodes.map((node) => bootWithVm(context, node)),
   ]);
   await context.step("the cluster is complete", async () => {
