@@ -24,7 +24,11 @@ export const snapshotJob = (
     spec: {
       backoffLimit: 4,
       activeDeadlineSeconds,
-      template: { metadata: { labels }, spec: { restartPolicy: "Never", ...spec } },
+      template: {
+        // The API server drops empty labels, which a refresh then reports as a change.
+        metadata: Object.keys(labels).length === 0 ? {} : { labels },
+        spec: { restartPolicy: "Never", ...spec },
+      },
     },
   },
 });

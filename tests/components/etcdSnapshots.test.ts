@@ -51,6 +51,11 @@ describe("EtcdSnapshots", () => {
     expect(namespaces).toEqual(access?.allowedKubernetesNamespaces);
   });
 
+  it("sends no empty labels, which a refresh would report as a change", () => {
+    const spec = opened(ofKind("CronJob").inputs["spec"]);
+    expect(spec).toHaveProperty("jobTemplate.spec.template.metadata", {});
+  });
+
   it("runs on a VPS control plane and reads its Talos API", () => {
     expect(pod().nodeSelector).toEqual({
       "hybrid.cluster/site": "vps",
