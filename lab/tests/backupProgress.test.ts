@@ -53,7 +53,7 @@ beforeAll(async () => {
     (log) => progressIn(log)?.secondsLeft !== undefined && log.includes("total 80 files"),
   );
   locksLeft = locks();
-}, 120_000);
+});
 afterEach(closeFakes);
 afterAll(() => {
   rmSync(directory, { recursive: true });
@@ -71,7 +71,7 @@ describe("a watched backup", () => {
       RESTIC_PASSWORD=wrong restic backup /etc/hosts`);
     expect(log).toMatch(/^snapshot \w+ saved\nsaved text$/m);
     expect(code).toBe(12);
-  }, 60_000);
+  });
 });
 
 describe("hybrid status", () => {

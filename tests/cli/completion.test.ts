@@ -7,6 +7,7 @@ import { completionsOf } from "../../cli/commands/completion/candidates";
 import { scripts } from "../../cli/commands/completion/scripts";
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
+import { hangSeconds } from "../support/hang";
 
 const project = mkdtempSync(path.join(tmpdir(), "completion-"));
 const at = (file: string): string => path.join(project, file);
@@ -78,25 +79,21 @@ it.each([
   ["bash", "bash --norc -i"],
   ["zsh", "zsh -f -i"],
   ["fish", "fish --no-config -i"],
-])(
-  "completes on Tab in %s, and evaluates no name",
-  async (shell, command) => {
-    await run(shell, ["--version"]);
-    writeFileSync(at(`${shell}.rc`), `${scripts.get(shell)}\n`);
-    const lines = Object.keys(typed).map((line) => `hybrid ${line}`);
-    const PATH = `${project}:${process.env["PATH"] ?? ""}`;
-    const { output } = await run("script", ["-qec", command, "/dev/null"], {
-      cwd: project,
-      env: { PATH, HOME: project, TERM: "xterm", LINES_FILE: at(`${shell}.lines`) },
-      stdio: "pipe",
-      onStart: ({ stdin }) => stdin?.write([`source ${shell}.rc`, ...lines, "exit\n"].join("\n")),
-      timeoutSeconds: 100,
-    });
-    const recorded = existsSync(at(`${shell}.lines`))
-      ? readFileSync(at(`${shell}.lines`), "utf8")
-      : output;
-    expect(recorded.trimEnd().split("\n")).toEqual(Object.values(typed));
-    expect(existsSync(at("evaluated"))).toBe(false);
-  },
-  120_000,
-);
+])("completes on Tab in %s, and evaluates no name", async (shell, command) => {
+  await run(shell, ["--version"]);
+  writeFileSync(at(`${shell}.rc`), `${scripts.get(shell)}\n`);
+  const lines = Object.keys(typed).map((line) => `hybrid ${line}`);
+  const PATH = `${project}:${process.env["PATH"] ?? ""}`;
+  const { output } = await run("script", ["-qec", command, "/dev/null"], {
+    cwd: project,
+    env: { PATH, HOME: project, TERM: "xterm", LINES_FILE: at(`${shell}.lines`) },
+    stdio: "pipe",
+    onStart: ({ stdin }) => stdin?.write([`source ${shell}.rc`, ...lines, "exit\n"].join("\n")),
+    timeoutSeconds: hangSeconds,
+  });
+  const recorded = existsSync(at(`${shell}.lines`))
+    ? readFileSync(at(`${shell}.lines`), "utf8")
+    : output;
+  expect(recorded.trimEnd().split("\n")).toEqual(Object.values(typed));
+  expect(existsSync(at("evaluated"))).toBe(false);
+});

@@ -15,6 +15,7 @@ import { loginSchema } from "../../features/login/schema";
 import { settingsWith } from "../../features/monitoring/tests/stack";
 import { selfSigned } from "../../simulation/certificates";
 import { exampleInput } from "../support/examples";
+import { hangSeconds } from "../support/hang";
 
 /* The judgements of `hybrid verify` about tunnels, zones, host names and the login. Its drill has the real servers. */
 
@@ -196,7 +197,7 @@ it.each([
   const visited = await visit(connection, new URL(`https://${name}/`), {
     roots: isTrusted ? [cert] : undefined,
     sendsRequest: true,
-    timeoutSeconds: 60,
+    timeoutSeconds: hangSeconds,
     interruption: new AbortController().signal,
   });
   server.close();

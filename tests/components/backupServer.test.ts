@@ -124,7 +124,7 @@ it("the jobs and the policy of an application change only when its server is rea
     );
     expect(servers).toEqual(["hybrid-backup-server-home"]);
   }
-}, 60_000);
+});
 
 it("a new key of the bucket restarts both servers, and a new application that of its site", async () => {
   const digests = async (apps: readonly AppInput[], key?: string) =>

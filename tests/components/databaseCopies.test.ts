@@ -26,6 +26,7 @@ import { CiliumPolicies } from "../support/ciliumPolicies";
 import { recordStack } from "../support/featureExamples";
 import { settings, settingsInput } from "../support/settings";
 import { workloadsIn } from "../support/workloads";
+import { hangSeconds } from "../support/hang";
 
 const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
 const generated = { generate: 32 };
@@ -134,7 +135,7 @@ describe("the pod of a backup", () => {
     await promisify(execFile)("/bin/sh", ["-c", script, "sh", "copy-0", "/data/dump", "sleep 20"]);
     expect(readFileSync(`${base}/failed`, "utf8")).toContain("killed: it ran for 23 hours");
     rmSync(base, { recursive: true });
-  }, 60_000);
+  });
 
   it("has the file with the password of a side container", () => {
     const pod = podOf(maps);
@@ -182,7 +183,7 @@ describe("the pod of a backup", () => {
     expect(connects("maps/maps", "db/db", 3_306)).toBe(false);
     const services = objects.filter(({ kind }) => kind === "Service");
     expect(services.map((one) => textAt(one, "metadata", "name"))).toContain("maps-backup");
-  }, 120_000);
+  });
 });
 
 describe("the preview", () => {
@@ -258,7 +259,7 @@ describe("databaseCopy.sh without a server", () => {
       writeFileSync(`${live}/${file}`, "18");
     const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", {
       COPIES: copies,
-      LIMIT_SECONDS: 60,
+      LIMIT_SECONDS: hangSeconds,
     });
     const args = ["-c", script, "sh", "s", "postgres", `${base}/no-socket`, "1", `${base}/my data`];
     const copy = async (env = process.env) => {
@@ -270,45 +271,33 @@ describe("databaseCopy.sh without a server", () => {
     return { live, copied: `${copies}/s-1/docker`, copy };
   }
 
-  it.concurrent(
-    "copies files at rest",
-    async () => {
-      const { live, copied, copy } = volume();
-      expect(await copy()).toEqual({ index: `s-1 ${live}\n` });
-      expect(readFileSync(`${copied}/pg_wal/01`, "utf8")).toBe("18");
-      expect(statSync(`${copied}/pg_tblspc`).mode & 0o777).toBe(0o700);
-      expect(existsSync(`${copied}/postmaster.pid`)).toBe(false);
-    },
-    60_000,
-  );
+  it.concurrent("copies files at rest", async () => {
+    const { live, copied, copy } = volume();
+    expect(await copy()).toEqual({ index: `s-1 ${live}\n` });
+    expect(readFileSync(`${copied}/pg_wal/01`, "utf8")).toBe("18");
+    expect(statSync(`${copied}/pg_tblspc`).mode & 0o777).toBe(0o700);
+    expect(existsSync(`${copied}/postmaster.pid`)).toBe(false);
+  });
 
-  it.concurrent(
-    "reports files that change, and keeps no copy",
-    async () => {
-      const { live, copied, copy } = volume();
-      writeFileSync(`${live}/pg_wal/01`, "");
-      const writer = spawn("sh", ["-c", "while echo >>pg_wal/01; do sleep 0.1; done"], {
-        cwd: live,
-      });
-      const result = await copy().finally(() => writer.kill());
-      expect(result).toEqual({ failed: expect.stringContaining("POSTGRES_PASSWORD") as string });
-      expect(existsSync(copied)).toBe(false);
-    },
-    60_000,
-  );
+  it.concurrent("reports files that change, and keeps no copy", async () => {
+    const { live, copied, copy } = volume();
+    writeFileSync(`${live}/pg_wal/01`, "");
+    const writer = spawn("sh", ["-c", "while echo >>pg_wal/01; do sleep 0.1; done"], {
+      cwd: live,
+    });
+    const result = await copy().finally(() => writer.kill());
+    expect(result).toEqual({ failed: expect.stringContaining("POSTGRES_PASSWORD") as string });
+    expect(existsSync(copied)).toBe(false);
+  });
 
   it("reports an image without find", async () => {
     const failed = expect.stringContaining("lacks the program find") as string;
     expect(await volume().copy({ PATH: scratch })).toEqual({ failed });
   });
 
-  it.concurrent(
-    "reports tables in another directory",
-    async () => {
-      const { live, copy } = volume();
-      symlinkSync("/elsewhere", `${live}/pg_tblspc/16384`);
-      expect(await copy()).toEqual({ failed: expect.stringContaining("all its tables") as string });
-    },
-    60_000,
-  );
+  it.concurrent("reports tables in another directory", async () => {
+    const { live, copy } = volume();
+    symlinkSync("/elsewhere", `${live}/pg_tblspc/16384`);
+    expect(await copy()).toEqual({ failed: expect.stringContaining("all its tables") as string });
+  });
 });

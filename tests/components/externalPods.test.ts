@@ -68,7 +68,7 @@ beforeAll(async () => {
   objects = requests
     .filter(({ properties }) => "kind" in properties)
     .map(({ properties }) => JSON.parse(JSON.stringify(properties), unwrapSecret) as JsonObject);
-}, 120_000);
+});
 
 it("creates no workload, leaves its name to a chart, and keeps the namespace", () => {
   expect([...named("wiki", "Deployment"), ...named("wiki", "Service", "wiki")]).toEqual([]);

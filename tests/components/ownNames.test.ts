@@ -189,7 +189,7 @@ describe("the complete example behind a proxy", () => {
     const { requests } = await recordStack(sections, features, undefined, stored);
     objects = requests.map(({ properties }) => properties);
     network = new CiliumPolicies(objects.filter(({ kind }) => kind === "CiliumNetworkPolicy"));
-  }, 120_000);
+  });
 
   it("resolves the host name of each route", () => {
     const text = objects.map((one) => textAt(one, "data", "own-names")).join("");

@@ -84,7 +84,7 @@ describe.each(completeNames)("in the complete example %s", (example) => {
     for (const [name, value] of secrets)
       places.set(name, having(JSON.stringify(value).slice(1, -1)));
     mailers = having('"secretKeyRef":{"key":"password","name":"smtp-credentials"}');
-  }, 120_000);
+  });
 
   it("no application or tenant has a secret of the cluster", () => {
     const ofCluster = [...places].filter(

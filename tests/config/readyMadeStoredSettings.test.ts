@@ -133,19 +133,15 @@ psql --no-align --tuples-only --command 'SELECT value FROM system_metadata'`,
       },
       { storageTemplate, oauth: { buttonText: "Family" } },
     ],
-  ])(
-    "get the login and the relay, with %s",
-    (_title, before, kept) => {
-      const after = afterStep(resolved("immich", {}, { login, smtp }), before);
-      expect(after).toMatchObject(kept);
-      expect(after).toMatchObject({
-        server: { externalDomain: "https://app.example.org" },
-        oauth: { enabled: true, clientSecret: `OIDC_CLIENT_SECRET'"\\` },
-        notifications: { smtp: { transport: { host: smtp.host, port: 587, secure: false } } },
-      });
-    },
-    60_000,
-  );
+  ])("get the login and the relay, with %s", (_title, before, kept) => {
+    const after = afterStep(resolved("immich", {}, { login, smtp }), before);
+    expect(after).toMatchObject(kept);
+    expect(after).toMatchObject({
+      server: { externalDomain: "https://app.example.org" },
+      oauth: { enabled: true, clientSecret: `OIDC_CLIENT_SECRET'"\\` },
+      notifications: { smtp: { transport: { host: smtp.host, port: 587, secure: false } } },
+    });
+  });
 
   it.each([
     [{}, false],

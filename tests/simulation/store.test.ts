@@ -6,6 +6,7 @@ import path from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Store } from "../../simulation/store";
+import { hangSeconds } from "../support/hang";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-store-"));
 const store = new Store(directory);
@@ -39,7 +40,9 @@ it("reports a corrupted file, with the command that deletes it", () => {
 it("waits for another process that creates the same file", async () => {
   const fresh = path.join(directory, "fresh");
   mkdirSync(fresh);
-  const other = new DatabaseSync(path.join(fresh, "world.sqlite"), { timeout: 30_000 });
+  const other = new DatabaseSync(path.join(fresh, "world.sqlite"), {
+    timeout: hangSeconds * 1_000,
+  });
   other.exec("CREATE TABLE begun (number INTEGER); BEGIN IMMEDIATE");
   const child = started(...script("store.collection('server').put('a', 1);", fresh));
   const ended = once(child, "exit");

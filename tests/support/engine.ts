@@ -12,6 +12,7 @@ import { installPlugins } from "../../simulation/plugins/install";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { Store } from "../../simulation/store";
+import { hangSeconds } from "./hang";
 
 export const root = path.resolve(__dirname, "..", "..");
 
@@ -20,9 +21,6 @@ export interface Finished {
   readonly stdout: string;
   readonly stderr: string;
 }
-
-/** Long, because a preview can take minutes on a busy machine. */
-const timeoutSeconds = 15 * 60;
 
 /** Runs a command until it exits. After the timeout, its process group is killed. */
 export async function finished(
@@ -34,7 +32,7 @@ export async function finished(
     cwd,
     env,
     interrupts: "nobody",
-    timeoutSeconds,
+    timeoutSeconds: hangSeconds,
   });
   return { code, stdout, stderr };
 }
@@ -142,7 +140,7 @@ export class EngineProject {
       cwd: this.#programDirectory,
       env,
       interrupts: "nobody",
-      timeoutSeconds,
+      timeoutSeconds: hangSeconds,
     });
   }
 

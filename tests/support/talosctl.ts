@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { promisify } from "node:util";
 import type { ClientCredentials } from "../../components/certificates/clientCertificate";
 import { kubePrismUrl } from "../../components/talos/cluster";
+import { hangSeconds } from "./hang";
 
 function tool(name: string): string {
   const built = path.join(__dirname, "../../.tools/bin", name);
@@ -79,7 +80,7 @@ export class Talosctl {
   }
 
   #run(parameters: readonly string[]): { status: number | null; stdout: string; stderr: string } {
-    return spawnSync(talosConfig, parameters, { encoding: "utf8", timeout: 60_000 });
+    return spawnSync(talosConfig, parameters, { encoding: "utf8", timeout: hangSeconds * 1_000 });
   }
 }
 
@@ -96,7 +97,8 @@ export async function etcdMembersSeenByTalosctl(
   writeFileSync(file, JSON.stringify({ context: "test", contexts }));
   try {
     const args = ["--talosconfig", file, "etcd", "members"];
-    return (await promisify(execFile)(tool("talosctl"), args, { timeout: 60_000 })).stdout;
+    return (await promisify(execFile)(tool("talosctl"), args, { timeout: hangSeconds * 1_000 }))
+      .stdout;
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

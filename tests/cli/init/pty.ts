@@ -2,6 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { stripVTControlCharacters } from "node:util";
 import { shellWord } from "../../../cli/base/terminal/shell";
 import { run, type RunResult, type SyncOptions } from "../../../config/processes";
+import { hangSeconds } from "../../support/hang";
 
 export const keys = { enter: "\r", up: "\x1b[A", down: "\x1b[B", interrupt: "\x03" };
 
@@ -21,8 +22,7 @@ export class Pty {
       cwd,
       env: { ...env, TERM: "xterm-256color", SHELL: "/bin/sh" },
       stdio: "pipe",
-      // It only ends a test that waits for a prompt in vain.
-      timeoutSeconds: 300,
+      timeoutSeconds: hangSeconds,
       onStart: (child) => (this.#child = child),
       onOutput: (text) => {
         this.#output += text;

@@ -9,6 +9,7 @@ import { root } from "../../../config/root";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 import { stateText } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, type FakeProgram } from "../../support/runHybrid";
+import { hangSeconds } from "../../support/hang";
 
 const pulumi: FakeProgram = ([first = "", second]) => {
   const texts: Readonly<Record<string, string>> = {
@@ -32,7 +33,11 @@ afterEach(() => {
   closeFakes();
 });
 
-async function printed(settings?: object, name = "mine", timeoutSeconds?: number): Promise<string> {
+async function printed(
+  settings?: object,
+  name = "mine",
+  timeoutSeconds = hangSeconds,
+): Promise<string> {
   if (settings) writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify(settings));
   const machine = fakeMachine({ programs: { pulumi, rclone: "real" } });
   await backUpState(fakeContext({ directory, stack: name }, machine), timeoutSeconds);

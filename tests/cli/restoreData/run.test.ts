@@ -116,7 +116,7 @@ it("starts the smallest first, and publishes each application while the largest 
   expect(order.slice(-2)).toEqual(["Deployment photos", "HTTPRoute photos"]);
   expect(cluster.api.requests.find((one) => one.includes("/leases/"))).toContain("/vault2/");
   expect(notes).toContain("volumes of photos: restored from of-photos of 2024-12-01 03:13 UTC");
-}, 60_000);
+});
 
 it.each([false, true])(
   "holds the users of a lost export until it is back (it fails: %s)",
@@ -146,7 +146,6 @@ it.each([false, true])(
       !fails,
     ]);
   },
-  60_000,
 );
 
 it("ends the Job that writes the bucket of a skipped application, and no other", async () => {
@@ -168,7 +167,7 @@ it("ends the Job that writes the bucket of a skipped application, and no other",
   expect([...cluster.api.objects.keys()].filter((path) => path.startsWith(jobs))).toEqual([
     `${jobs}/shop`,
   ]);
-}, 60_000);
+});
 
 it("restores the predecessor of a store's confirmed backup only after a run has named it", async () => {
   const older = { id: "older", time: "2024-11-30T03:13:00.000Z" };
@@ -184,7 +183,7 @@ it("restores the predecessor of a store's confirmed backup only after a run has 
   expect((await restore()).failures).toEqual([]);
   expect(written).toHaveBeenCalledWith(expect.anything(), older, expect.anything());
   jest.restoreAllMocks();
-}, 60_000);
+});
 
 it("prints restic's last error as text, and demands each volume of the plan", async () => {
   const { cluster, restore } = await start({ ...recovery, waiting: recovery.waiting.slice(0, 1) });
@@ -196,7 +195,7 @@ it("prints restic's last error as text, and demands each volume of the plan", as
   };
   expect((await restore()).failures[0]?.cause).toContain(`| ${message}\n`);
   expect(variables).toContainEqual({ name: "REQUIRED", value: "1" });
-}, 60_000);
+});
 
 describe("an application whose confirmed backup is gone", () => {
   async function failed() {
@@ -223,7 +222,7 @@ describe("an application whose confirmed backup is gone", () => {
       false,
       false,
     ]);
-  }, 60_000);
+  });
 
   it.each([[[]], [["music"]]])(
     "starts after a restore by hand, with --skip %j",
@@ -241,6 +240,5 @@ describe("an application whose confirmed backup is gone", () => {
         "volumes of music: 'hybrid app restore' has restored the backup of 2024-11-30 03:13 UTC",
       ]);
     },
-    60_000,
   );
 });

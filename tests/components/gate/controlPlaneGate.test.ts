@@ -4,6 +4,7 @@ import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
 import type { EtcdMembersResult } from "../../../components/gate/etcdMembers";
 import type { GatePhase, GateRequest } from "../../../components/gate/gateRequest";
 import { isNewCluster } from "../../../components/gate/newCluster";
+import { hangSeconds } from "../../support/hang";
 
 const controlPlanes: readonly ControlPlane[] = ["a", "b", "c"].map((name, index) => ({
   name,
@@ -253,7 +254,7 @@ describe("the gate of a control plane", () => {
         );
       },
     };
-    await expect(isOpen({ clients, timeoutSeconds: 5 })).resolves.toBe(true);
+    await expect(isOpen({ clients, timeoutSeconds: hangSeconds })).resolves.toBe(true);
     expect(queries).toBe(4);
   });
 
@@ -269,7 +270,7 @@ describe("the gate of a control plane", () => {
           address: one.name === "c" && queries++ < 3 ? undefined : one.address,
         })),
     };
-    await expect(isOpen({ ...joining, timeoutSeconds: 5 })).resolves.toBe(true);
+    await expect(isOpen({ ...joining, timeoutSeconds: hangSeconds })).resolves.toBe(true);
     expect(queries).toBe(4);
   });
 
@@ -290,7 +291,7 @@ describe("the gate of a control plane", () => {
           );
         },
       };
-      const settling = { mustStayReady, settleSeconds: 10, timeoutSeconds: 0.1 };
+      const settling = { mustStayReady, settleSeconds: hangSeconds, timeoutSeconds: 0.1 };
       await expect(isOpen({ clients: rebooting, ...settling })).resolves.toBe(open);
     },
   );

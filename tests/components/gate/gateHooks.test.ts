@@ -9,6 +9,7 @@ import {
   startControlPlane,
 } from "../../support/controlPlanes";
 import { acceptHooks } from "../../support/record";
+import { hangSeconds } from "../../support/hang";
 
 const controlPlanes = ["127.62.0.1", "127.62.0.2", "127.62.0.3"].map((address, index) => ({
   name: `cp-${index}`,
@@ -266,12 +267,12 @@ describe("GateHooks", () => {
   });
 
   it("requires control planes that stay ready before the first change of a run", async () => {
-    hooks = hooksWith({ settleSeconds: 0.2, timeoutSeconds: 5 });
+    hooks = hooksWith({ settleSeconds: 0.2, timeoutSeconds: hangSeconds });
     await serve(names);
     await expect(run("cp-0", "beforeUpdate")).resolves.toBe("open");
     // A node that an interrupted run changed now reboots.
     const [, second] = running;
-    hooks = hooksWith({ settleSeconds: 5, timeoutSeconds: 0.3 });
+    hooks = hooksWith({ settleSeconds: hangSeconds, timeoutSeconds: 0.3 });
     setTimeout(() => void second?.close(), 100);
     await expect(run("cp-0", "beforeUpdate")).resolves.toContain("cp-1 (127.62.0.2)");
     running = running.filter((one) => one !== second);

@@ -5,6 +5,7 @@ import path from "node:path";
 import { pullSpec } from "../../../components/inference/modelServer";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { models } from "./recordedInference";
+import { hangSeconds } from "../../support/hang";
 
 /**
  * Runs the script of the job with a fake `ollama`.
@@ -41,7 +42,7 @@ esac
     const { status } = spawnSync(shell, args, {
       env: { ...env, PATH: `${directory}:/usr/bin:/bin` },
       stdio: "ignore",
-      timeout: 120_000,
+      timeout: hangSeconds * 1_000,
       killSignal: "SIGKILL",
     });
     return { status, pulled: readFileSync(pulled, "utf8") };

@@ -7,6 +7,7 @@ import {
   initializationCommand,
   initializationFiles,
 } from "../../../components/vault/initializationScript";
+import { hangSeconds } from "../../support/hang";
 
 /**
  * Fake `bao` client that records every call and keeps its state in files: `initialized`, `root` while the
@@ -117,7 +118,7 @@ export class JobPod {
     const { status, stdout, stderr } = spawnSync(command, args, {
       encoding: "utf8",
       env: { PATH: `${this.at("bin")}:/usr/bin:/bin`, STATE: this.at("state") },
-      timeout: 60_000,
+      timeout: hangSeconds * 1_000,
     });
     return { code: status, output: `${stdout}${stderr}` };
   }
