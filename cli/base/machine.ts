@@ -1,6 +1,7 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
 import { readHardware } from "../../components/machines/own/hardware";
+import { PassphraseCipher } from "../../config/passphraseCipher";
 import { run, type RunOptions, type RunResult } from "../../config/processes";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
@@ -13,10 +14,19 @@ export type RunProgram = (
   options?: RunOptions & { readonly variables?: NodeJS.ProcessEnv },
 ) => Promise<RunResult>;
 
+/** The parts of new keys that take seconds of processor time. */
+export interface KeyMaker {
+  /** Derives the key of a passphrase. @param encryptionSalt default: a new one */
+  readonly cipherOf: (passphrase: string, encryptionSalt?: string) => PassphraseCipher;
+  /** The size of the RSA key of Sealed Secrets. */
+  readonly sealingBits: number;
+}
+
 /** What a command takes from the process, besides its files, its variables and the network. A test has its own. */
 export interface Machine {
   readonly streams: Streams;
   readonly clock: Clock;
+  readonly keyMaker: KeyMaker;
   readonly run: typeof run;
   readonly ensureTools: typeof ensureTools;
   readonly readHardware: typeof readHardware;
@@ -27,6 +37,11 @@ export const thisMachine: Machine = {
   clock: {
     milliseconds: () => performance.now(),
     sleep: (milliseconds, signal) => sleep(milliseconds, undefined, signal && { signal }),
+  },
+  keyMaker: {
+    cipherOf: (...args) => new PassphraseCipher(...args),
+    // As in the keys that its controller generates.
+    sealingBits: 4_096,
   },
   run: (...args) => run(...args),
   ensureTools: (...args) => ensureTools(...args),

@@ -119,6 +119,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       return new Proxmox(this);
     },
     readHardware: machine.readHardware,
+    keyMaker: machine.keyMaker,
     terminal,
     progress,
     wait: new Wait(machine.clock, interruption, progress.say),

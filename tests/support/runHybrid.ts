@@ -1,6 +1,6 @@
 import { Readable, Writable } from "node:stream";
 import { exitCodeOf } from "../../cli/base/command/exitCodes";
-import type { Machine } from "../../cli/base/machine";
+import type { KeyMaker, Machine } from "../../cli/base/machine";
 import { printableLines } from "../../cli/base/terminal/printable";
 import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
@@ -8,6 +8,7 @@ import { openContext } from "../../cli/stack/openContext";
 import { Hetzner } from "../../cli/stack/vendors/hetzner";
 import type { Hardware } from "../../components/machines/own/hardware";
 import { messageOf } from "../../config/messageOf";
+import { PassphraseCipher } from "../../config/passphraseCipher";
 import { MissingProgramError, run, type RunOptions, type RunResult } from "../../config/processes";
 
 type Answer = Partial<Pick<RunResult, "code" | "stdout" | "stderr" | "bytes">>;
@@ -63,6 +64,18 @@ function keyboard(answers: readonly string[]): Readable {
   return keys.on("resume", () => setImmediate(() => keys.push(left.shift() ?? "\x03\r")));
 }
 
+const salts = new Map<string, string>();
+
+/** A passphrase keeps its salt, so its key is derived once. The real Pulumi would reject a weaker derivation. */
+const keyMaker: KeyMaker = {
+  cipherOf: (passphrase, encryptionSalt) => {
+    const cipher = new PassphraseCipher(passphrase, encryptionSalt ?? salts.get(passphrase));
+    if (cipher.isCorrect) salts.set(passphrase, cipher.encryptionSalt);
+    return cipher;
+  },
+  sealingBits: 2_048,
+};
+
 export function fakeMachine(given: MachineInput = {}): FakeMachine {
   const { programs = {}, input = "", answers, onPause, pauseSeconds = 0 } = given;
   const { isTerminal: isTTY = answers !== undefined } = given;
@@ -88,6 +101,7 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
     printed,
     calls,
     streams: { stdin, stdout, stderr },
+    keyMaker,
     readHardware: (address) =>
       Promise.resolve(
         given.hardware?.[address] ?? { cause: `no Talos answers at ${address}`, fix: "start it" },

@@ -57,7 +57,7 @@ export async function withSecrets(
   interview: Interview,
   text: string,
   questions: ReadonlyMap<string, QuestionKey>,
-  { cipher }: Draft,
+  { cipher, keyMaker }: Draft,
 ): Promise<string> {
   const values: Record<string, string> = {};
   for (const [key, question] of questions) {
@@ -73,7 +73,10 @@ export async function withSecrets(
       ? await interview.secret("hcloudCsiTokenFile", nonEmpty)
       : hcloudToken;
   const document = parseDocument(text);
-  for (const [key, value] of Object.entries({ ...values, ...(await generateSealingKeys()) }))
+  for (const [key, value] of Object.entries({
+    ...values,
+    ...(await generateSealingKeys(keyMaker)),
+  }))
     document.setIn(
       ["config", `hybrid:${key}`],
       document.createNode({ secure: cipher.encrypt(value) }),

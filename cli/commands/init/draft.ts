@@ -1,10 +1,11 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
-import { PassphraseCipher } from "../../../config/passphraseCipher";
+import type { PassphraseCipher } from "../../../config/passphraseCipher";
 import { findPassphrase, generatePassphrase, type Passphrase } from "../../backups/keys";
 import { UsageError } from "../../base/command/exitCodes";
 import { replaceFile } from "../../base/files/newFile";
+import type { KeyMaker } from "../../base/machine";
 import type { Memory } from "../../deploy/interview/interview";
 import { type QuestionKey, questions } from "../../deploy/interview/questions";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
@@ -41,6 +42,7 @@ export class Draft implements Memory {
     directory: string,
     public readonly stack: string,
     env: NodeJS.ProcessEnv,
+    public readonly keyMaker: KeyMaker,
   ) {
     this.name = path.join(keysFolder, stack + suffix);
     this.#file = path.join(directory, this.name);
@@ -54,7 +56,7 @@ export class Draft implements Memory {
     }
     createKeysFolder(directory);
     this.passphrase = found ?? generatePassphrase(directory, stack);
-    this.cipher = new PassphraseCipher(this.passphrase.text, earlier?.encryptionSalt);
+    this.cipher = keyMaker.cipherOf(this.passphrase.text, earlier?.encryptionSalt);
     if (!this.cipher.isCorrect) {
       throw new UsageError(
         `${this.passphrase.source}: is not the passphrase of the first 'hybrid init'. Fix: use that one${startAgain}`,

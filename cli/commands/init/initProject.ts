@@ -26,7 +26,8 @@ import { Draft, unfinishedStacks } from "./draft";
 import { StackDocument } from "./stackDocument";
 import { summaryOf, trialSummaryOf } from "./summary";
 
-export type InitRequest = Setting & Pick<StackContext, "directory" | "open" | "prepare">;
+export type InitRequest = Setting &
+  Pick<StackContext, "directory" | "open" | "prepare" | "keyMaker">;
 
 const stackFileOf = (stack: string): string => `Pulumi.${stack}.yaml`;
 
@@ -131,7 +132,7 @@ async function askStackFile(
     ...(await askBackup(interview, document, directory)),
     ...(await askAlerts(interview, document)),
   };
-  const values = { ...secrets, ...(await generateSealingKeys()) };
+  const values = { ...secrets, ...(await generateSealingKeys(request.keyMaker)) };
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);
   const context = extended(opened, { settings, secrets: () => Promise.resolve(values) });
@@ -225,7 +226,7 @@ async function start(request: InitRequest): Promise<void> {
   requireValues(interview, document);
   const project = await openProject(interview, request);
   const stack = await askStack(interview, directory, "main", await project.stacks.names());
-  const draft = new Draft(directory, stack, env);
+  const draft = new Draft(directory, stack, env, request.keyMaker);
   for (const [key, answer] of answers) draft.remember(key, answer);
   return writeStack(request, project, document, draft);
 }
@@ -282,7 +283,7 @@ async function adopt(request: InitRequest, stack: string): Promise<void> {
     );
   }
   dialog.say(`${stackFileOf(stack)} exists. It gets its keys and its secrets.`);
-  const draft = new Draft(directory, stack, env);
+  const draft = new Draft(directory, stack, env, request.keyMaker);
   // A later run finds the draft.
   draft.remember("stack", stack);
   const complete = await withSecrets(new Interview(request, draft), text, asked, draft);
@@ -323,7 +324,7 @@ export async function initProject(request: InitRequest): Promise<void> {
   if ((canAdopt || unfinished !== undefined) && isHandwritten(request, stack)) {
     await adopt(request, stack);
   } else if (unfinished !== undefined && !options.trial) {
-    await resume(request, new Draft(directory, unfinished, env));
+    await resume(request, new Draft(directory, unfinished, env, request.keyMaker));
   } else if (isOnlyNamed && isTaken(stackPath(directory, named))) {
     completeProject(request, named);
   } else {

@@ -5,10 +5,11 @@ import type { Invocation } from "../../stack/command";
 import { initProject } from "./initProject";
 
 export async function run(invocation: Invocation<AnswerOptions>): Promise<number> {
-  const { options, interruption, terminal, open, prepare } = invocation;
+  const { options, interruption, terminal, open, prepare, keyMaker } = invocation;
   const directory = findProject(invocation.directory);
   const dialog = await terminal.dialog();
-  const request = { directory, dialog, options, env: process.env, interruption, open, prepare };
+  const { env } = process;
+  const request = { directory, dialog, options, env, interruption, open, prepare, keyMaker };
   try {
     await initProject(request);
   } catch (error) {

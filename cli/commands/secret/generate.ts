@@ -24,7 +24,7 @@ export async function run(invocation: Invocation): Promise<number> {
     );
   }
   secrets.refuseMisreadValues();
-  const keys = await generateSealingKeys();
+  const keys = await generateSealingKeys(invocation.keyMaker);
   interruption.throwIfAborted();
   for (const key of pair) await secrets.set(fullKey(key), keys[key].trim());
   terminal.print(`generated ${pair.join(" and ")} in Pulumi.${stack}.yaml`);

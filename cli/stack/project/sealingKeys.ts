@@ -1,11 +1,11 @@
 import { webcrypto } from "node:crypto";
 import * as x509 from "../../../config/certificates/x509";
+import type { KeyMaker } from "../../base/machine";
 
-/** Sealed Secrets encrypts with RSA only. Size and lifetime are those of the keys that its controller generates. */
+/** Sealed Secrets encrypts with RSA only. The lifetime is that of the keys that its controller generates. */
 const algorithm = {
   name: "RSASSA-PKCS1-v1_5",
   hash: "SHA-256",
-  modulusLength: 4_096,
   publicExponent: new Uint8Array([1, 0, 1]),
 };
 const lifetimeDays = 3_650;
@@ -15,8 +15,9 @@ const dayMilliseconds = 86_400_000;
 export type SealingKeys = Readonly<Record<"sealingCertificate" | "sealingPrivateKey", string>>;
 
 /** Generates a private key and its self-signed certificate, in memory. */
-export async function generateSealingKeys(): Promise<SealingKeys> {
-  const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+export async function generateSealingKeys({ sealingBits }: KeyMaker): Promise<SealingKeys> {
+  const sized = { ...algorithm, modulusLength: sealingBits };
+  const keys = await webcrypto.subtle.generateKey(sized, true, ["sign", "verify"]);
   const now = Date.now();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned(
     {

@@ -17,7 +17,7 @@ import { program, root } from "../../../config/root";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
 import { readmeBlock } from "../../support/readme";
-import { runHybrid } from "../../support/runHybrid";
+import { fakeMachine, runHybrid } from "../../support/runHybrid";
 import { fillToolCache } from "../../support/toolCache";
 import { VendorStub } from "../doctor/vendorStub";
 import { keys, Pty } from "./pty";
@@ -126,6 +126,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   ]);
   expect(value("dns")).toContain("ns2.my-domain.net");
   const certificate = new X509Certificate(value("sealingCertificate"));
+  expect(certificate.publicKey.asymmetricKeyDetails?.modulusLength).toBe(4_096);
   expect(certificate.checkPrivateKey(createPrivateKey(value("sealingPrivateKey")))).toBe(true);
 
   const { recipients } = await loadBackupSettings(directory, {}, "backup");
@@ -266,7 +267,8 @@ it("keeps the backup.yaml of a clone, whose backups work without an edit", async
 });
 
 it("refuses an empty passphrase", () => {
-  expect(() => new Draft(world().directory, "main", { PULUMI_CONFIG_PASSPHRASE: "" })).toThrow(
+  const env = { PULUMI_CONFIG_PASSPHRASE: "" };
+  expect(() => new Draft(world().directory, "main", env, fakeMachine().keyMaker)).toThrow(
     "is empty",
   );
 });
