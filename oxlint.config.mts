@@ -31,6 +31,7 @@ const featureFiles: Readonly<Record<string, readonly string[]>> = {
 interface Pattern {
   regex?: string;
   group?: string[];
+  importNames?: string[];
   message: string;
 }
 
@@ -43,20 +44,45 @@ interface RestrictedModule {
 const childProcess = (...allowImportNames: string[]): RestrictedModule[] =>
   ["node:child_process", "child_process"].map((name) => ({
     name,
-    message: "Use config/processes, or config/pulumiCommand for Pulumi.",
+    message: "Use config/processes, or config/pulumi for Pulumi.",
     ...(allowImportNames.length > 0 && { allowImportNames }),
   }));
 
 /** The lab also starts daemons, and programs that it talks to while they run. */
 const onlySpawn = childProcess("spawn", "ChildProcess");
 
+const notInProduct: Pattern[] = [
+  {
+    regex: "/pulumiCommand$|^@pulumi/pulumi/automation",
+    message: "Use PulumiCli of config/pulumi/cli.",
+  },
+  {
+    regex: "/pulumi/process$",
+    importNames: ["pulumiArguments"],
+    message: "Only config/pulumi starts Pulumi. Use PulumiCli or runPulumi.",
+  },
+  {
+    regex: "/(problem|printedFix|untypedFix)$",
+    importNames: ["setCommand", "removeCommand", "changesOf", "withStack"],
+    message: "Only owners' code states a fix as text. Use config/fix.",
+  },
+];
+
+/** @param paths in place of the restrictions of the product */
 const forbidImports = (
   files: string,
   patterns: Pattern[],
-  paths = childProcess(),
+  paths?: RestrictedModule[],
 ): OxlintOverride => ({
   files: [files],
-  rules: { "no-restricted-imports": ["error", { patterns, paths }] },
+  rules: {
+    "no-restricted-imports": [
+      "error",
+      paths
+        ? { patterns, paths }
+        : { patterns: [...patterns, ...notInProduct], paths: childProcess() },
+    ],
+  },
 });
 
 const fastCheck = {
@@ -93,7 +119,7 @@ const layerRules = Object.entries(layers).flatMap(([layer, allowed]) =>
         otherFolders(layer, depth, allowed),
         ...(layer === "features" && depth > 1 ? withinFeature(depth) : []),
       ],
-      layer === "tests" ? [fastCheck] : childProcess(),
+      layer === "tests" ? [fastCheck] : undefined,
     ),
   ),
 );
@@ -211,6 +237,12 @@ export default defineConfig({
     ...layerRules,
     ...cliRules,
     ...featureRules,
+    // They export the released names for owners' code.
+    forbidImports(
+      "config/{problem,printedFix,pulumiCommand}.ts",
+      [otherFolders("config", 1, ["catalog"])],
+      childProcess(),
+    ),
     forbidImports("./{index,api}.ts", [
       {
         regex: "^\\./(cli|simulation|lab|tests)(/|$)",

@@ -17,6 +17,7 @@ check() {
 
 # The rules need the types of all files, so the linter also reports the errors of the compiler.
 check lint "checking lint and types" "npx oxlint --type-check --fix" oxlint --type-check
+check texts "checking pages, messages and scripts" "node tools/lintTexts.js" node tools/lintTexts.js
 check format "checking the format" "npx prettier --write ." prettier --check --log-level warn \
   --cache --cache-strategy content --cache-location .tools/cache/prettier .
 # The linter ignores the owner's code.

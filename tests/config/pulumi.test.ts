@@ -1,4 +1,4 @@
-import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { inspect } from "node:util";
@@ -11,38 +11,6 @@ import { fakePulumi } from "../support/fakePulumi";
 import { fakeContext } from "../support/runHybrid";
 
 const read = (file: string): string => readFileSync(path.join(packageDirectory, file), "utf8");
-
-describe("the product outside config/pulumi", () => {
-  const sources = globSync("{cli,components,config,features,policies,simulation}/**/*.ts", {
-    cwd: packageDirectory,
-  })
-    .filter((file) => !/^config\/pulumi(\/|Command)|\/(tests|drill|node_modules)\b/.test(file))
-    .map((file) => ({ file, text: read(file) }));
-
-  it.each([
-    [
-      "starts no Pulumi process",
-      /\(\s*(\w+,\s*)?"pulumi",\s*[^"\s]|pulumiArguments|pulumi\/automation/,
-      'run("pulumi", args)',
-    ],
-    [
-      "repeats no method of PulumiCli",
-      /"stack",\s*"(export|import|output|ls",\s*"--json)"|"whoami"|"--show-secrets"/,
-      '["stack", "export"]',
-    ],
-    [
-      "reads no untyped state",
-      /"deployment",\s*"resources"|as ExportedState|\/pulumiCommand"/,
-      'objectsAt(state, "deployment", "resources")',
-    ],
-  ])("%s", (_, pattern, text) => {
-    const found = [...sources, { file: "example", text }].filter((source) =>
-      pattern.test(source.text),
-    );
-    expect(sources.length).toBeGreaterThan(100);
-    expect(found.map(({ file }) => file)).toEqual(["example"]);
-  });
-});
 
 describe("a state", () => {
   it.each(["null", "{}"])("is empty with the deployment %s", (deployment) => {

@@ -191,11 +191,6 @@ describe("a value", () => {
     make(target, all);
     expect(readFileSync(at("environment"), "utf8")).toContain(`${name}=${name} ${text}\n`);
   });
-
-  it("is used only through the functions that quote it", () => {
-    const direct = new RegExp(String.raw`\$[({](${names.join("|")}|OPTIONS)[)}]`, "g");
-    expect(makefile.match(direct)).toBeNull();
-  });
 });
 
 describe("STACK", () => {

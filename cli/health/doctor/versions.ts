@@ -49,7 +49,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
   const { kubernetesVersion, etcd } = settings.cluster;
   const onPath = pathCommand(projectDirectory());
   const installTools = `hybrid tools && ${onPath}`;
-  const fromVersion = (minimum: string, name: string, ...args: readonly string[]): Tool => ({
+  const fromVersion = (name: string, minimum: string, ...args: readonly string[]): Tool => ({
     name,
     args,
     required: `${minimum} or newer`,
@@ -66,7 +66,7 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       advisoryOf: nodeAdvisory,
       fix: `install the newest Node.js 24, or: ${onPath}`,
     },
-    fromVersion(textAt(manifest, "devDependencies", "@pulumi/pulumi"), "pulumi", "version"),
+    fromVersion("pulumi", textAt(manifest, "devDependencies", "@pulumi/pulumi"), "version"),
     {
       name: "talosctl",
       args: ["version", "--client"],
@@ -85,8 +85,8 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       isSupported: adjacentMinor,
       fix: installTools,
     },
-    fromVersion("3.14", "helm", "version", "--short"),
-    fromVersion("1.60", "rclone", "version"),
+    fromVersion("helm", "3.14", "version", "--short"),
+    fromVersion("rclone", "1.60", "version"),
     ...(etcd.snapshots === undefined ? [] : [age]),
   ];
 }

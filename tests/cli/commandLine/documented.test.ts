@@ -68,28 +68,3 @@ it.each([
 ])("finds the wrong command in %s: %s", (file, text) => {
   expect(commandsIn(file, text).map(problemOf)).toEqual([expect.stringMatching(/^error: /)]);
 });
-
-const filesWith = (pattern: RegExp): readonly string[] =>
-  texts.filter(({ text }) => pattern.test(text)).map(({ file }) => file);
-
-it("no page or message runs hybrid in a way that can download the npm package of that name", () => {
-  expect(
-    filesWith(/\b(npx|npm (exec|x|i|install|add))( -\S+)* hybrid(?![\w.-])(?!@[^\d~^l])/),
-  ).toEqual([]);
-});
-
-it("no page or message names a make target in place of its command", () => {
-  const aliases =
-    /\bmake (preview|lab|doctor|credentials|upgrade|replace-node|recover|render|plan-guard|tools|(state|app)-\w+)\b/;
-  const aboutMake =
-    /^(CONTRIBUTING|docs\/(development\/benchmarks|commands)|lab\/bench|cli\/schema\/commandReference)/;
-  expect(filesWith(aliases).filter((file) => !aboutMake.test(file))).toEqual([]);
-});
-
-it("every 'kubectl logs' with a selector has --tail, without which it prints ten lines", () => {
-  const selecting = texts
-    .flatMap(({ text }) => text.match(/kubectl [^`|\n]*\blogs [^`|\n]*/g) ?? [])
-    .filter((line) => / (-l|--selector)/.test(line));
-  expect(selecting).not.toEqual([]);
-  expect(selecting.filter((line) => !line.includes("--tail"))).toEqual([]);
-});

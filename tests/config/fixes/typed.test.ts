@@ -1,5 +1,3 @@
-import { globSync, readFileSync } from "node:fs";
-import path from "node:path";
 import {
   changesFix,
   editFix,
@@ -11,7 +9,6 @@ import {
 } from "../../../config/fix";
 import { printedFix } from "../../../config/printedFix";
 import { type Problem, setCommand } from "../../../config/problem";
-import { root } from "../../../config/root";
 import { parseStackFile } from "../../../config/stackText";
 
 /** A file without a stack, so that changes are printed as edits. */
@@ -72,12 +69,4 @@ it.each(["<b>", "pulumi config rm --path hybrid:nodes"])("keeps the value %j as 
     `${set} --path hybrid:network.mtu '${value}'`,
     `${at}, set hybrid:network.mtu to "${value}"`,
   ]);
-});
-
-it("finds no fix in the product that is stated as text and parsed back", () => {
-  const untyped = /\b(?:setCommand|removeCommand|changesOf|withStack)\(|["`]in the stack file, /;
-  const sources = globSync("{config,components,features}/**/*.ts", { cwd: root })
-    .filter((name) => !name.endsWith(".test.ts"))
-    .filter((name) => untyped.test(readFileSync(path.join(root, name), "utf8")));
-  expect(sources.toSorted()).toEqual(["config/fix.ts", "config/untypedFix.ts"]);
 });

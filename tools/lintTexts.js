@@ -1,0 +1,67 @@
+"use strict";
+/* Lints what Oxlint and ShellCheck cannot: the commands in pages and messages, and the version of Bash. */
+const { globSync, readFileSync } = require("node:fs");
+
+const exclude = (name) => /(^|\/)(node_modules|tests)$/.test(name);
+const texts = globSync(
+  [
+    "{README,CONTRIBUTING}.md",
+    "*.yaml",
+    "{docs,examples,policies}/**/*.{md,yml,yaml}",
+    "{cli,components,config,drills,features,lab,policies,simulation}/**/*.ts",
+  ],
+  { exclude },
+);
+const aboutMake =
+  /^(CONTRIBUTING|docs\/(development\/benchmarks|commands)|cli\/schema\/commandReference)|\bbench\//;
+
+const rules = [
+  {
+    files: texts,
+    patterns: [/\b(npx|npm (exec|x|i|install|add))( -\S+)* hybrid(?![\w.-])(?!@[^\d~^l])/],
+    problem: "can download another npm package of this name",
+    fix: "name the installed command, or the source of the package",
+  },
+  {
+    files: texts.filter((file) => !aboutMake.test(file)),
+    patterns: [
+      /\bmake (preview|lab|doctor|credentials|upgrade|replace-node|recover|render|plan-guard|tools|(state|app)-\w+)\b/,
+    ],
+    problem: "works only in a clone",
+    fix: "name the command of hybrid",
+  },
+  {
+    files: texts,
+    patterns: [/kubectl(?![^`|\n]*--tail)(?=[^`|\n]* (-l|--selector)) [^`|\n]*\blogs /],
+    problem: "prints only ten lines with a selector",
+    fix: "add --tail",
+  },
+  {
+    files: globSync(["tools/**/*.sh", ".ci/run", "Makefile"]),
+    patterns: [
+      /\b(EPOCHREALTIME|EPOCHSECONDS|BASHPID|SRANDOM)\b/,
+      /\b(mapfile|readarray|coproc|globstar|lastpipe|inherit_errexit)\b/,
+      /\b(declare|local) -\w*[Agnlu]/,
+      /\$\{\w+(\^|,|@[A-Za-z]\}|\[-\d)/,
+      /\$\{\w+:\d+:-\d/,
+      /\{\w+\}[<>]/,
+      /\|&|&>>|;;?&/,
+      /\bwait -n|\[\[ -v /,
+      /\bread\b[^;|\n]* -[tN]/,
+    ],
+    problem: "needs Bash 4 or 5",
+    fix: "write it for the Bash 3.2 of macOS",
+  },
+];
+
+for (const { files, patterns, problem, fix } of rules) {
+  const pattern = new RegExp(patterns.map(({ source }) => source).join("|"), "g");
+  for (const file of files) {
+    const text = readFileSync(file, "utf8");
+    for (const { 0: found, index } of text.matchAll(pattern)) {
+      const line = text.slice(0, index).split("\n").length;
+      console.log(`${file}:${line}: ${problem}, got '${found.trim()}'. Fix: ${fix}`);
+      process.exitCode = 1;
+    }
+  }
+}
