@@ -19,6 +19,8 @@ need() { # need <package> <command or file …>: adds the package if one of them
 }
 need age age age-keygen
 need bzip2 bzip2
+need curl curl
+need jq jq
 need rclone rclone
 need rsync rsync
 need python3 python3
@@ -42,9 +44,7 @@ if [[ $group == lab || $group == clusters ]]; then
   need bind9-dnsutils dig delv nsupdate
   need nginx nginx
   need caddy caddy
-  need curl curl
   need libnginx-mod-http-js /usr/lib/nginx/modules/ngx_http_js_module.so
-  need jq jq
   need python3-pip pip3
   need busybox busybox
   need docker-registry docker-registry

@@ -20,6 +20,7 @@ describe.each(completeNames)("the complete example %s", (name) => {
   let network: CiliumPolicies;
 
   beforeAll(async () => {
+    jest.spyOn(console, "warn").mockImplementation(() => undefined);
     const rendered = await renderStack(completeText(name), hybridStack);
     objects = rendered.map(({ inputs }) => inputs).filter((one) => "kind" in one);
     workloads = workloadsIn(objects).filter(({ spec }) => spec["hostNetwork"] !== true);

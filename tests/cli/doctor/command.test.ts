@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { program } from "../../../config/root";
@@ -8,7 +8,6 @@ import { finished, root } from "../../support/engine";
 import { VendorStub } from "./vendorStub";
 
 const pulumi = path.join(root, ".tools", "bin", "pulumi");
-const describeCommand = existsSync(pulumi) ? describe : describe.skip;
 
 const token = "confidential-hetzner-token".padEnd(64, "x");
 const stack = "mine";
@@ -23,7 +22,7 @@ interface Report {
   }[];
 }
 
-describeCommand("hybrid doctor", () => {
+describe("hybrid doctor", () => {
   let directory: string;
   let stub: VendorStub;
   let environment: NodeJS.ProcessEnv;

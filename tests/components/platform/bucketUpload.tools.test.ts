@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -15,9 +14,6 @@ import {
 } from "../../../components/platform/bucketUpload";
 import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
 import { finished } from "../../support/engine";
-
-const hasRclone = spawnSync("rclone", ["version"]).status === 0;
-const describeUpload = hasRclone ? describe : describe.skip;
 
 const pattern = "*.snap";
 
@@ -43,7 +39,7 @@ function listOf(objects: ReadonlyMap<string, Stored>): string {
   return `<ListBucketResult><IsTruncated>false</IsTruncated>${contents.join("")}</ListBucketResult>`;
 }
 
-describeUpload("the upload of a backup with credentials that cannot create buckets", () => {
+describe("the upload of a backup with credentials that cannot create buckets", () => {
   let directory: string;
   let server: Server;
   /** Requests to the bucket, such as `PUT /backups/etcd/a.snap`. */

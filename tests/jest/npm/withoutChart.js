@@ -1,0 +1,4 @@
+// The program checks that this chart is installed. Against mocks, nothing reads it. `make test` keeps the check.
+jest.mock("../../../config/gatewayApiChart", () => ({
+  gatewayApiChart: () => "./.tools/charts/gateway-api-crds",
+}));
