@@ -12,7 +12,7 @@ stack = $(if $(filter undefined,$(origin STACK)),prod,$(call required,STACK,STAC
 IS_LAB := $(call is_one_of,lab,$(value STACK))
 
 # Stops before any tool is built. cli/base/lab/linux.ts does the same for the commands.
-LAB_GOALS := lab lab-down drill soak setup test-lab test-clusters $(if $(IS_LAB),recover upgrade replace-node)
+LAB_GOALS := lab lab-down drill drills soak setup test-lab test-clusters $(if $(IS_LAB),recover upgrade replace-node)
 ifneq ($(filter $(LAB_GOALS),$(MAKECMDGOALS)),)
 ifneq ($(shell uname -s),Linux)
 $(error the lab and the drills need Linux, got $(shell uname -s). Fix: run them in a Linux VM)
@@ -28,7 +28,6 @@ LAB_TOOLS := $(addprefix $(BIN)/,kube-apiserver talos-config etcd kube-controlle
 HAND_TOOLS := $(TALOSCTL) $(addprefix $(BIN)/,kubectl helm etcdctl etcdutl)
 MESH_TOOLS := $(addprefix $(BIN)/,wireguard-go wan)
 ACME_TOOLS := $(addprefix $(BIN)/,pebble acme-order)
-VAULT_TOOLS := $(BIN)/vault
 STATE_TOOLS := $(BIN)/gofakes3
 RESTIC := .tools/restic/bin/restic
 PACKAGES := node_modules/.ready
@@ -62,7 +61,8 @@ help: ## list the commands
 TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(MESH_TOOLS) $(ACME_TOOLS) $(STATE_TOOLS) $(RESTIC)
 
 .PHONY: setup
-setup: $(TEST_LAB_TOOLS) $(BIN)/bao $(VAULT_TOOLS) $(BIN)/external-dns ## install packages and build every tool (minutes, once)
+setup: $(TEST_LAB_TOOLS) ## install packages and build every tool (minutes, once)
+	@node start.js lab/drills/setup.ts
 
 .PHONY: tools
 tools: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(BIN)/helm ## install what production needs: Pulumi CLI, talosctl, kubectl and helm
@@ -109,47 +109,18 @@ lab: ## deploy the cluster on this machine, with simulated Hetzner, Proxmox and 
 lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 	@node start.js lab/makeLabDown.ts
 
-# DRILL_<name> lists the tools of a drill. $(call cluster_drills,<clients>,<names>) sets it for drills that deploy a cluster.
-cluster_drills = $(foreach name,$(2),$(eval DRILL_$(name) := $(CLUSTER_TOOLS) $(addprefix $(BIN)/,$(1))))
-$(call cluster_drills,,again charts faults more-workers scale secrets interrupted interrupted-soak)
-$(call cluster_drills,,cut-link lose-home-control-plane login-rollout)
-$(call cluster_drills,,shapes $(patsubst examples/Pulumi.%.yaml,shape-%,$(wildcard examples/Pulumi.*.yaml)))
-$(call cluster_drills,gofakes3 talosctl,destroy destroy-prod $(patsubst examples/Pulumi.%.yaml,destroy-%,$(wildcard examples/Pulumi.*.yaml)) destroy-complete-home destroy-complete-hybrid)
-$(call cluster_drills,kubectl helm talosctl,admin-address)
-$(call cluster_drills,kubectl,rotate-secrets identity bootstrap-twice lost-state old-data release release-home release-0-4 release-0-3 older-release package updates)
-$(call cluster_drills,kubectl helm talosctl,lose-vps lose-both-vps lose-home renew leave first-cluster replace-worker grow grow-home shrink)
-$(call cluster_drills,kubectl helm talosctl etcdctl,replace-control-plane replace-control-planes replace-lost-vps)
-$(call cluster_drills,kubectl helm talosctl etcdctl,upgrade upgrade-faults upgrade-extensions upgrade-one-node replace-switches change-rules)
-$(call cluster_drills,kubectl helm talosctl etcdctl,complete-hybrid complete-home machine-life)
-$(call cluster_drills,kubectl helm talosctl,remove-app lasting-keys cancelled-runs silent-node)
-$(call cluster_drills,kubectl helm talosctl gofakes3,life newcomer app-update restore-home restore-node restore-entry restore-move)
-$(foreach name,life newcomer app-update restore-home restore-node restore-entry restore-move,$(eval DRILL_$(name) += $(RESTIC)))
-DRILL_map := $(CLUSTER_TOOLS) $(LAB_PACKAGES)
-DRILL_mesh := $(MESH_TOOLS) $(BIN)/etcd $(BIN)/etcdctl
-DRILL_galera :=
-DRILL_dns :=
-DRILL_records :=
-DRILL_acme := $(ACME_TOOLS)
-DRILL_rfc2136 := $(ACME_TOOLS) $(BIN)/external-dns $(CHART) $(LAB_TOOLS) $(BIN)/kubectl
-DRILL_etcd := $(addprefix $(BIN)/,talos-config etcd etcdctl etcdutl kube-apiserver)
-DRILL_proxy := $(LAB_PACKAGES)
-DRILL_home-proxy :=
-DRILL_vault := $(BIN)/bao $(LAB_TOOLS) $(BIN)/kubectl
-DRILL_hashicorp-vault := $(VAULT_TOOLS) $(LAB_TOOLS) $(BIN)/kubectl
-DRILL_state := $(STATE_TOOLS) $(PULUMI)
-DRILL_registry :=
-DRILL_volumes := $(STATE_TOOLS) $(RESTIC) $(LAB_TOOLS)
-REAL_NODE_TOOLS := $(LAB_TOOLS) $(BIN)/kubectl
-DRILL_real-node := $(REAL_NODE_TOOLS)
-DRILL_pods := $(REAL_NODE_TOOLS) $(BIN)/bao $(STATE_TOOLS)
-POLICY_TOOLS := $(BIN)/kube-network-policies
-DRILL_verify := $(REAL_NODE_TOOLS) $(POLICY_TOOLS) $(CHART) $(TALOSCTL)
-setup: $(POLICY_TOOLS)
-$(POLICY_TOOLS): tools/controllers/go.mod tools/controllers/go.sum | go
+# The `tools` of a drill are programs of $(BIN), or sets TOOLS_<name>. A drill.mk has further sets, and their rules.
+tools = $(foreach name,$(1),$(or $(TOOLS_$(name)),$(BIN)/$(name)))
+TOOLS_control-plane := $(LAB_TOOLS)
+TOOLS_cluster := $(CLUSTER_TOOLS)
+TOOLS_real-node := $(LAB_TOOLS) $(BIN)/kubectl
+TOOLS_gateway-api := $(CHART)
+TOOLS_restic := $(RESTIC)
+TOOLS_npm := $(LAB_PACKAGES)
+
+$(BIN)/kube-network-policies: tools/controllers/go.mod tools/controllers/go.sum | go
 	@$(STEP) $(@F) "building $(@F) (a minute, once)" "$(AGAIN)" \
 		$(call go_build,tools/controllers,-ldflags "-s -w" sigs.k8s.io/kube-network-policies/cmd)
-DRILL_status := $(REAL_NODE_TOOLS)
-DRILL_ready-made := $(REAL_NODE_TOOLS)
 
 # $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for
 # a controller and its CRDs, and returns both files.
@@ -163,42 +134,35 @@ $(BIN)/$(1): tools/controllers/go.mod tools/controllers/go.sum | go
 		awk 'FNR == 1 { print "---" } 1' "$$$$module"/$(3)/*.yaml >$$@
 endef
 
-include $(wildcard lab/*/drill.mk)
+include $(wildcard lab/*/drill.mk features/*/drill.mk)
 
-# The drill of a feature sets DRILL_<key> in its own folder.
-FEATURE_DRILLS := $(wildcard features/*/drill.mk)
-include $(FEATURE_DRILLS)
-setup: $(foreach key,$(FEATURE_DRILLS:features/%/drill.mk=%),$(DRILL_$(key)))
+.PHONY: drill-tools
+drill-tools: $(if $(filter drill-tools,$(MAKECMDGOALS)),$(call tools,$(TOOLS))) ;
 
 .PHONY: conformance
 conformance: $(PACKAGES) $(if $(call is_one_of,plugins,$(value NAME)),,$(CLUSTER_TOOLS) $(BIN)/helm) ## compare the official plugins and the real charts with their models: NAME=<names> CHARTS=<folder>
 	@$(NODE_ON_OWN_PATH) start.js lab/conformance/main.ts --name=$(call argument,NAME) --charts=$(call argument,CHARTS)
 
 .PHONY: drill
-drill: $(PACKAGES) $(value DRILL_$(value NAME)) ## list the drills, or run one: NAME=<name>
+drill: $(PACKAGES) ## list the drills, or run one: NAME=<name>
 	@node start.js lab/drills/main.ts $(call optional,NAME)
+
+.PHONY: drills
+drills: $(PACKAGES) ## run the drills, the oldest result first, and record them: NAME=<names> MINUTES=<limit> JOBS=<number>
+	@$(if $(value NAME),,tools/packages.sh clusters)
+	@node start.js lab/drills/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS)
 
 .PHONY: soak
 soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS=<number> SEED=<number>
-	@SOAK=1 node start.js lab/mesh/main.ts
+	@rm -f .tools/soak.tsv && SOAK=1 node start.js lab/drills/runner/main.ts --without-long --record .tools/soak.tsv
 	@node start.js lab/drills/main.ts scale
-	@SOAK=1 node start.js lab/galera/main.ts
-	@SOAK=1 node start.js lab/dns/main.ts
-	@SOAK=1 node start.js lab/records/main.ts
-	@SOAK=1 node start.js lab/acme/main.ts
-	@SOAK=1 node start.js lab/etcd/main.ts
-	@SOAK=1 node start.js lab/proxy/main.ts
-	@SOAK=1 node start.js lab/vault/main.ts
-	@SOAK=1 node start.js lab/state/main.ts
-	@SOAK=1 node start.js lab/registry/main.ts
-	@SOAK=1 node start.js lab/volumes/main.ts
 	@SOAK=1 jest lab/tests/drills/quick.test.ts lab/tests/clusters
 	@SOAK=1 jest --selectProjects unit policy
 	@SOAK=1 jest tests/engine/fixes.test.ts
 	@node start.js lab/drills/main.ts interrupted-soak
 
 .PHONY: bench
-bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(DRILL_life)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(DRILL_volumes)) ## measure, and write docs/development/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
+bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
 	@ROUNDS=$(call argument,ROUNDS,3) node start.js lab/bench/main.ts $(call optional,NAME)
 
 .PHONY: recover
@@ -271,7 +235,7 @@ test-lab: $(TEST_LAB_TOOLS) ## test the lab, and run the quick drills
 	@tools/test.sh lab
 
 .PHONY: test-clusters
-test-clusters: setup ## run the long drills of whole clusters, and the Vault drill
+test-clusters: $(TEST_LAB_TOOLS) ## run and record all drills but the longest, then the tests that need their tools
 	@tools/test.sh clusters
 
 .PHONY: clean

@@ -9,7 +9,7 @@ shift
 source tools/goFlags.sh
 log=.tools/log
 mkdir -p "$log"
-rm -f "$log"/{failed-checks,go-test.json,jest.json,summary-"$group"}
+rm -f "$log"/{failed-checks,go-test.json,drills.json,jest.json,summary-"$group"}
 
 # go_module <directory below tools> <go command> [options]: uses the build settings of the tools.
 go_module() {
@@ -42,8 +42,12 @@ lab)
   ;;
 clusters)
   tools/packages.sh clusters
+  node start.js lab/drills/runner/main.ts --without-long --totals "$log/drills.json"
+  code=$?
+  ((code < 128)) || exit "$code"
+  [[ -e $log/drills.json ]] || echo drills >>"$log/failed-checks"
   projects=(clusters)
-  # Each drill has a whole cluster. With more of them than cores, their requests time out.
+  # Each test has a whole cluster. With more of them than cores, their requests time out.
   [[ " $*" == *" -w"* || $* == *--maxWorkers* ]] ||
     set -- "$@" --maxWorkers="$(node -p 'Math.min(4, os.availableParallelism())')"
   ;;

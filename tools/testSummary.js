@@ -3,8 +3,8 @@ const { existsSync, readFileSync } = require("fs");
 const path = require("path");
 
 /*
- * `node testSummary.js <log directory>` counts the results of Go tests, jest tests and failed checks. Prints the
- * failed Go tests and checks, and a line with the totals. Exit code 1 after a failure.
+ * `node testSummary.js <log directory>` counts the results of drills, Go tests, jest tests and failed checks.
+ * Prints the failed Go tests and checks, and a line with the totals. Exit code 1 after a failure.
  */
 
 const directory = process.argv[2];
@@ -12,7 +12,7 @@ const read = (file) => {
   const full = path.join(directory, file);
   return existsSync(full) ? readFileSync(full, "utf8") : "";
 };
-const total = { passed: 0, failed: 0, skipped: 0 };
+const total = { passed: 0, failed: 0, skipped: 0, ...JSON.parse(read("drills.json") || "{}") };
 
 /** Counts a failure, also one outside of a test, such as a compiler error. */
 function fail(name, output = "") {

@@ -1,5 +1,3 @@
-DRILL_admission := $(BIN)/gator
-
 # Gatekeeper needs a newer OPA than the controllers of tools/controllers.
 $(BIN)/gator: tools/gator/go.mod tools/gator/go.sum | go
 	@$(STEP) gator "building gator (minutes, once)" "$(AGAIN)" \

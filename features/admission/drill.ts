@@ -4,7 +4,8 @@ import { stringify } from "yaml";
 import { run, type RunResult } from "../../config/processes";
 import { root } from "../../config/root";
 import { programOf } from "../../lab/daemons/prerequisites";
-import type { Drill, DrillContext } from "../../lab/drills/drill";
+import type { Declaration } from "../../lab/drills/declaration";
+import type { DrillContext } from "../../lab/drills/drill";
 import { gatekeeper } from "./chart";
 import { expansions } from "./gatekeeper";
 import { container, workload, workloadKinds } from "./tests/cases/objects";
@@ -25,10 +26,11 @@ async function review(context: DrillContext, object: object): Promise<readonly u
   return [code, /image \S+: expected/.exec(stdout)?.[0] ?? `${stdout}${stderr}`];
 }
 
-const drill: Drill = {
+const drill: Declaration = {
   name: "admission",
   description:
     "the real gator runs the Rego example, which refuses every kind of workload for its pods",
+  tools: ["gator"],
   run: async (context) => {
     await context.step("the suite of the example", async () => {
       const module = readFileSync(path.join(root, "tools", "gator", "go.mod"), "utf8");

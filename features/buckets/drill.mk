@@ -1,5 +1,3 @@
-DRILL_buckets := $(BIN)/weed
-
 $(BIN)/weed: $(wildcard tools/seaweedfs/*) | go
 	@$(STEP) weed "building SeaweedFS (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/seaweedfs,-ldflags "-s -w" github.com/seaweedfs/seaweedfs/weed)

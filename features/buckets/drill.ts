@@ -1,7 +1,8 @@
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-export default programDrill(
-  "buckets",
-  "the real SeaweedFS as rendered loses no acknowledged upload in a power failure",
-  "features/buckets/drill/main.ts",
-);
+export default programDrill({
+  name: "buckets",
+  description: "the real SeaweedFS as rendered loses no acknowledged upload in a power failure",
+  tools: ["weed"],
+  programs: ["features/buckets/drill/main.ts"],
+});

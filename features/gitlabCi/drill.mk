@@ -1,5 +1,3 @@
-DRILL_gitlabCi := $(REAL_NODE_TOOLS) $(BIN)/buildkitd $(BIN)/buildctl $(BIN)/buildctl-daemonless.sh
-
 $(BIN)/buildkitd $(BIN)/buildctl: tools/buildkit/go.mod tools/buildkit/go.sum | go
 	@$(STEP) $(@F) "building $(@F) (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/buildkit,-ldflags "-s -w" github.com/moby/buildkit/cmd/$(@F))

@@ -1,7 +1,9 @@
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-export default programDrill(
-  "gitlabCi",
-  "the real BuildKit builds and pushes in the pod of a job, which has no token and no access to its node",
-  "features/gitlabCi/drill/main.ts",
-);
+export default programDrill({
+  name: "gitlabCi",
+  description:
+    "the real BuildKit builds and pushes in the pod of a job, which has no token and no access to its node",
+  tools: ["real-node", "buildkitd", "buildctl", "buildctl-daemonless.sh"],
+  programs: ["features/gitlabCi/drill/main.ts"],
+});

@@ -5,7 +5,8 @@ import { isReady } from "../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, textAt, valueAt } from "../../config/json";
 import { missingPrerequisites } from "../../lab/daemons/prerequisites";
 import type { Stoppable } from "../../lab/drills/confinedProcess";
-import { CannotRunError, type Drill, type DrillContext } from "../../lab/drills/drill";
+import type { Declaration } from "../../lab/drills/declaration";
+import { CannotRunError, type DrillContext } from "../../lab/drills/drill";
 import { type ObjectReference, uidOf } from "../../lab/kubernetes/apiObject";
 import { dummySetting } from "../../simulation/engine/dummyStack";
 import { fetchNow, kustomization, programs, repository, startFlux } from "./drill/flux";
@@ -188,9 +189,10 @@ async function runSteps(
   await context.step("GitOps is switched off and on", () => switchOffAndOn(session, restart));
 }
 
-const drill: Drill = {
+const drill: Declaration = {
   name: "gitops",
   description: "real Flux applies the example repository in order, and cannot change Cilium",
+  tools: ["cluster", "flux"],
   run: async (context) => {
     const missing = missingPrerequisites(needs);
     if (missing.length > 0) throw new CannotRunError(missing.join("\n"));

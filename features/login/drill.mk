@@ -1,5 +1,4 @@
-DRILL_login := $(LAB_PACKAGES) $(VAULT_TOOLS) $(LAB_TOOLS) $(addprefix $(BIN)/,kubectl oauth2-proxy kubectl-oidc_login) \
-	.tools/keycloak/ready
+TOOLS_keycloak := .tools/keycloak/ready
 
 $(BIN)/oauth2-proxy: tools/login/go.mod tools/login/go.sum | go
 	@$(STEP) oauth2-proxy "building oauth2-proxy" "$(AGAIN)" \

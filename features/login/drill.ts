@@ -1,17 +1,9 @@
-import type { Drill } from "../../lab/drills/drill";
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-const name = "login";
-const description =
-  "real Keycloak, oauth2-proxy, Vault, kubectl, Synapse and Gitea: groups, forged headers, failures";
-
-const drill: Drill = {
-  name,
-  description,
-  run: async (context) => {
-    await programDrill(name, description, "features/login/drill/main.ts").run(context);
-    await programDrill(name, description, "features/login/drill/onNode.ts").run(context);
-  },
-};
-
-export default drill;
+export default programDrill({
+  name: "login",
+  description:
+    "real Keycloak, oauth2-proxy, Vault, kubectl, Synapse and Gitea: groups, forged headers, failures",
+  tools: ["real-node", "npm", "vault", "oauth2-proxy", "kubectl-oidc_login", "keycloak"],
+  programs: ["features/login/drill/main.ts", "features/login/drill/onNode.ts"],
+});

@@ -1,9 +1,6 @@
 OPERATOR := github.com/prometheus-operator/prometheus-operator
 OPERATOR_PROGRAMS := $(addprefix $(BIN)/prometheus-,operator config-reloader)
-OPERATOR_TOOLS := $(OPERATOR_PROGRAMS) $(BIN)/kube-state-metrics .tools/definitions/prometheus-operator.yaml
-
-DRILL_monitoring := $(REAL_NODE_TOOLS) $(BIN)/otelcol $(OPERATOR_TOOLS)
-DRILL_alerts := $(DRILL_monitoring)
+TOOLS_monitoring := $(OPERATOR_PROGRAMS) $(BIN)/kube-state-metrics .tools/definitions/prometheus-operator.yaml
 
 # The tags leave out the service discovery of the cloud vendors.
 COLLECTOR_TAGS := osusergo,grpcnotrace,remove_all_sd,enable_kubernetes_sd

@@ -1,13 +1,10 @@
-import type { Drill } from "../../lab/drills/drill";
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-const drill: Drill = {
-  ...programDrill(
-    "monitoring",
+export default programDrill({
+  name: "monitoring",
+  description:
     "real Prometheus, Alertmanager and collectors on two real nodes: home is lost, and the message arrives",
-    "features/monitoring/drill/main.ts",
-  ),
+  tools: ["real-node", "otelcol", "monitoring"],
+  programs: ["features/monitoring/drill/main.ts"],
   aliases: ["alerts"],
-};
-
-export default drill;
+});

@@ -1,9 +1,8 @@
 CNPG_MODULES := github.com/cloudnative-pg
 BARMAN := .tools/postgres/barman-3.19.1-py3-none-any.whl
 
-DRILL_postgres := $(REAL_NODE_TOOLS) $(STATE_TOOLS) .tools/postgres/barman.zip \
-	.tools/postgres/cloudnative-pg.yaml .tools/postgres/plugin-barman-cloud.yaml \
-	$(BIN)/cloudnative-pg \
+TOOLS_postgres := $(BIN)/cloudnative-pg .tools/postgres/cloudnative-pg.yaml
+TOOLS_barman := .tools/postgres/barman.zip .tools/postgres/plugin-barman-cloud.yaml \
 	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
 
 # The operator needs newer Kubernetes libraries than tools/controllers has.

@@ -1,20 +1,9 @@
-import type { Drill } from "../../lab/drills/drill";
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-const name = "postgres";
-
-const programs = [
-  programDrill(name, "one node", "features/postgres/drill/oneNode/main.ts"),
-  programDrill(name, "three nodes", "features/postgres/drill/main.ts"),
-] as const;
-
-const drill: Drill = {
-  ...programs[0],
+export default programDrill({
+  name: "postgres",
   description:
     "the real operator and PostgreSQL on one and on three real nodes, with the rendered objects",
-  run: async (context) => {
-    for (const program of programs) await program.run(context);
-  },
-};
-
-export default drill;
+  tools: ["real-node", "gofakes3", "postgres", "barman"],
+  programs: ["features/postgres/drill/oneNode/main.ts", "features/postgres/drill/main.ts"],
+});

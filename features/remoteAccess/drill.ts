@@ -1,7 +1,8 @@
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-export default programDrill(
-  "remoteAccess",
-  "with real WireGuard and Cilium, each kind of device reaches exactly what it should",
-  "features/remoteAccess/drill/main.ts",
-);
+export default programDrill({
+  name: "remoteAccess",
+  description: "with real WireGuard and Cilium, each kind of device reaches exactly what it should",
+  tools: ["cilium"],
+  programs: ["features/remoteAccess/drill/main.ts"],
+});

@@ -1,5 +1,4 @@
-DRILL_selfService := $(REAL_NODE_TOOLS) $(CHART) $(addprefix $(BIN)/,weed crossplane function-go-templating cloudnative-pg) \
-	.tools/definitions/crossplane.yaml .tools/postgres/cloudnative-pg.yaml
+TOOLS_self-service := $(addprefix $(BIN)/,weed crossplane function-go-templating) .tools/definitions/crossplane.yaml
 
 # The module needs a newer Go than the others, which Go downloads.
 $(BIN)/function-go-templating: $(wildcard tools/composition-function/*) | go

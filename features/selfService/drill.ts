@@ -1,7 +1,9 @@
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-export default programDrill(
-  "selfService",
-  "real Crossplane, SeaweedFS and PostgreSQL on a real node: a tenant's three kinds, and its pipeline",
-  "features/selfService/drill/main.ts",
-);
+export default programDrill({
+  name: "selfService",
+  description:
+    "real Crossplane, SeaweedFS and PostgreSQL on a real node: a tenant's three kinds, and its pipeline",
+  tools: ["real-node", "gateway-api", "postgres", "self-service"],
+  programs: ["features/selfService/drill/main.ts"],
+});

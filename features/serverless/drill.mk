@@ -7,7 +7,7 @@ KNATIVE := operator=operator/cmd/operator \
 	mt-broker-ingress=eventing/cmd/broker/ingress pingsource-mt-adapter=eventing/cmd/mtping
 KNATIVE_TOOLS := $(foreach pair,$(KNATIVE),$(BIN)/knative-$(firstword $(subst =, ,$(pair))))
 
-DRILL_serverless := $(REAL_NODE_TOOLS) $(CHART) $(KNATIVE_TOOLS) $(BIN)/oauth2-proxy .tools/definitions/knative-operator.yaml
+TOOLS_knative := $(KNATIVE_TOOLS) .tools/definitions/knative-operator.yaml
 
 # Knative needs other versions of some libraries than tools/controllers has.
 $(KNATIVE_TOOLS): $(BIN)/knative-%: $(wildcard tools/knative/*) | go

@@ -1,7 +1,9 @@
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-export default programDrill(
-  "serverless",
-  "Knative's real operator, Serving and Eventing on a real node: sleep, wake, events, and a tenant's function",
-  "features/serverless/drill/main.ts",
-);
+export default programDrill({
+  name: "serverless",
+  description:
+    "Knative's real operator, Serving and Eventing on a real node: sleep, wake, events, and a tenant's function",
+  tools: ["real-node", "gateway-api", "knative", "oauth2-proxy"],
+  programs: ["features/serverless/drill/main.ts"],
+});

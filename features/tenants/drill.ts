@@ -1,7 +1,9 @@
-import { programDrill } from "../../lab/drills/services";
+import { programDrill } from "../../lab/drills/declaration";
 
-export default programDrill(
-  "tenants",
-  "a tenant deploys by kubectl, the CI template and real Flux; each way out of its namespace is refused",
-  "features/tenants/drill/main.ts",
-);
+export default programDrill({
+  name: "tenants",
+  description:
+    "a tenant deploys by kubectl, the CI template and real Flux; each way out of its namespace is refused",
+  tools: ["control-plane", "gateway-api", "kubectl", "helm", "flux"],
+  programs: ["features/tenants/drill/main.ts"],
+});

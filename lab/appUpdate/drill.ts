@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { objectsAt, textAt } from "../../config/json";
-import type { Drill } from "../drills/drill";
+import { backupTools, type Declaration } from "../drills/declaration";
 import { up } from "../firstCluster/home";
 import { type Conversation, stack } from "../firstCluster/owner";
 import { isReady } from "../kubernetes/apiObject";
@@ -85,10 +85,11 @@ async function update(estate: Estate, registry: string): Promise<void> {
   });
 }
 
-export const appUpdate: Drill = {
+export const appUpdate: Declaration = {
   name: "app-update",
   description:
     "two applications get the versions of a registry; one fails, and goes back as printed",
+  tools: backupTools,
   run: async (context) => {
     const server = createServer(({ url = "" }, response) => {
       response.end(JSON.stringify({ tags: tags[url.split("/")[2] ?? ""] }));

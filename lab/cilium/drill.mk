@@ -23,6 +23,5 @@ $(CILIUM_PROGRAMS): $(CILIUM_MODULE) | go
 	@! command -v micromamba >/dev/null || \
 		$(STEP) coredns "installing CoreDNS" "$(AGAIN)" tools/condaForge.sh "$(CURDIR)/.tools/coredns" "$(CURDIR)/.tools/coredns" coredns
 
-DRILL_cilium := $(CILIUM_PROGRAMS) .tools/cilium/.ready .tools/coredns/bin/coredns $(CHART) $(LAB_TOOLS) \
+TOOLS_cilium := $(CILIUM_PROGRAMS) .tools/cilium/.ready .tools/coredns/bin/coredns $(CHART) $(LAB_TOOLS) \
 	$(addprefix $(BIN)/,helm kubectl pebble wireguard-go)
-setup: $(DRILL_cilium)

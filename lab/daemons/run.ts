@@ -62,7 +62,9 @@ export async function runDrills<On extends DaemonStage>(
     const checks = checkCount === 1 ? "1 check" : `${checkCount} checks`;
     const line = `${drill.name}: ${outcome}, ${checks}, ${seconds.toFixed(0)} s`;
     console.log(["", ...problems, line].join("\n"));
-    if (isSkipped) return cannotRun;
+    // An earlier failure remains a failure.
+    if (isSkipped && outcomes.filter((one) => one.problems.length > 0).length === 1)
+      return cannotRun;
     // Later drills depend on the steps that this drill did not complete.
     if (result.failure !== undefined) break;
   }

@@ -18,8 +18,8 @@ import {
   exampleNames,
   exampleText,
 } from "../../tests/support/examples";
-import type { Drill, DrillContext } from "../drills/drill";
-import { onOwnLabs } from "../drills/ownLabs";
+import type { Declaration } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import { Terminal } from "../drills/terminal";
 import type { Finished, Lab } from "../lab";
 import { leftovers } from "../leftovers";
@@ -238,9 +238,11 @@ const texts: Readonly<Record<string, () => string>> = {
 };
 
 /** A drill for each stack file in `examples/`, and for `Pulumi.prod.yaml`. */
-export const destroyDrills: readonly Drill[] = Object.entries(texts).map(([name, text]) => ({
+export const destroyDrills: readonly Declaration[] = Object.entries(texts).map(([name, text]) => ({
   name: `destroy-${name}`,
   description: `'hybrid destroy' of the example '${name}' is killed, continues, and leaves only what is not the cluster's`,
+  tools: ["cluster", "gofakes3", "talosctl"],
+  group: "destroy",
   run: async (context) => {
     const { world, secrets } = context.stage.lab;
     const vendors = await serveVendors(world, {
@@ -253,9 +255,3 @@ export const destroyDrills: readonly Drill[] = Object.entries(texts).map(([name,
     });
   },
 }));
-
-export const destroyAll: Drill = {
-  name: "destroy",
-  description: "every drill destroy-…, each on a lab of its own",
-  run: (context) => onOwnLabs(context, destroyDrills),
-};

@@ -1,3 +1,4 @@
+import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../config/messageOf";
@@ -40,6 +41,9 @@ export const cannotRun = 3;
 /** Failed checks, and the error that ended the drill; empty if the drill passed. */
 export const problemsOf = ({ problems, failure }: DrillResult): readonly string[] =>
   failure === undefined ? problems : [...problems, failure];
+
+/** Names the file that gets a line for each check, also from the programs that a drill starts. */
+export const checksVariable = "DRILL_CHECKS";
 
 const pollMilliseconds = 500;
 /** Long, because the machine may be busy. */
@@ -124,6 +128,8 @@ export class DrillContext<On extends Interruptible = Stage> {
 
   #note(what: string, problem: string | undefined): void {
     this.checkCount += 1;
+    const file = process.env[checksVariable];
+    if (file) appendFileSync(file, `${this.#step}: ${what}`.replaceAll("\n", " ") + "\n");
     this.say(`  ${what}: ${problem === undefined ? "ok" : `FAILED: ${problem}`}\n`);
     if (problem !== undefined) this.problems.push(`${this.#step}: ${what}: ${problem}`);
   }
@@ -146,7 +152,7 @@ export async function runDrill<On extends Interruptible = Stage>(
       return context.checkCount === 0 ? "it checked nothing" : undefined;
     },
     (error: unknown) => {
-      isSkipped = error instanceof CannotRunError;
+      isSkipped = error instanceof CannotRunError && context.problems.length === 0;
       return messageOf(error);
     },
   );

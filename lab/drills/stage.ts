@@ -1,6 +1,7 @@
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, stringify } from "yaml";
+import { root as checkout } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { givenSecrets } from "../../tests/support/givenSecrets";
 import type { TimingProfile } from "../controlPlane/timing";
@@ -118,4 +119,15 @@ export class Stage {
     await this.lab.remove();
     this.release();
   }
+}
+
+/** Works on an empty lab in the checkout, which is removed afterwards. */
+export async function withStage<T>(
+  name: string,
+  signal: AbortSignal,
+  work: (stage: Stage) => Promise<T>,
+): Promise<T> {
+  const directory = path.join(checkout, ".lab", "drills", name);
+  const stage = await Stage.open({ root: checkout, directory, signal });
+  return work(stage).finally(() => stage.close());
 }

@@ -13,7 +13,8 @@ import { atlas, hostsSetting } from "../../simulation/proxmox/home";
 import { migrateVm } from "../../simulation/proxmox/migration";
 import { ownerPrivileges, ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
 import { changeSetting } from "../../simulation/settings";
-import type { Drill, DrillContext } from "../drills/drill";
+import { type Declaration, ownerTools } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
 import { enginesOf } from "../supervisor/labProcesses";
@@ -390,9 +391,10 @@ async function run(context: DrillContext): Promise<void> {
   }
 }
 
-export const firstCluster: Drill = {
+export const firstCluster: Declaration = {
   name: "first-cluster",
   description:
     "'hybrid init' and 'hybrid up', with wrong tokens, Ctrl-C, a killed run and a wrong image: a cluster runs",
+  tools: ownerTools,
   run,
 };

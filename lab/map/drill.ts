@@ -11,7 +11,8 @@ import { program } from "../../config/root";
 import { Outages } from "../../simulation/outages";
 import { exampleNames, exampleText } from "../../tests/support/examples";
 import { withBrowser } from "../browser";
-import type { Drill, DrillContext } from "../drills/drill";
+import type { Declaration } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import { checkClicks, checkKeyboard, checkLooks, checkPrint, onPage } from "./pageChecks";
 import { settingsOfText, showcaseText } from "./showcase";
 
@@ -156,9 +157,10 @@ async function checkCluster(context: DrillContext): Promise<void> {
   }
 }
 
-export const mapDrill: Drill = {
+export const mapDrill: Declaration = {
   name: "map",
   description: "the map of each shape in a browser; a cluster loses nodes as its map forecasts",
+  tools: ["cluster", "npm"],
   run: async (context) => {
     const { options, signal } = context.stage;
     mkdirSync(options.directory, { recursive: true });

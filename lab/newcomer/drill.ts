@@ -3,7 +3,7 @@ import path from "node:path";
 import { sheetFile } from "../../cli/backups/sheet/sheet";
 import type { Report } from "../../cli/health/status/report";
 import { objectAt } from "../../config/json";
-import type { Drill } from "../drills/drill";
+import { backupTools, type Declaration } from "../drills/declaration";
 import { checkEnd, prepareForLab } from "../firstCluster/drill";
 import { up } from "../firstCluster/home";
 import { type Conversation, type Owner, stack } from "../firstCluster/owner";
@@ -154,10 +154,11 @@ const steps: Readonly<Record<string, (walk: Walk) => Promise<void>>> = {
   "the plan of a restore": loseHome,
 };
 
-export const newcomer: Drill = {
+export const newcomer: Declaration = {
   name: "newcomer",
   description:
     "the README's stack file is deployed, changed and damaged, and each screen is that of its file",
+  tools: backupTools,
   run: (context) =>
     withEstate(context, async (estate) => {
       const owner = estate.newLaptop();

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } fro
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { root } from "../../config/root";
-import type { Drill, DrillContext } from "../drills/drill";
+import type { Declaration } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import { isUnchanged } from "../lab";
 import { takeDown } from "../takeDown";
 import { copyCheckout, documentedProgram, Owner, writeFiles } from "./owner";
@@ -188,9 +189,10 @@ async function run(context: DrillContext): Promise<void> {
   }
 }
 
-export const packageDrill: Drill = {
+export const packageDrill: Declaration = {
   name: "package",
   description:
     "the package runs from a tarball and from Git, and takes over the cluster of a clone",
+  tools: ["cluster", "kubectl"],
   run,
 };

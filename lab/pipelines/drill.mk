@@ -1,7 +1,5 @@
-ACTIONLINT := .tools/actionlint/bin/actionlint
-DRILL_pipelines := $(CLUSTER_TOOLS) $(TALOSCTL) $(addprefix $(BIN)/,kubectl helm) $(ACTIONLINT)
-setup: $(ACTIONLINT)
+TOOLS_actionlint := .tools/actionlint/bin/actionlint
 
-$(ACTIONLINT):
+$(TOOLS_actionlint):
 	@$(STEP) actionlint "installing actionlint" "$(AGAIN)" \
 		tools/condaForge.sh "$(CURDIR)/.tools/actionlint" "$(CURDIR)/.tools/actionlint" actionlint shellcheck

@@ -8,7 +8,8 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { run } from "../../config/processes";
 import { root } from "../../config/root";
 import { dummySetting } from "../../simulation/engine/dummyStack";
-import type { Drill, DrillContext } from "../drills/drill";
+import { type Declaration, ownerTools } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import type { Finished } from "../lab";
 import { writeFiles } from "../package/owner";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
@@ -145,10 +146,11 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
   );
 }
 
-export const pipelines: Drill = {
+export const pipelines: Declaration = {
   name: "pipelines",
   description:
     "the workflows of docs/ci pass actionlint, and the owner's jobs preview, deploy and back up",
+  tools: [...ownerTools, "actionlint"],
   run: async (context) => {
     await context.step("actionlint", () => lint(context));
     const notes: string[] = [];

@@ -1,4 +1,4 @@
-# The providers of Hetzner and Proxmox behind the Terraform bridge. `make setup` leaves them out.
+# The providers of Hetzner and Proxmox behind the Terraform bridge.
 
 PROVIDERS := $(addprefix .tools/providers/,hcloud proxmoxve)
 
@@ -7,7 +7,4 @@ $(PROVIDERS): $(wildcard tools/providers/*.* tools/providers/*/*.go) | go
 	@$(STEP) provider-$(@F) "building the plugin $(@F) (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/providers,-ldflags "-s -w" ./$(@F))
 
-BUILT_PROVIDERS := $(if $(call is_one_of,official,$(value PLUGINS)),,$(PROVIDERS))
-DRILL_providers := $(CLUSTER_TOOLS) $(addprefix $(BIN)/,kubectl helm talosctl) $(BUILT_PROVIDERS)
-DRILL_provider-machines := $(CLUSTER_TOOLS) $(BUILT_PROVIDERS)
-test-clusters: $(BUILT_PROVIDERS)
+TOOLS_providers := $(CLUSTER_TOOLS) $(if $(call is_one_of,official,$(value PLUGINS)),,$(PROVIDERS))

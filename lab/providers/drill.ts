@@ -12,7 +12,8 @@ import { machineVendors } from "../../simulation/machineVendors";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { addDisks } from "../destroy/disks";
 import { Cluster } from "../drills/cluster";
-import type { Drill, DrillContext } from "../drills/drill";
+import { type Declaration, ownerTools } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import { checkEnd, prepareForLab } from "../firstCluster/drill";
 import { Owner, stack } from "../firstCluster/owner";
 import { startVendors } from "../firstCluster/vendors";
@@ -244,9 +245,10 @@ async function run(context: DrillContext): Promise<void> {
   }
 }
 
-export const providers: Drill = {
+export const providers: Declaration = {
   name: "providers",
   description:
     "the real providers of Hetzner and Proxmox take the production example from a killed creation to 'hybrid destroy'",
+  tools: [...ownerTools, "providers"],
   run,
 };

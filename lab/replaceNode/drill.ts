@@ -1,7 +1,8 @@
 import { textAt } from "../../config/json";
 import type { Cluster } from "../drills/cluster";
-import type { Drill, DrillContext } from "../drills/drill";
-import { replace, type Replacement } from "../drills/scenarios/replacements";
+import { type Declaration, ownerTools } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
+import { replace, type Replacement } from "../drills/scenarios/replacements.drill";
 import type { ApiObject } from "../kubernetes/apiObject";
 import { checkEnd, edited, runUpgrade, type Sections, withValues } from "../upgrade/command";
 import { runReplaceNode } from "./command";
@@ -202,9 +203,11 @@ async function run(context: DrillContext): Promise<void> {
   await context.step("the application is removed", () => deploy(stage.stackFile));
 }
 
-export const replaceSwitches: Drill = {
+export const replaceSwitches: Declaration = {
   name: "replace-switches",
   description:
     "replace-node refuses pending changes, and needs LOST, DELETE_DATA or GPU for some nodes",
+  tools: [...ownerTools, "etcdctl"],
+  follows: "upgrade-extensions",
   run,
 };

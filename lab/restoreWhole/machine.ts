@@ -15,7 +15,7 @@ import type { Drill } from "../drills/drill";
 import { checkEnd } from "../firstCluster/drill";
 import { app, up } from "../firstCluster/home";
 import { type Owner, stack } from "../firstCluster/owner";
-import { onlyMachine } from "../ownMachine/life";
+import { onlyMachine } from "../ownMachine/life.drill";
 import { agree, burnHome, deployFirst, initStack, requireEnd } from "../restore/estate";
 import { RestoreCommand } from "./command";
 import { differences, type Files, filesIn, fill } from "./files";

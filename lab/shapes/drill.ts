@@ -6,8 +6,8 @@ import { runHaManager } from "../../simulation/proxmox/haManager";
 import { changeSetting, setting } from "../../simulation/settings";
 import { exampleNames, exampleText } from "../../tests/support/examples";
 import type { Cluster } from "../drills/cluster";
-import type { Drill, DrillContext } from "../drills/drill";
-import { onOwnLabs } from "../drills/ownLabs";
+import type { Declaration } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import { isUnchanged } from "../lab";
 import { type ClusterView, clusterView } from "../summary/clusterView";
 import { supervisorStatus } from "../supervisor/control";
@@ -130,14 +130,10 @@ async function runShape(context: DrillContext, example: string): Promise<void> {
 }
 
 /** A drill for each stack file in `examples/`. */
-export const shapeDrills: readonly Drill[] = exampleNames.map((name) => ({
+export const shapeDrills: readonly Declaration[] = exampleNames.map((name) => ({
   name: `shape-${name}`,
   description: `the example '${name}' loses each node, host and site, with the impact that its preview prints`,
+  tools: ["cluster"],
+  group: "shapes",
   run: (context) => runShape(context, name),
 }));
-
-export const shapes: Drill = {
-  name: "shapes",
-  description: "every drill shape-…, each on a lab of its own",
-  run: (context) => onOwnLabs(context, shapeDrills),
-};

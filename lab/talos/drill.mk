@@ -15,7 +15,7 @@ $(TALOS_NODE)/initramfs: $(addprefix tools/talos-node/,image.sh skeleton.sh) $(T
 	@tools/packages.sh talos
 	@$(STEP) talos-image "assembling the Talos node" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
-DRILL_talos := $(TALOS_NODE)/initramfs $(addprefix $(BIN)/,talosctl etcd etcdutl)
+TOOLS_talos-vm := $(TALOS_NODE)/initramfs
 
 $(TALOS_NODE)/container-packages/root: tools/talos-node/packages.sh
 	@$(STEP) talos-container-packages "unpacking the packages of the Talos container (once)" "$(AGAIN)" $< "$(CURDIR)/$(@D)" container
@@ -25,8 +25,4 @@ $(TALOS_NODE)/container: $(addprefix tools/talos-node/,container.sh skeleton.sh 
 	@tools/packages.sh talos-cluster
 	@$(STEP) talos-container "assembling the Talos container" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
-DRILL_talos-cluster := $(TALOS_NODE)/container $(CLUSTER_TOOLS) $(REAL_NODE_TOOLS) $(TALOSCTL) $(STATE_TOOLS) $(BIN)/helm
-DRILL_first-up := $(DRILL_talos-cluster)
-# Only Debian has its packages. Elsewhere the drill is skipped, and the others run.
-IS_DEBIAN = $(shell grep -sx ID=debian /etc/os-release)
-test-clusters: $(if $(IS_DEBIAN),$(TALOS_NODE)/container)
+TOOLS_talos-container := $(TALOS_NODE)/container

@@ -6,7 +6,8 @@ import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { recordsOf } from "../../simulation/talos/records";
 import type { Cluster } from "../drills/cluster";
-import type { Drill, DrillContext } from "../drills/drill";
+import { type Declaration, ownerTools } from "../drills/declaration";
+import type { DrillContext } from "../drills/drill";
 import type { Finished } from "../lab";
 import { randomNumbers } from "../randomNumbers";
 import { enginesOf } from "../supervisor/labProcesses";
@@ -148,8 +149,9 @@ async function run(context: DrillContext): Promise<void> {
   });
 }
 
-export const upgrade: Drill = {
+export const upgrade: Declaration = {
   name: "upgrade",
   description: "Talos and Kubernetes are upgraded with interruptions: quorum, writes and DNS stay",
+  tools: [...ownerTools, "etcdctl"],
   run,
 };

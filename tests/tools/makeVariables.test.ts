@@ -137,9 +137,10 @@ describe("a switch", () => {
 describe("a value", () => {
   const text =
     'bob\'s "a",  b; touch ran; `touch ran` $(shell touch ran) $(touch ran) $HOME $$ #%*\\ é:x=y)\nz\\';
-  const names = "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED FILE".split(
-    " ",
-  );
+  const names =
+    "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED FILE MINUTES JOBS".split(
+      " ",
+    );
   const all = Object.fromEntries(names.map((name) => [name, `${name} ${text}`]));
   const read: Readonly<Record<string, readonly string[]>> = {
     preview: ["STACK"],
@@ -147,6 +148,7 @@ describe("a value", () => {
     lab: ["FILE"],
     conformance: ["NAME", "CHARTS"],
     drill: ["NAME"],
+    drills: ["NAME", "MINUTES", "JOBS"],
     bench: ["NAME"],
     recover: ["STACK"],
     upgrade: ["STACK"],
@@ -163,8 +165,10 @@ describe("a value", () => {
   };
 
   it.each(targets)("reaches the program of make %s unchanged, and is never run", (target) => {
+    const option = (name: string): string => `--${name.toLowerCase()}=`;
     const prefixOf = (name: string): string =>
-      ({ "replace-node": `${name}=`, conformance: `--${name.toLowerCase()}=` })[target] ?? "";
+      ({ "replace-node": `${name}=`, conformance: option(name), drills: option(name) })[target] ??
+      "";
     const expected = (read[target] ?? []).map((name) => `${prefixOf(name)}${name} ${text}`);
     const readsEnvironment = target in read && target !== "lab";
     const results = [make(target, all), ...(readsEnvironment ? [make(target, {}, all)] : [])];

@@ -1,6 +1,3 @@
-import { once } from "node:events";
-import { text } from "node:stream/consumers";
-import { stackFiles } from "../../cilium/example";
 import { changes, machineState, unifiedCgroup } from "../../cilium/machine";
 import { ciliumNeeds, missingForCilium } from "../../cilium/prerequisites";
 import { until } from "../../daemons/command";
@@ -9,13 +6,6 @@ import { describeDrill, startDrill } from "../services/ownProcess";
 describeDrill(
   "the cilium drill",
   () => {
-    it.each(Object.keys(stackFiles))("passes for the example %s", async (name) => {
-      const child = startDrill("cilium", "--only", name);
-      const streams = [child.stdout, child.stderr].flatMap((one) => (one ? [text(one)] : []));
-      await once(child, "close");
-      expect((await Promise.all(streams)).join("")).toContain(`\n${name}: passed`);
-    });
-
     it("leaves no cgroup and no BPF object after kill -9", async () => {
       const before = machineState(unifiedCgroup());
       const changed = (): readonly string[] => changes(before, machineState(unifiedCgroup()));

@@ -9,7 +9,7 @@ import { childrenOf, ownCgroups } from "../../realNode/cgroups";
 import { nodesDirectory } from "../../realNode/node";
 import { missingForRealNode } from "../../realNode/prerequisites";
 import { cgroupPrefix } from "../../realNode/run";
-import { describeDrill, reportOf, startDrill } from "../services/ownProcess";
+import { describeDrill, startDrill } from "../services/ownProcess";
 
 const read = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
@@ -35,16 +35,11 @@ const eventually = (isTrue: () => boolean) => until(() => Promise.resolve(isTrue
 describeDrill(
   "a real node",
   () => {
-    it("passes its drill", async () => {
-      const { outcomes } = await reportOf("realNode");
-      expect(outcomes.map(({ problems }) => problems)).toEqual([[], []]);
-    });
-
     it.each(["SIGKILL", "SIGINT"] as const)(
       "changes nothing outside, and leaves nothing behind after %s",
       async (signal) => {
         const before = machine();
-        const drill = startDrill("realNode");
+        const drill = startDrill("real-node");
         drill.stdout?.resume();
         drill.stderr?.resume();
         const closed = once(drill, "close");

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { until } from "../../daemons/command";
 import { readyTimeoutSeconds } from "../../daemons/timeouts";
-import { drills, missingForTalosCluster, oneNodeDrills } from "../../talosCluster/drills";
+import { missingForTalosCluster } from "../../talosCluster/drills";
 import { describeDrill, startDrill } from "../services/ownProcess";
 
 const unchanged = "of this machine: unchanged";
@@ -11,7 +11,7 @@ function start(...options: readonly string[]): {
   drill: ReturnType<typeof startDrill>;
   output: () => string;
 } {
-  const drill = startDrill("talosCluster", ...options);
+  const drill = startDrill("talos-cluster", ...options);
   let text = "";
   for (const stream of [drill.stdout, drill.stderr]) {
     stream?.setEncoding("utf8").on("data", (more: string) => (text += more));
@@ -22,22 +22,6 @@ function start(...options: readonly string[]): {
 describeDrill(
   "Kubernetes on real Talos",
   () => {
-    it.each([
-      ["one node", ["--one-node"], oneNodeDrills],
-      [
-        "a failed deployment of 0.5.0",
-        ["--one-node", "--stopped", "--only", "again"],
-        [{ name: "again" }],
-      ],
-      ["four nodes", [], drills],
-    ])("passes with %s, and leaves the machine unchanged", async (_, options, scenarios) => {
-      const { drill, output } = start(...options);
-      await once(drill, "close");
-      for (const { name } of scenarios) expect(output()).toContain(`\n${name}: passed`);
-      expect(output()).toContain(unchanged);
-      expect(drill.exitCode).toBe(0);
-    });
-
     it("leaves nothing behind after Ctrl-C", async () => {
       const { drill, output } = start("--one-node");
       const closed = once(drill, "close");

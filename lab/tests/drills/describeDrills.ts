@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { root } from "../../../config/root";
 import { problemsOf, runDrill } from "../../drills/drill";
-import { drillNamed } from "../../drills/registry";
+import { drillsNamed } from "../../drills/registry";
 import { Stage } from "../../drills/stage";
 import { describeWithKubectl } from "../kubernetes/liveCluster";
 
@@ -26,8 +26,8 @@ export function describeDrills(
       });
     });
     afterAll(() => stage.close());
-    test.each(names)("make drill NAME=%s", async (name) => {
-      expect(problemsOf(await runDrill(drillNamed(name), stage))).toEqual([]);
+    test.each(names.flatMap(drillsNamed))("make drill NAME=$name", async (drill) => {
+      expect(problemsOf(await runDrill(drill, stage))).toEqual([]);
     });
     more?.(() => stage);
   });

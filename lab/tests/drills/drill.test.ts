@@ -1,16 +1,13 @@
 import { existsSync } from "node:fs";
+import path from "node:path";
 import { root } from "../../../config/root";
 import { CannotRunError, problemsOf, runDrill, type DrillContext } from "../../drills/drill";
-import { featureDrills } from "../../drills/features";
-import { drillNamed, drillNames, drills } from "../../drills/registry";
-import { serviceDrills } from "../../drills/services";
+import { drills, drillsNamed } from "../../drills/registry";
+import { chainsOf } from "../../drills/runner/schedule";
 import { Stage } from "../../drills/stage";
-import { shapeDrills } from "../../shapes/drill";
-import { destroyDrills } from "../../destroy/drill";
 import { labProcesses } from "../../supervisor/labProcesses";
 import { describeWithControlPlane } from "../supervisor/testLab";
 import { labDirectory } from "./describeDrills";
-import { sequences } from "./sequences";
 
 const stage = { signal: new AbortController().signal };
 type TestContext = DrillContext<typeof stage>;
@@ -71,6 +68,14 @@ describe("a drill", () => {
     expect(result.failure).toMatch(/did not run: (?!.*#look).*lose-vps#describe/);
   });
 
+  it("has failed if a check fails before it finds that the machine lacks something", async () => {
+    const result = await resultOf((context) => {
+      context.check("a number", 1, 2);
+      throw new CannotRunError("no /dev/net/tun");
+    });
+    expect(result.isSkipped).toBe(false);
+  });
+
   it("is skipped if the machine lacks something", async () => {
     const result = await resultOf(() => Promise.reject(new CannotRunError("no /dev/net/tun")));
     expect(result).toMatchObject({ isSkipped: true, failure: "no /dev/net/tun" });
@@ -101,24 +106,28 @@ describeWithControlPlane("an interrupted drill", () => {
 
 describe("the list of drills", () => {
   it("has each name once", () => {
-    expect(new Set(drillNames).size).toBe(drillNames.length);
+    const names = drills.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
+    expect(names.filter((name) => drillsNamed(name).length > 1)).toEqual([]);
   });
 
-  it("has no cluster drill that the tests leave out, except the long forms of others", () => {
-    const tested = [
-      ...Object.values(sequences).flat().map(drillNamed),
-      ...shapeDrills,
-      ...destroyDrills,
-      ...featureDrills,
-      ...serviceDrills,
-    ];
-    const untested = drills.filter((drill) => !tested.includes(drill));
-    expect(untested.map(({ name }) => name)).toEqual(["shapes", "scale", "interrupted-soak"]);
+  it("follows only drills that exist, and gives each drill one place in a chain", () => {
+    const chains = chainsOf(drills, new Map());
+    expect(chains.flatMap(([first]) => first?.follows ?? [])).toEqual([]);
+    expect(chains.flat()).toHaveLength(drills.length);
   });
 
-  it("finds a drill by its name, by an alias, and suggests a similar name", () => {
-    expect(drills).toContain(drillNamed("cut-link"));
-    expect(drillNamed("lost-state").name).toBe("identity");
-    expect(() => drillNamed("loose-home")).toThrow("Did you mean 'lose-home'?");
+  it("names only programs that exist", () => {
+    const files = drills.flatMap(({ programs = [] }) =>
+      programs.map((one) => one.replace(/ .*/, "")),
+    );
+    expect(files.filter((file) => !existsSync(path.join(root, file)))).toEqual([]);
+  });
+
+  it("finds drills by name, alias and group, and suggests a similar name", () => {
+    const found = (name: string): readonly string[] => drillsNamed(name).map((one) => one.name);
+    expect(found("cut-link")).toEqual(["cut-link"]);
+    expect(found("lost-state")).toEqual(["identity"]);
+    expect(found("shapes")).toEqual(expect.arrayContaining(["shape-one-vm", "shape-one-vps"]));
+    expect(() => found("loose-home")).toThrow("Did you mean 'lose-home'?");
   });
 });

@@ -1,4 +1,3 @@
 import { describeDrills } from "./describeDrills";
-import { sequences } from "./sequences";
 
-describeDrills("the command line, through the life of a cluster", sequences.life);
+describeDrills("the command line, through the life of a cluster", ["life"]);

@@ -1,8 +1,8 @@
 import { describeDrills } from "./describeDrills";
 import { stackFileWithOlderOrder, testPlanGuard } from "./planGuard";
-import { sequences } from "./sequences";
 
-describeDrills("a deployed cluster", sequences.quick, {
+// `secrets` is the first, because it watches the deployment.
+describeDrills("a deployed cluster", ["secrets", "again", "lose-vps", "lose-home"], {
   stackFile: stackFileWithOlderOrder,
   more: testPlanGuard,
 });

@@ -5,8 +5,7 @@ import { needs as acmeNeeds } from "../../acme/drills";
 import { needs as rfc2136Needs } from "../../rfc2136/drills";
 import { ciliumNeeds } from "../../cilium/prerequisites";
 import { programNames } from "../../controlPlane/programs";
-import { drillNames, drills } from "../../drills/registry";
-import { serviceDrills } from "../../drills/services";
+import { drillNames, drills, drillsNamed } from "../../drills/registry";
 import { etcdNeeds } from "../../etcd/drills";
 import { meshNeeds } from "../../mesh/drills";
 import { podNeeds } from "../../pods/drills";
@@ -20,10 +19,17 @@ import { verifyNeeds } from "../../verify/drills";
 import { volumeNeeds } from "../../volumes/drills";
 
 /** What `make drill` installs in a new checkout, without the project's packages and Pulumi. */
-function installedFor(name: string, ownCharts = ""): readonly string[] {
+function installed(tools: readonly string[], ownCharts = ""): readonly string[] {
   const trace = execFileSync(
     "make",
-    ["-n", "--always-make", "--trace", "drill", `NAME=${name}`, `OWN_CHARTS=${ownCharts}`],
+    [
+      "-n",
+      "--always-make",
+      "--trace",
+      "drill-tools",
+      `TOOLS=${tools.join(" ")}`,
+      `OWN_CHARTS=${ownCharts}`,
+    ],
     {
       cwd: root,
       encoding: "utf8",
@@ -36,9 +42,13 @@ function installedFor(name: string, ownCharts = ""): readonly string[] {
     .toSorted();
 }
 
+const installedFor = (name: string, ownCharts?: string): readonly string[] =>
+  installed(
+    drillsNamed(name).flatMap(({ tools }) => tools),
+    ownCharts,
+  );
+
 it.each<[string, readonly string[] | undefined]>([
-  ["", []],
-  ["no-such-drill", []],
   ["galera", []],
   ["home-proxy", []],
   ["proxy", ["lab/node_modules"]],
@@ -67,20 +77,16 @@ it.each<[string, readonly string[] | undefined]>([
   );
 });
 
-const withoutControlPlane = new Set([
-  "admission",
-  "buckets",
-  ...serviceDrills.map(({ name }) => name),
-]);
+it("has a rule for each tool of each drill", () => {
+  expect(installed(drills.flatMap(({ tools }) => tools))).toContain("weed");
+});
 
-it.each(drills.filter(({ name }) => !withoutControlPlane.has(name)))(
+it.each(drills.filter(({ name, programs }) => !programs && name !== "admission"))(
   "make drill NAME=$name installs a control plane and the clients of its runbook steps",
   ({ name, aliases = [] }) => {
     const commands = [name, ...aliases].flatMap(stepsLeftTo).map(stepOf).join("\n");
     const clients = commands.match(/\b(kubectl|talosctl|helm|etcdctl|etcdutl)\b/g) ?? [];
-    const installed = installedFor(name);
-    expect(installed).toEqual(expect.arrayContaining([...programNames, ...clients]));
-    for (const alias of aliases) expect(installedFor(alias)).toEqual(installed);
+    expect(installedFor(name)).toEqual(expect.arrayContaining([...programNames, ...clients]));
   },
 );
 
@@ -93,13 +99,4 @@ it.each(drillNames.filter((name) => /^(replace-|upgrade)/.test(name)))(
 
 it("installs Helm for the owner's charts", () => {
   expect(installedFor("again", "custom/index.ts")).toContain("helm");
-});
-
-it.each([
-  ["yes", true],
-  ["", false],
-])("make test-clusters builds the Talos container only on Debian: '%s'", (isDebian, isBuilt) => {
-  const args = ["-n", "--always-make", "test-clusters", `IS_DEBIAN=${isDebian}`];
-  const commands = execFileSync("make", args, { cwd: root, encoding: "utf8" });
-  expect(commands.includes("tools/talos-node/container.sh")).toBe(isBuilt);
 });

@@ -1,14 +1,12 @@
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
 import { parseCommandLine } from "../../../cli/base/command/parser";
 import { nameCluster } from "../../../cli/commands/init/names";
 import { StackDocument } from "../../../cli/commands/init/stackDocument";
-import { root } from "../../../config/root";
+import { features } from "../../../features";
 import { quotedScreens } from "../../../tests/support/quotedScreens";
-import { drillNames } from "../../drills/registry";
-import { serviceDrills } from "../../drills/services";
-import { blocksOf, pages, textOf } from "../../runbooks/page";
+import { drillNames, drills } from "../../drills/registry";
+import { blocksOf, pages, stepOf, textOf } from "../../runbooks/page";
+import * as services from "../../runbooks/services";
 
 const command =
   /^(kubectl|talosctl|pulumi|hcloud|hybrid|make|bao|vault|mariadb|dig|helm|rclone|age|ssh) /m;
@@ -101,12 +99,14 @@ it("each step has its own name", () => {
 });
 
 it("the drills of services run every step that is marked with their name", () => {
-  const source = readFileSync(path.join(root, "lab/runbooks/services.ts"), "utf8");
-  const names = serviceDrills.map(({ name }) => name);
-  const unused = steps.filter((step) => {
-    const drill = drillOf(step);
-    const call = `${drill}("${step.slice(drill.length + 1)}"`;
-    return names.includes(drill) && !source.includes(call) && !source.includes(`"${step}"`);
-  });
+  const commands = Object.values(services)
+    .flatMap((one) => (typeof one === "object" ? Object.values<unknown>(one) : [one]))
+    .join("\n");
+  const names = drills
+    .filter(({ name, programs }) => programs && !(name in features))
+    .map(({ name }) => name);
+  const unused = steps.filter(
+    (step) => names.includes(drillOf(step)) && !commands.includes(stepOf(step)),
+  );
   expect(unused).toEqual([]);
 });

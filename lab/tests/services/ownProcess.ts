@@ -8,6 +8,7 @@ import { descendants, stillRunning } from "../../../tests/support/processes";
 import { until } from "../../daemons/command";
 import { dnsNeeds, type Needs, missingPrerequisites } from "../../daemons/prerequisites";
 import type { Report } from "../../daemons/run";
+import { drillsNamed } from "../../drills/registry";
 
 /** `describe` where a drill can run; skipped elsewhere. */
 export const describeDrill = (
@@ -22,7 +23,8 @@ export const describeDrill = (
 
 /** Starts a drill. The kernel kills it when this process exits. */
 export function startDrill(name: string, ...options: readonly string[]): ChildProcess {
-  const command = [process.execPath, ...program(`lab/${name}/main.ts`), ...options];
+  const [file = name] = drillsNamed(name).flatMap(({ programs = [] }) => programs);
+  const command = [process.execPath, ...program(file), ...options];
   return spawn("setpriv", ["--pdeathsig", "KILL", ...command], {
     cwd: root,
     stdio: ["ignore", "pipe", "pipe"],

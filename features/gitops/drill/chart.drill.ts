@@ -1,0 +1,18 @@
+import { programDrill } from "../../../lab/drills/declaration";
+
+export default programDrill({
+  name: "git-chart",
+  description:
+    "real Flux installs a chart on a real node: it uses its database, is scraped, and alerts",
+  tools: [
+    "cluster",
+    "real-node",
+    "flux",
+    "flux-helm",
+    "monitoring",
+    "postgres",
+    "barman",
+    "gofakes3",
+  ],
+  programs: ["features/gitops/drill/chart.ts"],
+});

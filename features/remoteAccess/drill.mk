@@ -1,1 +1,0 @@
-DRILL_remoteAccess := $(DRILL_cilium)

@@ -1,1 +1,0 @@
-DRILL_import := $(REAL_NODE_TOOLS) $(BIN)/cloudnative-pg .tools/postgres/cloudnative-pg.yaml

@@ -1,1 +1,0 @@
-DRILL_restore-data := $(DRILL_backup) $(BIN)/bao $(RESTIC)

@@ -1,4 +1,0 @@
-import { describeDrills } from "../drills/describeDrills";
-import { sequences } from "../drills/sequences";
-
-describeDrills("a changed address of home", sequences.adminAddress);

@@ -1,4 +1,0 @@
-import { longDrills, volumeNeeds } from "../../volumes/drills";
-import { describeScenarios } from "../services/ownProcess";
-
-describeScenarios("volumes", longDrills.length, volumeNeeds, "--long");

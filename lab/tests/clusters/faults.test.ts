@@ -1,4 +1,0 @@
-import { describeDrills } from "../drills/describeDrills";
-import { sequences } from "../drills/sequences";
-
-describeDrills("a cluster with faults", sequences.faults);

@@ -1,3 +1,0 @@
-import { describeDrills } from "../drills/describeDrills";
-
-describeDrills("a chart from Git", ["git-chart"]);
