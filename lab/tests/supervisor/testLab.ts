@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type DesiredCluster, type DesiredLab, emptyLab } from "../../../simulation/desiredLab";
 import { toolDirectory } from "../../../simulation/installation";
 import type { SimulatedNode } from "../../../simulation/simulatedNode";
+import { hangSeconds } from "../../../tests/support/hang";
 import { controlPlaneSecrets } from "../../controlPlane/newSecrets";
 import { programNames } from "../../controlPlane/programs";
 import { Changes } from "../../supervisor/changes";
@@ -122,7 +123,7 @@ export class TestLab {
 }
 
 /** A busy machine needs minutes for what usually takes seconds. */
-export const readyTimeoutSeconds = 300;
+export const readyTimeoutSeconds: number = hangSeconds;
 
 /** Repeats `look` until it returns a value. Errors count as no value. */
 export async function until<Value>(
