@@ -179,7 +179,7 @@ describe("a preview that breaks a rule", () => {
     expect(stdout).toContain("port 443/tcp: is open");
     expect(stdout).toContain("Fix: ");
     expect(stdout).toContain("\n      - 443/tcp\n");
-    expect(shown.stderr).toMatch(/previewing prod …\n$/);
+    expect(shown.stderr).toMatch(/previewing prod …\n(previewing prod \(\d+ s\) …\n)*$/);
     expect(stdout).toContain("hybrid:policy:\n    openPorts:\n      - ");
   });
 });
