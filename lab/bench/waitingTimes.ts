@@ -4,7 +4,7 @@ import { passphraseFile } from "../../cli/stack/passphrase";
 import { root } from "../../config/root";
 import { DrillContext } from "../drills/drill";
 import { Stage } from "../drills/stage";
-import { firstDay } from "../firstCluster/life.drill";
+import { firstDay } from "../firstCluster/firstDay";
 import { type Owner, stack } from "../firstCluster/owner";
 import { LabError } from "../lab";
 import { checkOutRelease, releaseCommits } from "../releaseSources";

@@ -10,8 +10,7 @@ import { changeSetting } from "../../simulation/settings";
 import { type Declaration, ownerTools } from "../drills/declaration";
 import type { DrillContext } from "../drills/drill";
 import { leftovers } from "../leftovers";
-import { checkEnd, prepareForLab } from "./drill";
-import { Owner, stack } from "./owner";
+import { checkEnd, prepareForLab, Owner, stack } from "./owner";
 import { startVendors } from "./vendors";
 
 /** None of them is contacted. A deployment refuses the domains and addresses of the documentation. */

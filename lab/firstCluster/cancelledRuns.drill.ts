@@ -8,9 +8,8 @@ import { ApiClient } from "../kubernetes/apiClient";
 import { isReady } from "../kubernetes/apiObject";
 import { readRelease } from "../kubernetes/release";
 import { enginesOf } from "../supervisor/labProcesses";
-import { checkEnd } from "./drill";
+import { checkEnd, stack } from "./owner";
 import { app, type Home, up, withHome } from "./home";
-import { stack } from "./owner";
 
 interface Cluster extends Home {
   readonly client: ApiClient;

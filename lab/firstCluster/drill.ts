@@ -18,7 +18,7 @@ import type { DrillContext } from "../drills/drill";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
 import { enginesOf } from "../supervisor/labProcesses";
-import { type Conversation, Owner, stack } from "./owner";
+import { type Conversation, Owner, stack, checkEnd, prepareForLab } from "./owner";
 import { startVendors } from "./vendors";
 
 /** Neither is contacted. A deployment refuses the domains and addresses of the documentation. */
@@ -38,16 +38,6 @@ interface FirstCluster {
   readonly vendors: ServedVendors;
   /** The tokens that Hetzner knows. */
   readonly tokens: Record<string, "read" | "read and write">;
-}
-
-export function checkEnd(
-  context: Pick<DrillContext, "check">,
-  end: Finished,
-  code: number,
-  ...texts: string[]
-): void {
-  const isExpected = end.code === code && texts.every((text) => end.output.includes(text));
-  context.check(`exit code ${code}, "${texts.join('", "')}"`, isExpected || end, true);
 }
 
 /** The kinds of all objects at Hetzner. */
@@ -102,19 +92,6 @@ async function init(first: FirstCluster): Promise<void> {
   checkEnd(context, await command({ "Going on with": ctrlC }), 130, "Interrupted");
   checkEnd(context, await command(), 0, "hybrid up");
   prepareForLab(context, owner);
-}
-
-export function prepareForLab(context: DrillContext, owner: Owner, name = stack): void {
-  // The simulated public network is on loopback, and simulated nodes do not reboot.
-  const privateCidrs = [`${context.stage.lab.networks.homePrefix}.0/24`];
-  owner.edit((file) => {
-    const rules = {
-      "only-vps-nodes-are-public": { privateCidrs },
-      "kubeconfig-leads-to-vps": { privateCidrs },
-    };
-    file.setIn(["config", "hybrid:policy", "rules"], structuredClone(rules));
-    file.setIn(["config", "hybrid:cluster", "gate"], { pollSeconds: 0.2, settleSeconds: 0.2 });
-  }, name);
 }
 
 async function snapshot({ context, owner, cloud }: FirstCluster): Promise<void> {

@@ -1,7 +1,6 @@
 import type { JsonObject } from "../../config/json";
 import type { DrillContext } from "../drills/drill";
-import { checkEnd, prepareForLab } from "./drill";
-import { Owner } from "./owner";
+import { checkEnd, prepareForLab, Owner } from "./owner";
 import { startVendors } from "./vendors";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */

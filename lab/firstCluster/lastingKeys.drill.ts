@@ -9,9 +9,8 @@ import { resourceType } from "../../config/resourceTypes";
 import { type Declaration, ownerTools } from "../drills/declaration";
 import { ApiClient } from "../kubernetes/apiClient";
 import { stepOf } from "../runbooks/page";
-import { checkEnd } from "./drill";
+import { checkEnd, stack } from "./owner";
 import { app, type Home, up, withHome } from "./home";
-import { stack } from "./owner";
 
 const earlierValue = "GeneratedByRelease030AndKeptEver";
 

@@ -12,28 +12,22 @@ import {
   initStack,
   objectsOf,
   requireEnd,
-  type StackChoice,
   withEstate,
 } from "../restore/estate";
 import { putBackup } from "../restore/snapshot";
-import { checkEnd } from "./drill";
-import { app, up } from "./home";
-import { type Owner, stack } from "./owner";
+import { checkEnd, type Owner, stack } from "./owner";
+import { up } from "./home";
 import { recordPulumiStarts } from "./pulumiStarts";
+import { withVolume, firstDay } from "./firstDay";
 
 /** How often a `hybrid up` without a change may start the Pulumi CLI, with the starts by the program and the pack. */
 const maxPulumiStarts = 7;
 /** How many of these starts may export the state. */
 const maxStateExports = 2;
 
-const withVolume = (name: string): JsonObject =>
-  app(name, { site: "vps", volumes: { "/data": 10 }, secrets: { KEY: { generate: 32 } } });
 const [notes, wiki] = [withVolume("notes"), withVolume("wiki")];
 const restore = ["restore", "--stack", stack];
 const healthy = `Cluster ${stack}: healthy`;
-
-/** The stack of the first deployment. */
-export const firstDay: StackChoice = { shape: "one-vps", sections: { apps: [notes] } };
 
 interface Life extends Estate {
   readonly owner: Owner;

@@ -8,6 +8,7 @@ import { program } from "../../config/root";
 import { fillToolCache } from "../../tests/support/toolCache";
 import type { Stage } from "../drills/stage";
 import type { Finished } from "../lab";
+import type { DrillContext } from "../drills/drill";
 
 export const stack = "main";
 
@@ -133,4 +134,27 @@ export class Owner {
       writeFileSync(name, text);
     };
   }
+}
+
+export function checkEnd(
+  context: Pick<DrillContext, "check">,
+  end: Finished,
+  code: number,
+  ...texts: string[]
+): void {
+  const isExpected = end.code === code && texts.every((text) => end.output.includes(text));
+  context.check(`exit code ${code}, "${texts.join('", "')}"`, isExpected || end, true);
+}
+
+export function prepareForLab(context: DrillContext, owner: Owner, name = stack): void {
+  // The simulated public network is on loopback, and simulated nodes do not reboot.
+  const privateCidrs = [`${context.stage.lab.networks.homePrefix}.0/24`];
+  owner.edit((file) => {
+    const rules = {
+      "only-vps-nodes-are-public": { privateCidrs },
+      "kubeconfig-leads-to-vps": { privateCidrs },
+    };
+    file.setIn(["config", "hybrid:policy", "rules"], structuredClone(rules));
+    file.setIn(["config", "hybrid:cluster", "gate"], { pollSeconds: 0.2, settleSeconds: 0.2 });
+  }, name);
 }

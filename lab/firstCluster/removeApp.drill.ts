@@ -7,9 +7,8 @@ import { PulumiCli } from "../../config/pulumi/cli";
 import { type Declaration, ownerTools } from "../drills/declaration";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
-import { checkEnd } from "./drill";
+import { checkEnd, type Owner, stack } from "./owner";
 import { app, type Home, up, withHome } from "./home";
-import { type Owner, stack } from "./owner";
 
 const volumes = { "/data": 1 };
 const wiki = app("wiki", {

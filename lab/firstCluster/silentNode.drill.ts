@@ -6,9 +6,8 @@ import { Outages } from "../../simulation/outages";
 import { retrySecondsVariable } from "../../simulation/plugins/providers/talos/request";
 import { type Declaration, ownerTools } from "../drills/declaration";
 import type { DrillContext } from "../drills/drill";
-import { checkEnd, prepareForLab } from "./drill";
+import { checkEnd, prepareForLab, Owner, stack } from "./owner";
 import { up } from "./home";
-import { Owner, stack } from "./owner";
 import { startVendors } from "./vendors";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */

@@ -10,8 +10,8 @@ import {
 } from "../../features/postgres/drill/deployment";
 import type { Drill } from "../drills/drill";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
-import { busyboxImage } from "../pods/services";
-import { giteaImage } from "../ready-made/gitea";
+import { busyboxImage } from "../pods/busyboxImage";
+import { giteaImage } from "../ready-made/images";
 import { Visitor } from "../ready-made/visitor";
 import type { RealNodeStage } from "../realNode/stage";
 import {

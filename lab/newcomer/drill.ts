@@ -4,9 +4,14 @@ import { sheetFile } from "../../cli/backups/sheet/sheet";
 import type { Report } from "../../cli/health/status/report";
 import { objectAt } from "../../config/json";
 import { backupTools, type Declaration } from "../drills/declaration";
-import { checkEnd, prepareForLab } from "../firstCluster/drill";
+import {
+  checkEnd,
+  prepareForLab,
+  type Conversation,
+  type Owner,
+  stack,
+} from "../firstCluster/owner";
 import { up } from "../firstCluster/home";
-import { type Conversation, type Owner, stack } from "../firstCluster/owner";
 import { ApiClient } from "../kubernetes/apiClient";
 import type { Finished } from "../lab";
 import {

@@ -3,31 +3,18 @@ import { textAt } from "../../config/json";
 import { run } from "../../config/processes";
 import { serveVendors } from "../../simulation/http/serveVendors";
 import { volumesLabel } from "../../simulation/own/disks";
-import {
-  allOwnMachines,
-  labelled,
-  newPartition,
-  type OwnMachine,
-  putOwnMachine,
-} from "../../simulation/own/machines";
-import type { Store } from "../../simulation/store";
+import { labelled, newPartition, putOwnMachine } from "../../simulation/own/machines";
 import { recordsOf } from "../../simulation/talos/records";
 import { exampleText } from "../../tests/support/examples";
 import { type Declaration, ownerTools } from "../drills/declaration";
 import type { DrillContext } from "../drills/drill";
-import { checkEnd } from "../firstCluster/drill";
+import { checkEnd } from "../firstCluster/owner";
 import { app } from "../firstCluster/home";
 import type { Finished } from "../lab";
 import { hybridProgram, inLab } from "../operatorShell";
 import { runReplaceNode } from "../replaceNode/command";
 import { requireEnd } from "../restore/estate";
-
-/** The only existing machine of a lab. */
-export function onlyMachine(world: Store): OwnMachine {
-  const [own] = allOwnMachines(world);
-  if (own === undefined) throw new Error("the lab has no existing machine");
-  return own;
-}
+import { onlyMachine } from "./onlyMachine";
 
 /** The example `hybrid` with the node of the example `machine` in place of its VMs. */
 function stackText(sizeGiB: number): string {

@@ -5,7 +5,7 @@ import { appBackups } from "../volumes/bucket";
 import { serverImages, serverIsReady, startDrillBucket } from "./backupServer";
 import { becomesReady, type Context, type PodDrill, shellOf } from "./podDrill";
 import { deploy, remove, rootImage, type SampleApp } from "./sampleApp";
-import { busyboxImage } from "./services";
+import { busyboxImage } from "./busyboxImage";
 
 /*
  * The images have the paths, variables and network accounts of the official ones. Small buffers and frequent checkpoints

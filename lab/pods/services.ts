@@ -4,11 +4,10 @@ import { password } from "../daemons/renderedApp";
 import type { Image } from "../realNode/images";
 import { becomesReady, type Context, type PodDrill, restartsIn, shellOf } from "./podDrill";
 import { appImage, deploy, remove, rootImage } from "./sampleApp";
+import { busyboxImage } from "./busyboxImage";
 
 /* The keys of an application that real services need. */
 
-/** For applications with `templates`. */
-export const busyboxImage: Image = { name: images.busybox };
 /** For applications with `cache`. */
 export const valkeyImage: Image = { name: images.valkey, conda: ["valkey-server=9.1"] };
 

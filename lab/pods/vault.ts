@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Connection } from "../../components/kubernetes/connection";
 import { Vault } from "../../components/vault";
-import { activeUrl, flavors, imageOf } from "../../components/vault/flavors";
 import {
   accounts,
   breakGlassMount,
@@ -12,26 +11,13 @@ import { restartOutdatedPods } from "../../components/vault/restart";
 import { type JsonObject, objectAt, textAt } from "../../config/json";
 import { record } from "../../tests/support/record";
 import { settings } from "../../tests/support/settings";
-import { programOf } from "../daemons/prerequisites";
 import { objectsOf, password } from "../daemons/renderedApp";
 import { type ApiObject, isReady } from "../kubernetes/apiObject";
-import type { Image } from "../realNode/images";
 import { stepOf } from "../runbooks/page";
-import {
-  becomesReady,
-  type Context,
-  outcomeOfJob,
-  type PodDrill,
-  restartsIn,
-  shellOf,
-} from "./podDrill";
+import { becomesReady, type Context, outcomeOfJob, type PodDrill, restartsIn } from "./podDrill";
 import { vaultChartObjects } from "./vaultChart";
+import { flavor, vaultImage, runAs } from "./vaultPod";
 
-const flavor = flavors.openbao;
-export const vaultImage: Image = {
-  name: imageOf(flavor),
-  files: { "/usr/bin/bao": programOf("bao") },
-};
 const servers = "component=server";
 
 /** The objects in the namespace of Vault, and those of its chart. */
@@ -52,15 +38,6 @@ async function render(keyNumber: number): Promise<readonly JsonObject[]> {
     const namespace = textAt(one, "metadata", one["kind"] === "Namespace" ? "name" : "namespace");
     return namespace === vaultNamespace ? [one] : [];
   });
-}
-
-/** Runs a command after a login as administrator, which is a write. */
-export async function runAs(context: Context, account: string, command: string): Promise<string> {
-  const jwt = await context.stage.kubectl("create", "token", "-n", vaultNamespace, account);
-  const inVault = shellOf(context, vaultNamespace, "openbao-0");
-  return inVault(`export BAO_ADDR=${activeUrl(flavor)}
-    BAO_TOKEN=$(bao write -field=token auth/kubernetes/login role=admin jwt=${jwt.trim()}) &&
-    export BAO_TOKEN && ${command}`);
 }
 
 async function replicates(context: Context): Promise<void> {

@@ -3,7 +3,7 @@ import { text } from "node:stream/consumers";
 import { textAt } from "../../config/json";
 import { completeAppIn } from "../../config/planning/apps";
 import { addressOf, becomesReady, type Context, type PodDrill, shellOf } from "../pods/podDrill";
-import { busyboxImage } from "../pods/services";
+import { busyboxImage } from "../pods/busyboxImage";
 import type { Image } from "../realNode/images";
 import { deploy, imageOf, stop } from "./deployment";
 

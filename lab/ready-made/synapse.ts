@@ -1,36 +1,15 @@
 import { objectsAt, textAt } from "../../config/json";
 import { becomesReady, type PodDrill } from "../pods/podDrill";
-import { busyboxImage } from "../pods/services";
-import type { Image } from "../realNode/images";
-import {
-  deploy,
-  type Entry,
-  firstLogin,
-  imageOf,
-  otherPassword,
-  restartWith,
-  stop,
-  versionOf,
-} from "./deployment";
+import { busyboxImage } from "../pods/busyboxImage";
+import { deploy, type Entry, firstLogin, otherPassword, restartWith, stop } from "./deployment";
 import { postgresImage, query } from "./postgres";
 import { Provider } from "./provider";
 import { bearer, Visitor } from "./visitor";
+import { synapseImage } from "./images";
 
 const hostname = "matrix.example.org";
 const entry: Entry = { use: "synapse", hostname };
 const api = "/_matrix/client/v3";
-
-export const synapseImage: Image = {
-  name: imageOf("synapse"),
-  pypi: [`matrix-synapse[oidc]==${versionOf("synapse")}`, "psycopg2-binary"],
-  // What the image's /start.py runs for a user other than root.
-  entrypoint: [
-    "/bin/sh",
-    "-c",
-    'exec python -m synapse.app.homeserver --config-path "$SYNAPSE_CONFIG_PATH"',
-  ],
-  env: { SSL_CERT_FILE: "/etc/ssl/certs/ca-certificates.crt" },
-};
 
 /** Logs in as a client does. @returns the user's id and access token */
 async function logIn(

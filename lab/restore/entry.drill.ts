@@ -3,9 +3,8 @@ import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { stopVm } from "../../simulation/proxmox/vmPower";
 import { deleteVm } from "../../simulation/proxmox/vms";
 import { backupTools, type Declaration } from "../drills/declaration";
-import { checkEnd } from "../firstCluster/drill";
+import { checkEnd, type Owner } from "../firstCluster/owner";
 import { app } from "../firstCluster/home";
-import type { Owner } from "../firstCluster/owner";
 import {
   agree,
   deployFirst,

@@ -19,9 +19,8 @@ import {
 import { ApiClient } from "../kubernetes/apiClient";
 import { createDisk } from "../destroy/disks";
 import type { DrillContext } from "../drills/drill";
-import { checkEnd, prepareForLab } from "../firstCluster/drill";
+import { checkEnd, prepareForLab, Owner, stack } from "../firstCluster/owner";
 import { up } from "../firstCluster/home";
-import { Owner, stack } from "../firstCluster/owner";
 import { startVendors } from "../firstCluster/vendors";
 import type { ApiObject } from "../kubernetes/apiObject";
 import type { Finished } from "../lab";

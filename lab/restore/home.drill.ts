@@ -13,9 +13,8 @@ import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { Outages } from "../../simulation/outages";
 import { hosts } from "../../simulation/proxmox/home";
 import { backupTools, type Declaration } from "../drills/declaration";
-import { checkEnd } from "../firstCluster/drill";
+import { checkEnd, type Owner, stack } from "../firstCluster/owner";
 import { app, up } from "../firstCluster/home";
-import { type Owner, stack } from "../firstCluster/owner";
 import { leftovers } from "../leftovers";
 import {
   agree,

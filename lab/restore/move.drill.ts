@@ -1,8 +1,7 @@
 import { readStackFile } from "../../config/stackFile";
 import { backupTools, type Declaration } from "../drills/declaration";
-import { checkEnd } from "../firstCluster/drill";
+import { checkEnd, type Owner, stack } from "../firstCluster/owner";
 import { app, up } from "../firstCluster/home";
-import { type Owner, stack } from "../firstCluster/owner";
 import {
   agree,
   burnHome,

@@ -7,9 +7,8 @@ import { deleteServer } from "../../simulation/hetzner/servers";
 import { soldOutSetting } from "../../simulation/http/hetzner";
 import { changeSetting } from "../../simulation/settings";
 import { backupTools, type Declaration } from "../drills/declaration";
-import { checkEnd } from "../firstCluster/drill";
+import { checkEnd, type Owner, stack } from "../firstCluster/owner";
 import { app, up } from "../firstCluster/home";
-import { type Owner, stack } from "../firstCluster/owner";
 import { enginesOf } from "../supervisor/labProcesses";
 import {
   agree,

@@ -9,7 +9,7 @@ import { tenant } from "../backup/stack";
 import { seconds } from "../daemons/command";
 import { type ApiObject, uidOf } from "../kubernetes/apiObject";
 import { type Context, shellOf } from "../pods/podDrill";
-import { runAs } from "../pods/vault";
+import { runAs } from "../pods/vaultPod";
 import { tenantHostname } from "./project";
 
 export const ofAlice = namespaceOf(tenant);

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
 import type { DataContext, Loss } from "../../cli/backups/loss/loss";
-import { type Recovery } from "../../cli/backups/loss/record";
+import type { Recovery } from "../../cli/backups/loss/record";
 import { Progress } from "../../cli/base/terminal/progress";
 import { Wait } from "../../cli/base/wait";
 import type { Deployer } from "../../cli/commands/restore/data/deployer";
@@ -34,7 +34,7 @@ import { ofTenant } from "../backup/workloads";
 import { contextOfKubeconfig } from "../drills/commandContext";
 import type { Drill } from "../drills/drill";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
-import { vaultImage } from "../pods/vault";
+import { vaultImage } from "../pods/vaultPod";
 import { RealNodeStage } from "../realNode/stage";
 import { dataOf, type Known, ofAlice, pageOf, poll } from "./data";
 import { drillDeployer } from "./program";

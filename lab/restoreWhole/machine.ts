@@ -12,10 +12,9 @@ import {
 import { deleteMachineRecord } from "../../simulation/talos/updateRecords";
 import { recordsOf } from "../../simulation/talos/records";
 import type { Drill } from "../drills/drill";
-import { checkEnd } from "../firstCluster/drill";
+import { checkEnd, type Owner, stack } from "../firstCluster/owner";
 import { app, up } from "../firstCluster/home";
-import { type Owner, stack } from "../firstCluster/owner";
-import { onlyMachine } from "../ownMachine/life.drill";
+import { onlyMachine } from "../ownMachine/onlyMachine";
 import { agree, burnHome, deployFirst, initStack, requireEnd } from "../restore/estate";
 import { RestoreCommand } from "./command";
 import { differences, type Files, filesIn, fill } from "./files";

@@ -1,8 +1,7 @@
 import { passphraseFile } from "../../cli/stack/passphrase";
 import { listEtcdMembers } from "../../components/gate/etcdMembers";
 import { run } from "../daemons/command";
-import { checkEnd } from "../firstCluster/drill";
-import { stack } from "../firstCluster/owner";
+import { checkEnd, stack } from "../firstCluster/owner";
 import { choosePlugins } from "../plugins/choice";
 import { clientsOf, type Context, eventually, expectWholeCluster } from "./checks";
 import { ownEndpoints, partialTimeouts, withInputs } from "./earlierReleases";

@@ -4,7 +4,7 @@ import { images } from "../../../catalog/images";
 import { programOf } from "../../../lab/daemons/prerequisites";
 import { type Host, Segment } from "../../../lab/daemons/segment";
 import { becomesReady, type Context, type PodDrill, shellOf } from "../../../lab/pods/podDrill";
-import { busyboxImage } from "../../../lab/pods/services";
+import { busyboxImage } from "../../../lab/pods/busyboxImage";
 import {
   deploySettings,
   type Entry,
@@ -12,10 +12,9 @@ import {
   settingsOf,
   stop,
 } from "../../../lab/ready-made/deployment";
-import { giteaImage } from "../../../lab/ready-made/gitea";
+import { giteaImage, synapseImage } from "../../../lab/ready-made/images";
 import { postgresImage, query } from "../../../lab/ready-made/postgres";
 import { clientSecret } from "../../../lab/ready-made/provider";
-import { synapseImage } from "../../../lab/ready-made/synapse";
 import { type Answer, Visitor } from "../../../lab/ready-made/visitor";
 import type { Image } from "../../../lab/realNode/images";
 import { drillAddress } from "../../../lab/realNode/network";

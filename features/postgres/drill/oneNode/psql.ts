@@ -1,5 +1,5 @@
 import type { Drill } from "../../../../lab/drills/drill";
-import { prints, refuses, start } from "../../../../lab/pods/commands";
+import { prints, refuses, start } from "../../../../lab/pods/commandLines";
 import { becomesReady, type Context } from "../../../../lab/pods/podDrill";
 import type { RealNodeStage } from "../../../../lab/realNode/stage";
 import { inPrimary } from "../../backups";
