@@ -31,7 +31,7 @@ ACME_TOOLS := $(addprefix $(BIN)/,pebble acme-order)
 STATE_TOOLS := $(BIN)/gofakes3
 RESTIC := .tools/restic/bin/restic
 PACKAGES := node_modules/.ready
-LAB_PACKAGES := lab/node_modules/.ready
+LAB_PACKAGES := drills/node_modules/.ready
 GUARD := bin/tools/planGuard/main.js
 CHART := .tools/charts/gateway-api-crds/Chart.yaml
 
@@ -62,7 +62,7 @@ TEST_LAB_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(LAB_TOOLS) $(HAND_TOOLS) $(M
 
 .PHONY: setup
 setup: $(TEST_LAB_TOOLS) ## install packages and build every tool (minutes, once)
-	@node start.js lab/drills/setup.ts
+	@node start.js drills/harness/setup.ts
 
 .PHONY: tools
 tools: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(BIN)/helm ## install what production needs: Pulumi CLI, talosctl, kubectl and helm
@@ -134,36 +134,36 @@ $(BIN)/$(1): tools/controllers/go.mod tools/controllers/go.sum | go
 		awk 'FNR == 1 { print "---" } 1' "$$$$module"/$(3)/*.yaml >$$@
 endef
 
-include $(wildcard lab/*/drill.mk features/*/drill.mk)
+include $(wildcard drills/*/*/drill.mk features/*/drill.mk)
 
 .PHONY: drill-tools
 drill-tools: $(if $(filter drill-tools,$(MAKECMDGOALS)),$(call tools,$(TOOLS))) ;
 
 .PHONY: conformance
 conformance: $(PACKAGES) $(if $(call is_one_of,plugins,$(value NAME)),,$(CLUSTER_TOOLS) $(BIN)/helm) ## compare the official plugins and the real charts with their models: NAME=<names> CHARTS=<folder>
-	@$(NODE_ON_OWN_PATH) start.js lab/conformance/main.ts --name=$(call argument,NAME) --charts=$(call argument,CHARTS)
+	@$(NODE_ON_OWN_PATH) start.js drills/conformance/main.ts --name=$(call argument,NAME) --charts=$(call argument,CHARTS)
 
 .PHONY: drill
 drill: $(PACKAGES) ## list the drills, or run one: NAME=<name>
-	@node start.js lab/drills/main.ts $(call optional,NAME)
+	@node start.js drills/harness/main.ts $(call optional,NAME)
 
 .PHONY: drills
 drills: $(PACKAGES) ## run the drills, the oldest result first, and record them: NAME=<names> MINUTES=<limit> JOBS=<number>
 	@$(if $(value NAME),,tools/packages.sh clusters)
-	@node start.js lab/drills/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS)
+	@node start.js drills/harness/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS)
 
 .PHONY: soak
 soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS=<number> SEED=<number>
-	@rm -f .tools/soak.tsv && SOAK=1 node start.js lab/drills/runner/main.ts --without-long --record .tools/soak.tsv
-	@node start.js lab/drills/main.ts scale
-	@SOAK=1 jest lab/tests/drills/quick.test.ts lab/tests/clusters
+	@rm -f .tools/soak.tsv && SOAK=1 node start.js drills/harness/runner/main.ts --without-long --record .tools/soak.tsv
+	@node start.js drills/harness/main.ts scale
+	@SOAK=1 jest drills/tests/harness/quick.test.ts drills/tests/clusters
 	@SOAK=1 jest --selectProjects unit policy
 	@SOAK=1 jest tests/engine/fixes.test.ts
-	@node start.js lab/drills/main.ts interrupted-soak
+	@node start.js drills/harness/main.ts interrupted-soak
 
 .PHONY: bench
 bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(if $(call is_one_of,waiting,$(or $(value NAME),waiting)),$(call tools,cluster kubectl helm talosctl gofakes3 restic)) $(if $(call is_one_of,restore,$(or $(value NAME),restore)),$(call tools,control-plane gofakes3 restic)) ## measure, and write docs/development/benchmarks.md: all or NAME=<name>, ROUNDS=<number>
-	@ROUNDS=$(call argument,ROUNDS,3) node start.js lab/bench/main.ts $(call optional,NAME)
+	@ROUNDS=$(call argument,ROUNDS,3) node start.js drills/bench/main.ts $(call optional,NAME)
 
 .PHONY: recover
 recover: build $(PULUMI) ## make a stack usable after a killed run: STACK=<name>
@@ -258,8 +258,8 @@ $(PACKAGES): package.json package-lock.json | requirements
 	@ln -sfn ../../hybrid node_modules/.bin/hybrid
 	@touch $@
 
-$(LAB_PACKAGES): lab/package.json lab/package-lock.json | $(PACKAGES)
-	@$(STEP) npm-lab "installing packages of the lab" "$(AGAIN)" $(NPM_INSTALL) --prefix lab
+$(LAB_PACKAGES): drills/package.json drills/package-lock.json | $(PACKAGES)
+	@$(STEP) npm-lab "installing packages of the drills" "$(AGAIN)" $(NPM_INSTALL) --prefix drills
 	@touch $@
 
 # CI pipelines of earlier releases run the plan guard at this path.

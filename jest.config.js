@@ -59,12 +59,12 @@ module.exports = {
     layer("engine", ["<rootDir>/tests/engine/**/*.test.ts", ofFeatures("engine")]),
     // `make test-lab`
     layer("simulation", ["<rootDir>/tests/simulation/**/*.test.ts"]),
-    layer("lab", ["<rootDir>/lab/tests/**/*.test.ts", ofFeatures("lab")], {
-      testPathIgnorePatterns: ["<rootDir>/lab/tests/(clusters|mesh|services)/"],
+    layer("lab", ["<rootDir>/{lab,drills}/tests/**/*.test.ts", ofFeatures("lab")], {
+      testPathIgnorePatterns: ["<rootDir>/drills/tests/(clusters|mesh|services)/"],
     }),
-    layer("mesh", ["<rootDir>/lab/tests/mesh/**/*.test.ts"]),
-    layer("drills", ["<rootDir>/lab/tests/services/**/*.test.ts"]),
+    layer("mesh", ["<rootDir>/drills/tests/mesh/**/*.test.ts"]),
+    layer("drills", ["<rootDir>/drills/tests/services/**/*.test.ts"]),
     // `make test-clusters`
-    layer("clusters", ["<rootDir>/lab/tests/clusters/*.test.ts", ofFeatures("clusters")]),
+    layer("clusters", ["<rootDir>/drills/tests/clusters/*.test.ts", ofFeatures("clusters")]),
   ],
 };

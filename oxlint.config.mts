@@ -14,7 +14,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   cli: belowCli,
   tests: [...belowCli, "cli"],
 };
-const folders = [...Object.keys(layers), "lab"];
+const folders = [...Object.keys(layers), "lab", "drills"];
 
 /** The files of a feature that one layer loads, with the further folders that each may import. */
 const featureFiles: Readonly<Record<string, readonly string[]>> = {
@@ -245,8 +245,8 @@ export default defineConfig({
     ),
     forbidImports("./{index,api}.ts", [
       {
-        regex: "^\\./(cli|simulation|lab|tests)(/|$)",
-        message: "The program may not import cli, simulation, lab or tests.",
+        regex: "^\\./(cli|simulation|lab|drills|tests)(/|$)",
+        message: "The program may not import cli, simulation, lab, drills or tests.",
       },
     ]),
     {

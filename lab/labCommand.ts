@@ -4,7 +4,7 @@ import { run } from "../config/processes";
 import { program, projectDirectory } from "../config/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";
 import { inLab } from "./operatorShell";
-import { withHetznerApi } from "./runbooks/hetznerApi";
+import { withHetznerApi } from "./hetznerApi";
 import { readSource, readSourceRecord, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { exclusively } from "./supervisor/supervisorSocket";

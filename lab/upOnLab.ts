@@ -6,7 +6,7 @@ import type { Progress } from "../cli/base/terminal/progress";
 import { run, type RunResult } from "../config/processes";
 import { type Lab, LabError } from "./lab";
 import { hybridProgram, inLabProject, labUpOptions, upLogFile } from "./operatorShell";
-import { withHetznerApi } from "./runbooks/hetznerApi";
+import { withHetznerApi } from "./hetznerApi";
 import { forSourceFile } from "./stackFile/messages";
 import { makeLab, type SourceRecord } from "./stackFile/source";
 

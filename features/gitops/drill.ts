@@ -3,14 +3,20 @@ import { parseDocument, stringify } from "yaml";
 import { isActive } from "../../cli/stack/cluster/objects";
 import { isReady } from "../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, textAt, valueAt } from "../../config/json";
-import { missingPrerequisites } from "../../lab/daemons/prerequisites";
-import type { Stoppable } from "../../lab/drills/confinedProcess";
-import type { Declaration } from "../../lab/drills/declaration";
-import { CannotRunError, type DrillContext } from "../../lab/drills/drill";
+import { missingPrerequisites } from "../../drills/grounds/daemons/prerequisites";
+import type { Stoppable } from "../../drills/harness/confinedProcess";
+import type { Declaration } from "../../drills/harness/declaration";
+import { CannotRunError, type DrillContext } from "../../drills/harness/drill";
 import { type ObjectReference, uidOf } from "../../lab/kubernetes/apiObject";
 import { dummySetting } from "../../simulation/engine/dummyStack";
-import { fetchNow, kustomization, programs, repository, startFlux } from "./drill/flux";
-import { GitServer } from "./drill/gitServer";
+import {
+  fetchNow,
+  kustomization,
+  programs,
+  repository,
+  startFlux,
+} from "../../drills/grounds/realNode/gitops/flux";
+import { GitServer } from "../../drills/grounds/realNode/gitops/gitServer";
 import { pushRefusedCommits } from "./drill/refusals";
 import { Session } from "./drill/session";
 

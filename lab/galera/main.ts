@@ -1,30 +1,3 @@
-import { runInside } from "../daemons/inside";
-import { dnsNeeds, missingPrerequisites } from "../daemons/prerequisites";
-import { runDrills, keepLogs, options } from "../daemons/run";
-import { faults, fromBackup } from "./drills";
-import { fromDump } from "./dump";
-import { galeraDirectory, openStage } from "./stage";
-
-/*
- * `node start.js lab/galera/main.ts [--only <part of a name>] [--report <file>] [--logs <directory>]`:
- * the Galera drill. SOAK=1 repeats every fault 40 times. Exit code 0: passed; 1: failed; 3: a prerequisite is
- * missing.
- */
-
-const rounds = Array.from({ length: options.soak ? 40 : 1 }, () => faults);
-
-runInside(
-  __filename,
-  () =>
-    missingPrerequisites({
-      ...dnsNeeds,
-      commands: { ...dnsNeeds.commands, age: "age", rclone: "rclone" },
-    }),
-  async () => {
-    try {
-      return await runDrills(await openStage(), [...rounds.flat(), fromBackup, fromDump]);
-    } finally {
-      keepLogs(galeraDirectory);
-    }
-  },
-);
+// The manuals of earlier releases name this path.
+// oxlint-disable-next-line no-restricted-imports
+import "../../drills/dns/galera/main";

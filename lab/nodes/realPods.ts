@@ -1,7 +1,7 @@
 import path from "node:path";
 import { type JsonObject, objectsAt, textAt } from "../../config/json";
 
-/* The pods of restic and of the backup server, which `lab/volumes/kubelet.ts` runs for the drills that ask for it. */
+/* The pods of restic and of the backup server, which `drills/grounds/daemons/volumes/kubelet.ts` runs for the drills that ask for it. */
 
 export const isRealPod = (pod: JsonObject): boolean =>
   objectsAt(pod, "spec", "containers").some(({ name }) => name === "restic" || name === "rclone");

@@ -1,22 +1,3 @@
-import { runInside } from "../daemons/inside";
-import { missingPrerequisites } from "../daemons/prerequisites";
-import { keepLogs, runDrills } from "../daemons/run";
-import { nodesDirectory } from "./checks";
-import { drills, talosNeeds } from "./drills";
-import { openLan } from "./lan";
-
-/*
- * `node start.js lab/talos/main.ts [--only <scenario>] [--release] [--logs <directory>]`: the drill of a real Talos
- * node. With `--release`, the node keeps the size of EPHEMERAL that 0.3.0 renders, and the drill fails.
- */
-
-runInside(
-  __filename,
-  () => missingPrerequisites(talosNeeds),
-  async () => {
-    await openLan();
-    const code = await runDrills(new AbortController(), drills);
-    keepLogs(nodesDirectory);
-    return code;
-  },
-);
+// The manuals of earlier releases name this path.
+// oxlint-disable-next-line no-restricted-imports
+import "../../drills/nodes/talos/main";

@@ -1,28 +1,3 @@
-import { podDirectory } from "../daemons/container";
-import { runInside } from "../daemons/inside";
-import { missingPrerequisites } from "../daemons/prerequisites";
-import { argumentOf, keepLogs, options, runDrills } from "../daemons/run";
-import { drills, longDrills, volumeNeeds } from "./drills";
-import { copySettings, recordTo } from "./recorded";
-import { restoreTimes } from "./restoreTimes";
-import { VolumeStage } from "./stage";
-
-/*
- * `node start.js lab/volumes/main.ts [--long] [--seed <n>] [--only <part of a name>] [--logs <directory>] [--record <directory>] [--bench <file>]`:
- * the drill of volume backups. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
- */
-
-runInside(
-  __filename,
-  () => missingPrerequisites(volumeNeeds),
-  async () => {
-    const table = argumentOf("bench");
-    const usual = process.argv.includes("--long") ? longDrills : drills;
-    const scenarios = table === undefined ? usual : [restoreTimes(table)];
-    const chosen = options.record === undefined ? scenarios : [recordTo(options.record)];
-    const stage = await VolumeStage.open(options.record === undefined ? {} : copySettings);
-    const code = await runDrills(stage, chosen);
-    keepLogs(podDirectory);
-    return code;
-  },
-);
+// The manuals of earlier releases name this path.
+// oxlint-disable-next-line no-restricted-imports
+import "../../drills/backups/volumes/main";

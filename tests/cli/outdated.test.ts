@@ -15,7 +15,7 @@ import type { AppSettings } from "../../config/appSchema";
 import { exampleText } from "../support/examples";
 import { runHybrid } from "../support/runHybrid";
 
-/* `lab/tests/outdated.test.ts` has a real registry. */
+/* `drills/tests/outdated.test.ts` has a real registry. */
 
 it.each([
   ["1.9.0", "1.9.0 1.10.0 1.9.1 1.10 1 latest 1.11.0-rc1 1.12.0-alpine v1.13.0", "1.10.0", ""],

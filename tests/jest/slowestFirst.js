@@ -3,10 +3,9 @@ const { default: Sequencer } = require("@jest/test-sequencer");
 
 /** Test files that take minutes, the slowest first. */
 const slow = [
-  /\/lab\/tests\/clusters\/(features|cilium|complete|updates)\.test/,
-  /\/lab\/tests\/(clusters|drills)\//,
-  /\/lab\/tests\/services\//,
-  /\/lab\/tests\/(commands|mesh)\/|\/tests\/engine\//,
+  /\/drills\/tests\/(clusters|harness)\//,
+  /\/drills\/tests\/services\//,
+  /\/tests\/(commands|mesh|engine)\//,
 ];
 
 const rank = ({ path }) => {

@@ -61,7 +61,10 @@ describe("the modules of the package", () => {
   });
 
   it.each([
-    ['import "./lab/drills/stage";', "api.ts → lab/drills/stage.ts: the package has neither"],
+    [
+      'import "./drills/grounds/cluster/stage";',
+      "api.ts → drills/grounds/cluster/stage.ts: the package has neither",
+    ],
     ['import "fast-check";', "api.ts: imports fast-check, which the package does not install"],
   ])("must not contain %s", (source, message) => {
     for (const name of ["package.json", "tools"]) {
@@ -71,7 +74,7 @@ describe("the modules of the package", () => {
     for (const name of ["catalog", "components", "config", "features", "sdks/talos"]) {
       write(`${name}/index.ts`, "");
     }
-    write("lab/drills/stage.ts", "");
+    write("drills/grounds/cluster/stage.ts", "");
     write("api.ts", source);
     expect(compile(directory).error).toContain(message);
   });

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
-import { attempt } from "../../../lab/daemons/command";
-import { runInside } from "../../../lab/daemons/inside";
-import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
-import { type DaemonStage, runDrills } from "../../../lab/daemons/run";
-import type { Drill } from "../../../lab/drills/drill";
+import { attempt } from "../../../drills/grounds/daemons/command";
+import { runInside } from "../../../drills/grounds/daemons/inside";
+import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";
+import { type DaemonStage, runDrills } from "../../../drills/grounds/daemons/run";
+import type { Drill } from "../../../drills/harness/drill";
 import { boot, key, prepare, url } from "./pod";
 
 /* `node start.js features/buckets/drill/main.ts`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing. */

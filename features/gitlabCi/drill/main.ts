@@ -1,12 +1,12 @@
 import { images } from "../../../catalog/images";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { run } from "../../../config/processes";
-import { programOf } from "../../../lab/daemons/prerequisites";
-import { runDrills } from "../../../lab/daemons/run";
-import type { Drill } from "../../../lab/drills/drill";
-import { nodesDirectory } from "../../../lab/realNode/node";
-import { runOnRealNode } from "../../../lab/realNode/run";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { programOf } from "../../../drills/grounds/daemons/prerequisites";
+import { runDrills } from "../../../drills/grounds/daemons/run";
+import type { Drill } from "../../../drills/harness/drill";
+import { nodesDirectory } from "../../../drills/grounds/realNode/node";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { profilePath } from "../sandbox";
 import { jobsNamespace, runnerNamespace } from "../schema";
 import { jobPod } from "./jobPod";

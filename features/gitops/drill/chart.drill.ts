@@ -1,4 +1,4 @@
-import { programDrill } from "../../../lab/drills/declaration";
+import { programDrill } from "../../../drills/harness/declaration";
 
 export default programDrill({
   name: "git-chart",

@@ -7,13 +7,13 @@ import { type JsonObject, objectsAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { validate } from "../../../config/validate";
-import { options, runDrills } from "../../../lab/daemons/run";
-import type { Drill } from "../../../lab/drills/drill";
-import { addressOf, type Context, shellOf } from "../../../lab/pods/podDrill";
-import type { Image } from "../../../lab/realNode/images";
-import { runOnRealNode } from "../../../lab/realNode/run";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { storageClass } from "../../../lab/realNode/volumes";
+import { options, runDrills } from "../../../drills/grounds/daemons/run";
+import type { Drill } from "../../../drills/harness/drill";
+import { addressOf, type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
+import type { Image } from "../../../drills/grounds/realNode/images";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
+import { storageClass } from "../../../drills/grounds/realNode/volumes";
 import { exampleInput } from "../../../tests/support/examples";
 import {
   definitionObjects,
@@ -21,7 +21,7 @@ import {
   operatorPrograms,
   prometheusImages,
   query,
-} from "../../monitoring/drill/operator";
+} from "../../../drills/grounds/realNode/monitoring/operator";
 import { prometheusName } from "../../monitoring/prometheus";
 import {
   areApplied,
@@ -30,11 +30,16 @@ import {
   operatorImage,
   postgresImage,
   rendered,
-} from "../../postgres/drill/deployment";
+} from "../../../drills/grounds/realNode/postgres/deployment";
 import { flux } from "../chart";
 import { access } from "../lab";
-import { fetchNow, programs, startControllers, stateOf } from "./flux";
-import { GitServer } from "./gitServer";
+import {
+  fetchNow,
+  programs,
+  startControllers,
+  stateOf,
+} from "../../../drills/grounds/realNode/gitops/flux";
+import { GitServer } from "../../../drills/grounds/realNode/gitops/gitServer";
 import { chartEntries, chartRepository } from "./manual";
 
 /* `node start.js features/gitops/drill/chart.ts [--logs <directory>]` */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { parse } from "yaml";
 import { type Json, type JsonObject, objectsAt } from "../../../config/json";
 import { root } from "../../../config/root";
-import type { Files } from "./gitServer";
+import type { Files } from "../../../drills/grounds/realNode/gitops/gitServer";
 
 /* The examples of docs/gitops.md. */
 

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { type JsonObject, textAt } from "../../../config/json";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";
-import { kustomization } from "./flux";
+import { kustomization } from "../../../drills/grounds/realNode/gitops/flux";
 import type { Session } from "./session";
 
 interface Refusal {

@@ -1,9 +1,9 @@
-import type { DrillContext } from "../../../lab/drills/drill";
+import type { DrillContext } from "../../../drills/harness/drill";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ObjectReference } from "../../../lab/kubernetes/apiObject";
 import { filesIn } from "./manual";
-import { fetchNow, kustomization, stateOf } from "./flux";
-import type { Files, GitServer } from "./gitServer";
+import { fetchNow, kustomization, stateOf } from "../../../drills/grounds/realNode/gitops/flux";
+import type { Files, GitServer } from "../../../drills/grounds/realNode/gitops/gitServer";
 
 /** The actions of a user: push to the repository, and watch Flux. */
 export class Session {

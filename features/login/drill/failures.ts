@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { numberAt, textAt } from "../../../config/json";
-import { seconds } from "../../../lab/daemons/command";
-import { runStep } from "../../../lab/vault/configuration";
-import { VaultClient } from "../../../lab/vault/server";
+import { seconds } from "../../../drills/grounds/daemons/command";
+import { runStep } from "../../../drills/grounds/daemons/vault/configuration";
+import { VaultClient } from "../../../drills/grounds/daemons/vault/server";
 import { modelsUrl, opensVault, type Person, vaultUrl, wikiUrl } from "./person";
 import { clientSecret, clientsIn, type Name } from "./stack";
 import { type LoginContext, type LoginDrill, type LoginStage, refreshSeconds } from "./stage";

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { request } from "node:http";
 import { createServer } from "node:https";
-import { run } from "../../../lab/daemons/command";
-import { at, runStep } from "../../../lab/vault/configuration";
+import { run } from "../../../drills/grounds/daemons/command";
+import { at, runStep } from "../../../drills/grounds/daemons/vault/configuration";
 import { hostnames } from "./stack";
 
 export const gatewayAddress = "10.53.0.253";

@@ -1,25 +1,30 @@
 import { mkdirSync } from "node:fs";
 import { hostname } from "node:os";
 import { images } from "../../../catalog/images";
-import { programOf } from "../../../lab/daemons/prerequisites";
-import { type Host, Segment } from "../../../lab/daemons/segment";
-import { becomesReady, type Context, type PodDrill, shellOf } from "../../../lab/pods/podDrill";
-import { busyboxImage } from "../../../lab/pods/busyboxImage";
+import { programOf } from "../../../drills/grounds/daemons/prerequisites";
+import { type Host, Segment } from "../../../drills/grounds/daemons/segment";
+import {
+  becomesReady,
+  type Context,
+  type PodDrill,
+  shellOf,
+} from "../../../drills/grounds/realNode/pods/podDrill";
+import { busyboxImage } from "../../../drills/grounds/realNode/pods/busyboxImage";
 import {
   deploySettings,
   type Entry,
   imageOf,
   settingsOf,
   stop,
-} from "../../../lab/ready-made/deployment";
-import { giteaImage, synapseImage } from "../../../lab/ready-made/images";
-import { postgresImage, query } from "../../../lab/ready-made/postgres";
-import { clientSecret } from "../../../lab/ready-made/provider";
-import { type Answer, Visitor } from "../../../lab/ready-made/visitor";
-import type { Image } from "../../../lab/realNode/images";
-import { drillAddress } from "../../../lab/realNode/network";
-import { directory } from "../../../lab/vault/configuration";
-import { replaceFile } from "../../../lab/vault/stage";
+} from "../../../drills/grounds/realNode/ready-made/deployment";
+import { giteaImage, synapseImage } from "../../../drills/grounds/realNode/ready-made/images";
+import { postgresImage, query } from "../../../drills/grounds/realNode/ready-made/postgres";
+import { clientSecret } from "../../../drills/grounds/realNode/ready-made/provider";
+import { type Answer, Visitor } from "../../../drills/grounds/realNode/ready-made/visitor";
+import type { Image } from "../../../drills/grounds/realNode/images";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
+import { directory } from "../../../drills/grounds/daemons/vault/configuration";
+import { replaceFile } from "../../../drills/grounds/daemons/vault/stage";
 import { createAuthority, serveTls } from "./gateway";
 import { Keycloak, keycloakPort } from "./keycloak";
 import { clientsIn, hostnames, type Name, realm } from "./stack";

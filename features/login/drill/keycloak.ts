@@ -1,7 +1,7 @@
 import path from "node:path";
 import { type Json, objectsAt, textAt } from "../../../config/json";
-import { Daemon, type Host } from "../../../lab/daemons/segment";
-import { at } from "../../../lab/vault/configuration";
+import { Daemon, type Host } from "../../../drills/grounds/daemons/segment";
+import { at } from "../../../drills/grounds/daemons/vault/configuration";
 import { toolDirectory } from "../../../simulation/installation";
 import type { Client } from "../clients";
 import { clientSecret, hostnames, type Name, people, realm } from "./stack";

@@ -12,11 +12,11 @@ import {
 } from "../../../config/json";
 import { clusterMtu } from "../../../config/planning/mtuChain";
 import type { Settings } from "../../../config/schema";
-import { startAlone } from "../../../lab/controlPlane/alone";
+import { startAlone } from "../../../drills/grounds/controlPlane/alone";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
 import type { Flags } from "../../../lab/controlPlane/programs";
-import { Service } from "../../../lab/daemons/service";
-import { at } from "../../../lab/vault/configuration";
+import { Service } from "../../../drills/grounds/daemons/service";
+import { at } from "../../../drills/grounds/daemons/vault/configuration";
 
 /** The flags in the machine config of a control plane. A file with the node's roots stands for their volume. */
 function apiServerFlags(settings: Settings, node: Settings["nodes"][number]): Flags {

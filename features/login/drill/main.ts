@@ -1,11 +1,15 @@
 import { existsSync } from "node:fs";
 import { flavors } from "../../../components/vault/flavors";
 import { messageOf } from "../../../config/messageOf";
-import { findChromium, withBrowser } from "../../../lab/browser";
-import { runInside } from "../../../lab/daemons/inside";
-import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
-import { keepLogs, runDrills } from "../../../lab/daemons/run";
-import { chooseFlavor, directory, vaultNeeds } from "../../../lab/vault/configuration";
+import { findChromium, withBrowser } from "../../../drills/harness/browser";
+import { runInside } from "../../../drills/grounds/daemons/inside";
+import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";
+import { keepLogs, runDrills } from "../../../drills/grounds/daemons/run";
+import {
+  chooseFlavor,
+  directory,
+  vaultNeeds,
+} from "../../../drills/grounds/daemons/vault/configuration";
 import { applications, firstRun, kubectl, models, vault } from "./access";
 import { outages, removal, rotation } from "./failures";
 import { gatewayAddress } from "./gateway";

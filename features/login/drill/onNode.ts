@@ -1,6 +1,6 @@
-import { keepLogs, runDrills } from "../../../lab/daemons/run";
-import { runOnRealNode } from "../../../lab/realNode/run";
-import { directory } from "../../../lab/vault/configuration";
+import { keepLogs, runDrills } from "../../../drills/grounds/daemons/run";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
+import { directory } from "../../../drills/grounds/daemons/vault/configuration";
 import { groups } from "./groups";
 import { hostnames } from "./stack";
 

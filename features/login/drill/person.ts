@@ -1,11 +1,11 @@
 import { mkdirSync } from "node:fs";
-import type { Browser, BrowserContext } from "../../../lab/browser";
+import type { Browser, BrowserContext } from "../../../drills/harness/browser";
 import { loginFile } from "../../../cli/stack/cluster/loginKubeconfig";
 import { type Json, textAt } from "../../../config/json";
 import { run, type RunResult } from "../../../config/processes";
 import { vaultRedirectUris } from "../../../config/vaultSchema";
-import { at } from "../../../lab/vault/configuration";
-import { VaultClient } from "../../../lab/vault/server";
+import { at } from "../../../drills/grounds/daemons/vault/configuration";
+import { VaultClient } from "../../../drills/grounds/daemons/vault/server";
 import { toolDirectory } from "../../../simulation/installation";
 import { hostnames, type Name } from "./stack";
 

@@ -8,8 +8,8 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
-import { Daemon, type Host } from "../../../lab/daemons/segment";
-import { at } from "../../../lab/vault/configuration";
+import { Daemon, type Host } from "../../../drills/grounds/daemons/segment";
+import { at } from "../../../drills/grounds/daemons/vault/configuration";
 
 /**
  * A rendered pod on a host of the drill. Its containers are processes with their arguments, variables and files.

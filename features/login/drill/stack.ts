@@ -7,7 +7,7 @@ import { Vault } from "../../../components/vault";
 import { createLoginJob } from "../../../components/vault/loginJob";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
-import { objectsOf } from "../../../lab/daemons/renderedApp";
+import { objectsOf } from "../../../drills/grounds/daemons/renderedApp";
 import { settingsWith } from "../../../tests/support/plannedFeatures";
 import { record } from "../../../tests/support/record";
 import { postgres } from "../../postgres";

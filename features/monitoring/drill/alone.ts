@@ -1,15 +1,15 @@
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
 import { sum } from "../../../config/planning/sum";
 import { onSite } from "../../../config/siteLabel";
-import type { Drill, DrillContext } from "../../../lab/drills/drill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Drill, DrillContext } from "../../../drills/harness/drill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { objectName } from "../operator";
 import { prometheusName } from "../prometheus";
 import { namespace } from "../schema";
 import { sendTestAlerts } from "../testAlert";
 import { aloneSettings, appImage, monitoringObjects } from "./cluster";
-import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
-import { query } from "./operator";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import { query } from "../../../drills/grounds/realNode/monitoring/operator";
 import type { Receivers } from "./receivers";
 
 type Context = DrillContext<RealNodeStage>;

@@ -6,9 +6,9 @@ import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
-import { programOf } from "../../../lab/daemons/prerequisites";
-import { drillAddress } from "../../../lab/realNode/network";
-import type { RealNodeOptions } from "../../../lab/realNode/stage";
+import { programOf } from "../../../drills/grounds/daemons/prerequisites";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
+import type { RealNodeOptions } from "../../../drills/grounds/realNode/stage";
 import { exampleInput } from "../../../tests/support/examples";
 import { authorizationSecret } from "../../telemetry/schema";
 import { alertmanagerConfiguration, alertmanagerSecret } from "../alertmanager";
@@ -22,7 +22,7 @@ import {
   definitionObjects,
   forPackage,
   prometheusImages,
-} from "./operator";
+} from "../../../drills/grounds/realNode/monitoring/operator";
 import { hostname, ports } from "./receivers";
 
 const controlPlaneImage = "lab.hybrid.cluster/control-plane:1";

@@ -1,10 +1,10 @@
 import { textAt } from "../../../config/json";
-import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
-import { runDrills } from "../../../lab/daemons/run";
-import type { Drill, DrillContext } from "../../../lab/drills/drill";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import { runDrills } from "../../../drills/grounds/daemons/run";
+import type { Drill, DrillContext } from "../../../drills/harness/drill";
 import { isReady } from "../../../lab/kubernetes/apiObject";
-import { runOnRealNode } from "../../../lab/realNode/run";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { kubernetesTargets, nodeExporterTarget, probeMetrics } from "../collection/targets";
 import { operatorTarget } from "../operator";
 import { ownTargets, prometheusName, watcherName } from "../prometheus";
@@ -20,7 +20,7 @@ import {
   telemetryObjects,
 } from "./cluster";
 import { monitors, takeover } from "./monitors";
-import { operatorPrograms, query } from "./operator";
+import { operatorPrograms, query } from "../../../drills/grounds/realNode/monitoring/operator";
 import { Receivers } from "./receivers";
 
 /* `node start.js features/monitoring/drill/main.ts [--only <part of a name>] [--logs <directory>]` */

@@ -2,8 +2,8 @@ import type { JsonObject } from "../../../config/json";
 import { objectsOf } from "../../../config/features/planObjects";
 import { numberAt, objectsAt, textAt } from "../../../config/json";
 import { onSite } from "../../../config/siteLabel";
-import type { Drill } from "../../../lab/drills/drill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Drill } from "../../../drills/harness/drill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { oidcPrefix } from "../../login/requests";
 import { roleName } from "../../tenants/role";
 import { appName } from "../collection/targets";
@@ -13,7 +13,7 @@ import { namespace } from "../schema";
 import { prometheusIn } from "../tests/stack";
 import { earlierSamples } from "./alone";
 import { aloneSettings, appImage, featureOf, monitoringObjects } from "./cluster";
-import { query } from "./operator";
+import { query } from "../../../drills/grounds/realNode/monitoring/operator";
 import type { Receivers } from "./receivers";
 
 export const takeover: Drill<RealNodeStage> = {

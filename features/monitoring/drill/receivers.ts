@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { type JsonObject, objectsAt } from "../../../config/json";
-import { drillAddress } from "../../../lab/realNode/network";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { Authority } from "../../../simulation/certificates";
 
 export const hostname = "shop.example.org";

@@ -1,9 +1,13 @@
 import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import type { Drill } from "../../../lab/drills/drill";
-import { becomesReady, type Context } from "../../../lab/pods/podDrill";
-import { drillAddress } from "../../../lab/realNode/network";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { appBackups, bucketHost, startBucket } from "../../../lab/volumes/bucket";
+import type { Drill } from "../../../drills/harness/drill";
+import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
+import {
+  appBackups,
+  bucketHost,
+  startBucket,
+} from "../../../drills/grounds/daemons/volumes/bucket";
 import { namespace } from "../databases";
 import {
   apps,
@@ -15,7 +19,7 @@ import {
   rendered,
   settingsWith,
   sqlOf,
-} from "./deployment";
+} from "../../../drills/grounds/realNode/postgres/deployment";
 
 const image = formerImage.name;
 

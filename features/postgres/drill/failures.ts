@@ -2,15 +2,19 @@ import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { extended } from "../../../cli/stack/context";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
-import { seconds } from "../../../lab/daemons/command";
-import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
-import type { Drill } from "../../../lab/drills/drill";
-import { type Context, shellOf } from "../../../lab/pods/podDrill";
-import { nodesDirectory } from "../../../lab/realNode/node";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { seconds } from "../../../drills/grounds/daemons/command";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import type { Drill } from "../../../drills/harness/drill";
+import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
+import { nodesDirectory } from "../../../drills/grounds/realNode/node";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { cloudNativePg } from "../chart";
 import { namespace } from "../databases";
-import { becomesHealthy, settingsWith, sqlOf } from "./deployment";
+import {
+  becomesHealthy,
+  settingsWith,
+  sqlOf,
+} from "../../../drills/grounds/realNode/postgres/deployment";
 
 /** Commits 20 rows a second, and reconnects. psql prints the key of a row after its commit has returned. */
 const writer = `export PGCONNECT_TIMEOUT=5

@@ -6,10 +6,10 @@ import type { Administrator } from "../../../cli/stack/cluster/openAdministrator
 import type { StackContext } from "../../../cli/stack/context";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { run } from "../../../config/processes";
-import type { Context } from "../../../lab/pods/podDrill";
-import { plainEndpoint } from "../../../lab/volumes/bucket";
+import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
+import { plainEndpoint } from "../../../drills/grounds/daemons/volumes/bucket";
 import doctor from "../doctor";
-import { settingsWith } from "./deployment";
+import { settingsWith } from "../../../drills/grounds/realNode/postgres/deployment";
 import { fakeContext } from "../../../tests/support/runHybrid";
 
 /** What the doctor reports about a subject, with `N` for each number. */

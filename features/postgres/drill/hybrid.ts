@@ -1,6 +1,6 @@
 import { run } from "../../../config/processes";
 import { program } from "../../../config/root";
-import type { Context } from "../../../lab/pods/podDrill";
+import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
 
 /** Runs `hybrid postgres` with an answer to its question. @returns its exit code and output */
 export async function hybrid({ stage }: Context, answer: string, ...args: readonly string[]) {

@@ -1,7 +1,7 @@
-import { options as runOptions, runDrills } from "../../../lab/daemons/run";
-import { runOnRealNode } from "../../../lab/realNode/run";
+import { options as runOptions, runDrills } from "../../../drills/grounds/daemons/run";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
 import { databases } from "./databases";
-import { options } from "./deployment";
+import { options } from "../../../drills/grounds/realNode/postgres/deployment";
 import { failures } from "./failures";
 import { recorded, recordTo } from "./recorded";
 import { restores } from "./restores";

@@ -1,11 +1,15 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { JsonObject } from "../../../config/json";
-import type { Drill } from "../../../lab/drills/drill";
-import { becomesReady, type Context } from "../../../lab/pods/podDrill";
-import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { download, recordedBy, upload } from "../../../lab/volumes/recordedBucket";
+import type { Drill } from "../../../drills/harness/drill";
+import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
+import {
+  download,
+  recordedBy,
+  upload,
+} from "../../../drills/grounds/daemons/volumes/recordedBucket";
 import { folderOf } from "../backups";
 import { images } from "../chart";
 import { namespace, sharedCluster } from "../databases";
@@ -20,7 +24,7 @@ import {
   rendered,
   settingsWith,
   sqlOf,
-} from "./deployment";
+} from "../../../drills/grounds/realNode/postgres/deployment";
 import { backUp, hybrid } from "./hybrid";
 import { addStorageClasses } from "./restores";
 

@@ -1,9 +1,9 @@
-import { seconds } from "../../../lab/daemons/command";
-import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
-import type { Drill } from "../../../lab/drills/drill";
-import { type Context, shellOf } from "../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { storageClass } from "../../../lab/realNode/volumes";
+import { seconds } from "../../../drills/grounds/daemons/command";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import type { Drill } from "../../../drills/harness/drill";
+import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
+import { storageClass } from "../../../drills/grounds/realNode/volumes";
 import { inPrimary } from "../backups";
 import { namespace } from "../databases";
 import { archiveNow } from "../recovery";
@@ -16,7 +16,7 @@ import {
   rendered,
   settingsWith,
   sqlOf,
-} from "./deployment";
+} from "../../../drills/grounds/realNode/postgres/deployment";
 import { findingsOf } from "./findings";
 import { backUp, hybrid } from "./hybrid";
 import { albums } from "./upgrade";

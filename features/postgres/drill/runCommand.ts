@@ -1,9 +1,9 @@
 import { command } from "../../../cli/base/command/runMain";
 import { run } from "../../../cli/commands/feature/run";
 import { extended } from "../../../cli/stack/context";
-import { contextOfKubeconfig } from "../../../lab/drills/commandContext";
-import { appBackups } from "../../../lab/volumes/bucket";
-import { otherBackup, settingsWith } from "./deployment";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import { appBackups } from "../../../drills/grounds/daemons/volumes/bucket";
+import { otherBackup, settingsWith } from "../../../drills/grounds/realNode/postgres/deployment";
 
 /* `hybrid feature postgres` with the settings of the drill, which has no stack. */
 

@@ -1,6 +1,11 @@
-import type { Drill } from "../../../lab/drills/drill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
-import { becomesHealthy, rendered, settingsWith, sqlOf } from "./deployment";
+import type { Drill } from "../../../drills/harness/drill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
+import {
+  becomesHealthy,
+  rendered,
+  settingsWith,
+  sqlOf,
+} from "../../../drills/grounds/realNode/postgres/deployment";
 import { backUp } from "./hybrid";
 
 /** The major version, and the rows that were written before the upgrade. */

@@ -1,7 +1,7 @@
-import { workDirectory } from "../../../lab/cilium/sandbox";
-import { CiliumStage } from "../../../lab/cilium/stage";
-import { runInside } from "../../../lab/daemons/inside";
-import { argumentOf, keepLogs, runDrills } from "../../../lab/daemons/run";
+import { workDirectory } from "../../../drills/grounds/cilium/sandbox";
+import { CiliumStage } from "../../../drills/grounds/cilium/stage";
+import { runInside } from "../../../drills/grounds/daemons/inside";
+import { argumentOf, keepLogs, runDrills } from "../../../drills/grounds/daemons/run";
 import { scan } from "./devices";
 import { scenarios } from "./scenarios";
 import { createProject, render, type Shape } from "./stack";

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import type { Attempt } from "../../../lab/cilium/probes";
-import { hostSandbox } from "../../../lab/cilium/world";
-import { run } from "../../../lab/daemons/command";
-import { joinInternet } from "../../../lab/mesh/network";
+import type { Attempt } from "../../../drills/grounds/cilium/probes";
+import { hostSandbox } from "../../../drills/grounds/cilium/world";
+import { run } from "../../../drills/grounds/daemons/command";
+import { joinInternet } from "../../../drills/grounds/daemons/mesh/network";
 import { fileNames } from "../deviceFiles";
 import { commandPath } from "./programs";
 import { folderOf } from "./stack";

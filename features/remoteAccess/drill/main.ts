@@ -1,7 +1,7 @@
 import { program } from "../../../config/root";
-import { missingForCilium } from "../../../lab/cilium/prerequisites";
-import { runExamples } from "../../../lab/cilium/runExamples";
-import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
+import { missingForCilium } from "../../../drills/grounds/cilium/prerequisites";
+import { runExamples } from "../../../drills/grounds/cilium/runExamples";
+import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";
 import { streamModule } from "./programs";
 import { shapes } from "./stack";
 

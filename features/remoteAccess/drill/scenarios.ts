@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { homeAccessOf } from "../../../config/planning/homeAccess";
-import type { Context } from "../../../lab/cilium/deployment";
-import { type Attempt, failuresOf } from "../../../lab/cilium/probes";
-import type { CiliumStage } from "../../../lab/cilium/stage";
-import { hostSandbox } from "../../../lab/cilium/world";
-import type { Drill } from "../../../lab/drills/drill";
-import { administrator, nodes, router } from "../../../lab/mesh/network";
+import type { Context } from "../../../drills/grounds/cilium/deployment";
+import { type Attempt, failuresOf } from "../../../drills/grounds/cilium/probes";
+import type { CiliumStage } from "../../../drills/grounds/cilium/stage";
+import { hostSandbox } from "../../../drills/grounds/cilium/world";
+import type { Drill } from "../../../drills/harness/drill";
+import { administrator, nodes, router } from "../../../drills/grounds/daemons/mesh/network";
 import { namespace, serverName } from "../schema";
 import { type Client, configurationOf, connect, machine } from "./devices";
 import { rollOut, setUp } from "./setup";

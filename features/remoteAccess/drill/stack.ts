@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { textAt } from "../../../config/json";
 import { root } from "../../../config/root";
-import { type Example, ofKind, renderExample } from "../../../lab/cilium/example";
-import { plannedNodes } from "../../../lab/cilium/nodes";
-import { run } from "../../../lab/daemons/command";
-import { administrator, router } from "../../../lab/mesh/network";
+import { type Example, ofKind, renderExample } from "../../../drills/grounds/cilium/example";
+import { plannedNodes } from "../../../drills/grounds/cilium/nodes";
+import { run } from "../../../drills/grounds/daemons/command";
+import { administrator, router } from "../../../drills/grounds/daemons/mesh/network";
 import { exampleText } from "../../../tests/support/examples";
 import { extended } from "../../../cli/stack/context";
 import { withSection } from "../../../cli/stack/featureCommand";

@@ -1,8 +1,8 @@
 import { homeAccessOf } from "../../../config/planning/homeAccess";
-import type { Probe } from "../../../lab/cilium/flow";
-import type { Attempt } from "../../../lab/cilium/probes";
-import type { CiliumStage } from "../../../lab/cilium/stage";
-import { lanOf } from "../../../lab/cilium/world";
+import type { Probe } from "../../../drills/grounds/cilium/flow";
+import type { Attempt } from "../../../drills/grounds/cilium/probes";
+import type { CiliumStage } from "../../../drills/grounds/cilium/stage";
+import { lanOf } from "../../../drills/grounds/cilium/world";
 import { defaults } from "../schema";
 import { deviceAddresses, serverAddress } from "../tunnel";
 import type { Client } from "./devices";

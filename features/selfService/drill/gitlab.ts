@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { createServer } from "node:https";
 import { pipeline } from "node:stream";
-import { drillAddress } from "../../../lab/realNode/network";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { serverPods } from "../../buckets/requests";
-import { bucketsUrl, gitlabHost } from "./setup";
+import { bucketsUrl, gitlabHost } from "../../../drills/grounds/realNode/selfService/setup";
 
 export const newKeys = () => generateKeyPairSync("rsa", { modulusLength: 2_048 });
 

@@ -1,11 +1,11 @@
 import { objectAt, textAt } from "../../../config/json";
 import { gatewayName } from "../../../config/planning/gatewayListeners";
-import type { Drill } from "../../../lab/drills/drill";
-import { type Context, shellOf } from "../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Drill } from "../../../drills/harness/drill";
+import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { cloudNativePg, images } from "../../postgres/chart";
 import { group } from "../kinds/kind";
-import { docsFile, issuer, kubectlOf } from "./setup";
+import { docsFile, issuer, kubectlOf } from "../../../drills/grounds/realNode/selfService/setup";
 
 const namespace = "tenant-alice";
 

@@ -1,7 +1,7 @@
-import { runDrills } from "../../../lab/daemons/run";
-import { runOnRealNode } from "../../../lab/realNode/run";
+import { runDrills } from "../../../drills/grounds/daemons/run";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
 import { kinds } from "./kinds";
-import { options, setup } from "./setup";
+import { options, setup } from "../../../drills/grounds/realNode/selfService/setup";
 import { storage } from "./storage";
 
 /*

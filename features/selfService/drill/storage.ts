@@ -1,14 +1,19 @@
 import { randomBytes } from "node:crypto";
 import { parse } from "yaml";
 import { run } from "../../../config/processes";
-import type { Drill } from "../../../lab/drills/drill";
-import { addressOf, becomesReady, type Context, shellOf } from "../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Drill } from "../../../drills/harness/drill";
+import {
+  addressOf,
+  becomesReady,
+  type Context,
+  shellOf,
+} from "../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { roleArnOf } from "../../buckets/access";
 import { namespace, serverPods } from "../../buckets/requests";
 import { idToken, newKeys, startServers } from "./gitlab";
 import { becomesReadyAs, objectOf, secretOf } from "./kinds";
-import { docsFile, kubectlOf } from "./setup";
+import { docsFile, kubectlOf } from "../../../drills/grounds/realNode/selfService/setup";
 
 type Key = Readonly<Record<string, string | undefined>>;
 

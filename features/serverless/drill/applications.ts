@@ -2,9 +2,9 @@ import { fieldManager } from "../../../config/fieldManager";
 import { type JsonObject, textAt } from "../../../config/json";
 import { kourier, servingApi, servingNamespace } from "../../../config/planning/scaleToZero";
 import type { Settings } from "../../../config/schema";
-import { seconds } from "../../../lab/daemons/command";
-import { password, renderApps } from "../../../lab/daemons/renderedApp";
-import type { Drill } from "../../../lab/drills/drill";
+import { seconds } from "../../../drills/grounds/daemons/command";
+import { password, renderApps } from "../../../drills/grounds/daemons/renderedApp";
+import type { Drill } from "../../../drills/harness/drill";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import {
   addressOf,
@@ -12,8 +12,8 @@ import {
   type Context,
   shellOf,
   statesOf,
-} from "../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+} from "../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { cookieKey } from "../../login/proxy";
 import { loginOf } from "../../login/requests";
 import { app, login, sectionsWith, settingsWith } from "../tests/stack";

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
-import type { Drill } from "../../../lab/drills/drill";
-import { restartsIn, shellOf } from "../../../lab/pods/podDrill";
-import { drillAddress } from "../../../lab/realNode/network";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Drill } from "../../../drills/harness/drill";
+import { restartsIn, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { eventing } from "../eventing";
 import { serving } from "../serving";
 import { collectorPort } from "./images";

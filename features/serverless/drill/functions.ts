@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { kourier, servingApi, servingNamespace } from "../../../config/planning/scaleToZero";
-import type { Drill } from "../../../lab/drills/drill";
-import { addressOf, type Context } from "../../../lab/pods/podDrill";
-import { nodesDirectory } from "../../../lab/realNode/node";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Drill } from "../../../drills/harness/drill";
+import { addressOf, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
+import { nodesDirectory } from "../../../drills/grounds/realNode/node";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { appImage } from "./images";
 import { ask, becomesAvailable, fallsAsleep, visit } from "./stack";
 

@@ -13,11 +13,11 @@ import {
 } from "../../../config/json";
 import { root } from "../../../config/root";
 import { siteLabelKey } from "../../../config/siteLabel";
-import { applyDefinitions } from "../../../lab/drills/controller";
-import type { Drill } from "../../../lab/drills/drill";
+import { applyDefinitions } from "../../../drills/harness/controller";
+import type { Drill } from "../../../drills/harness/drill";
 import { ciliumDefinitions } from "../../../lab/kubernetes/definitions/cilium";
-import type { Context } from "../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../lab/realNode/stage";
+import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { knativeOperator } from "../chart";
 import { eventing } from "../eventing";
 import { operatorApi } from "../installation";

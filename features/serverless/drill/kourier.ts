@@ -3,11 +3,11 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import { pipeline } from "node:stream/promises";
 import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { kourier, servingNamespace } from "../../../config/planning/scaleToZero";
-import { seconds } from "../../../lab/daemons/command";
+import { seconds } from "../../../drills/grounds/daemons/command";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { writeStatus } from "../../../lab/kubernetes/statusConditions";
-import { drillAddress } from "../../../lab/realNode/network";
+import { drillAddress } from "../../../drills/grounds/realNode/network";
 
 /* Stands for Kourier: it serves the Ingress objects that Knative's real controller writes. */
 

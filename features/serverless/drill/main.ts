@@ -1,5 +1,5 @@
-import { runDrills } from "../../../lab/daemons/run";
-import { runOnRealNode } from "../../../lab/realNode/run";
+import { runDrills } from "../../../drills/grounds/daemons/run";
+import { runOnRealNode } from "../../../drills/grounds/realNode/run";
 import { applications, removal } from "./applications";
 import { events } from "./events";
 import { functions } from "./functions";

@@ -6,8 +6,8 @@ import { fieldManager } from "../../../config/fieldManager";
 import { type JsonObject, objectsAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
-import { addressOf, type Context } from "../../../lab/pods/podDrill";
-import { adapt } from "../../../lab/realNode/adapt";
+import { addressOf, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
+import { adapt } from "../../../drills/grounds/realNode/adapt";
 import { app, login, settingsWith } from "../tests/stack";
 import { appImage, options } from "./images";
 

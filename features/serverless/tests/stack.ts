@@ -3,7 +3,7 @@ import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
-import { renderApps } from "../../../lab/daemons/renderedApp";
+import { renderApps } from "../../../drills/grounds/daemons/renderedApp";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";
 

@@ -3,7 +3,7 @@ import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/jso
 import { messageOf } from "../../../config/messageOf";
 import { listenerHostnames } from "../../../config/planning/apps";
 import { tenantListenersOf } from "../../../config/planning/gatewayListeners";
-import type { Drill, DrillContext } from "../../../lab/drills/drill";
+import type { Drill, DrillContext } from "../../../drills/harness/drill";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { agentName } from "../agent";

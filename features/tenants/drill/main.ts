@@ -1,11 +1,11 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../../config/root";
-import { run } from "../../../lab/daemons/command";
-import { runInside } from "../../../lab/daemons/inside";
-import { missingPrerequisites } from "../../../lab/daemons/prerequisites";
-import { keepLogs, runDrills } from "../../../lab/daemons/run";
-import { programs } from "../../gitops/drill/flux";
+import { run } from "../../../drills/grounds/daemons/command";
+import { runInside } from "../../../drills/grounds/daemons/inside";
+import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";
+import { keepLogs, runDrills } from "../../../drills/grounds/daemons/run";
+import { programs } from "../../../drills/grounds/realNode/gitops/flux";
 import { deployments } from "./deployments";
 import { isolation, removal } from "./isolation";
 import { ordinaryNeeds } from "./needs";

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { textAt, valueAt } from "../../../config/json";
-import { attempt } from "../../../lab/daemons/command";
-import type { Drill, DrillContext } from "../../../lab/drills/drill";
+import { attempt } from "../../../drills/grounds/daemons/command";
+import type { Drill, DrillContext } from "../../../drills/harness/drill";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { toolDirectory } from "../../../simulation/installation";
 import { agentName } from "../agent";

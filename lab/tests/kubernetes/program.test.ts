@@ -1,5 +1,5 @@
 import { Workloads } from "../../../cli/backups/data/workloads";
-import { contextOfKubeconfig } from "../../drills/commandContext";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import {

@@ -6,13 +6,13 @@ import path from "node:path";
 import { root } from "../../../config/root";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { programNames } from "../../controlPlane/programs";
-import { until } from "../../daemons/command";
+import { until } from "../../../drills/grounds/daemons/command";
 import { killControlPlane } from "../../supervisor/control";
 import { describeWithControlPlane } from "./testLab";
 
 const script = `
   require("./tools/typescript.js");
-  require("./lab/controlPlane/alone.ts").startAlone(process.argv[1]).then(() => console.log("ready"));
+  require("./drills/grounds/controlPlane/alone.ts").startAlone(process.argv[1]).then(() => console.log("ready"));
 `;
 
 describeWithControlPlane("a control plane", () => {

@@ -14,7 +14,7 @@ import { features } from "../../../features";
 import { exampleInput } from "../../support/examples";
 import { fakeContext, ran } from "../../support/runHybrid";
 
-/* A bucket and a loss for the plan of a restore. `lab/tests/restorePlan.test.ts` has the real restic. */
+/* A bucket and a loss for the plan of a restore. `drills/tests/restorePlan.test.ts` has the real restic. */
 
 export const [night, morning] = ["2026-11-21T03:13:00.000Z", "2026-11-21T09:00:00.000Z"];
 

@@ -12,7 +12,7 @@ import { type Dialect, type Script, scriptsIn } from "./renderedScripts";
 import { stacks } from "./stacks";
 
 const folders =
-  "catalog cli components config docs examples features lab policies simulation tests tools";
+  "catalog cli components config docs drills examples features lab policies simulation tests tools";
 const files = folders
   .split(" ")
   .flatMap((folder) =>

@@ -18,7 +18,7 @@ import (
 
 var timeout time.Duration
 
-// lab/cilium/flow.ts describes the fields and the results.
+// drills/grounds/cilium/flow.ts describes the fields and the results.
 type probe struct {
 	Host, Protocol, Query, URL string
 	Port                       int

@@ -1,11 +1,11 @@
 import { textAt } from "../../../../config/json";
-import type { Drill } from "../../../../lab/drills/drill";
-import { type Context, shellOf } from "../../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../../lab/realNode/stage";
+import type { Drill } from "../../../../drills/harness/drill";
+import { type Context, shellOf } from "../../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../../drills/grounds/realNode/stage";
 import { inPrimary } from "../../backups";
 import { namespace } from "../../databases";
 import { databaseSecret } from "../../requests";
-import { sqlOf } from "../deployment";
+import { sqlOf } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { priorityDatabase } from "./stack";
 
 /** Opens connections from the pod of an application, one by one, and keeps them. @returns the first refusal */

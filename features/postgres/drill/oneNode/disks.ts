@@ -1,9 +1,9 @@
 import { chownSync, mkdirSync, rmSync, statfsSync, statSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../../lab/daemons/command";
-import type { Context } from "../../../../lab/pods/podDrill";
-import { nodesDirectory } from "../../../../lab/realNode/node";
-import { storageClass } from "../../../../lab/realNode/volumes";
+import { run } from "../../../../drills/grounds/daemons/command";
+import type { Context } from "../../../../drills/grounds/realNode/pods/podDrill";
+import { nodesDirectory } from "../../../../drills/grounds/realNode/node";
+import { storageClass } from "../../../../drills/grounds/realNode/volumes";
 import { namespace } from "../../databases";
 import { reserveFile } from "../../reserve";
 

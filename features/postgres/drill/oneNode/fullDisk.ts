@@ -1,13 +1,20 @@
-import type { Drill } from "../../../../lab/drills/drill";
-import { becomesReady, type Context } from "../../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../../lab/realNode/stage";
-import { stepOf } from "../../../../lab/runbooks/page";
-import { runCommands } from "../../../../lab/runbooks/runCommands";
-import { appBackups, bucketHost } from "../../../../lab/volumes/bucket";
+import type { Drill } from "../../../../drills/harness/drill";
+import { becomesReady, type Context } from "../../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../../drills/grounds/realNode/stage";
+import { stepOf } from "../../../../drills/harness/runbooks/page";
+import { runCommands } from "../../../../drills/harness/runbooks/runCommands";
+import { appBackups, bucketHost } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { inPrimary } from "../../backups";
 import { namespace } from "../../databases";
 import { serveBucket } from "../databases";
-import { apps, areApplied, becomesHealthy, install, rendered, sqlOf } from "../deployment";
+import {
+  apps,
+  areApplied,
+  becomesHealthy,
+  install,
+  rendered,
+  sqlOf,
+} from "../../../../drills/grounds/realNode/postgres/deployment";
 import { findingsOf } from "../findings";
 import { backUp, hybrid } from "../hybrid";
 import { addStorageClasses } from "../restores";

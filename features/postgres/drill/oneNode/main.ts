@@ -1,7 +1,7 @@
 import { onSite } from "../../../../config/siteLabel";
-import { runDrills } from "../../../../lab/daemons/run";
-import { runOnRealNode } from "../../../../lab/realNode/run";
-import { formerImage, options } from "../deployment";
+import { runDrills } from "../../../../drills/grounds/daemons/run";
+import { runOnRealNode } from "../../../../drills/grounds/realNode/run";
+import { formerImage, options } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { connections } from "./connections";
 import { withoutReserve, withReserve } from "./fullDisk";
 import { move } from "./move";

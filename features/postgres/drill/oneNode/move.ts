@@ -3,21 +3,26 @@ import { connect } from "node:net";
 import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { extended } from "../../../../cli/stack/context";
-import { contextOfKubeconfig } from "../../../../lab/drills/commandContext";
+import { contextOfKubeconfig } from "../../../../drills/harness/commandContext";
 import type { BackupContext } from "../../../../cli/backups/data/holder";
 import { findHolders, searchesOf } from "../../../../cli/backups/data/searches";
 import { thisMachine } from "../../../../cli/base/machine";
 import { Wait } from "../../../../cli/base/wait";
 import { backUpInNewPlace } from "../../../../cli/deploy/up/firstBaseBackups";
 import type { Settings } from "../../../../config/schema";
-import type { Drill } from "../../../../lab/drills/drill";
-import { becomesReady, type Context } from "../../../../lab/pods/podDrill";
-import { drillAddress } from "../../../../lab/realNode/network";
-import type { RealNodeStage } from "../../../../lab/realNode/stage";
-import { plainEndpoint } from "../../../../lab/volumes/bucket";
+import type { Drill } from "../../../../drills/harness/drill";
+import { becomesReady, type Context } from "../../../../drills/grounds/realNode/pods/podDrill";
+import { drillAddress } from "../../../../drills/grounds/realNode/network";
+import type { RealNodeStage } from "../../../../drills/grounds/realNode/stage";
+import { plainEndpoint } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { certificateAuthority } from "../../../../tests/support/controlPlanes";
 import { serveBucket } from "../databases";
-import { applyAll, areApplied, becomesHealthy, sqlOf } from "../deployment";
+import {
+  applyAll,
+  areApplied,
+  becomesHealthy,
+  sqlOf,
+} from "../../../../drills/grounds/realNode/postgres/deployment";
 import { addStorageClasses } from "../restores";
 import { databaseCount, nasSettings, oneNodeSettings } from "./stack";
 

@@ -1,7 +1,7 @@
-import type { Drill } from "../../../../lab/drills/drill";
-import { prints, refuses, start } from "../../../../lab/pods/commandLines";
-import { becomesReady, type Context } from "../../../../lab/pods/podDrill";
-import type { RealNodeStage } from "../../../../lab/realNode/stage";
+import type { Drill } from "../../../../drills/harness/drill";
+import { prints, refuses, start } from "../../../../drills/grounds/realNode/pods/commandLines";
+import { becomesReady, type Context } from "../../../../drills/grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../../../drills/grounds/realNode/stage";
 import { inPrimary } from "../../backups";
 import { deploy } from "./move";
 

@@ -2,11 +2,15 @@ import { z } from "zod";
 import type { Feature } from "../../../../config/features/feature";
 import { type JsonObject, objectsAt } from "../../../../config/json";
 import type { Settings } from "../../../../config/schema";
-import { appBackups } from "../../../../lab/volumes/bucket";
+import { appBackups } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { exampleInput } from "../../../../tests/support/examples";
 import { postgres } from "../..";
 import type { DatabaseRequest } from "../../requests";
-import { apps, rendered, settingsWith } from "../deployment";
+import {
+  apps,
+  rendered,
+  settingsWith,
+} from "../../../../drills/grounds/realNode/postgres/deployment";
 
 /** One of the nodes on which `runCommand.ts` may place the temporary cluster of a restore. */
 export const nodeName = "home-1";

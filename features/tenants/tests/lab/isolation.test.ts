@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { problemsOf, runDrill } from "../../../../lab/drills/drill";
+import { problemsOf, runDrill } from "../../../../drills/harness/drill";
 import { describeWithControlPlane } from "../../../../lab/tests/supervisor/testLab";
 import { isolation } from "../../drill/isolation";
 import { Stage } from "../../drill/stage";

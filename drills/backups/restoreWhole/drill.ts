@@ -1,0 +1,18 @@
+import { backupTools, programDrill } from "../../harness/declaration";
+
+export default [
+  programDrill({
+    name: "restore-whole",
+    description:
+      "'hybrid restore' with real restic: every file, a vanished backup, second runs, kills and cut connections",
+    tools: backupTools,
+    programs: ["drills/backups/restoreWhole/main.ts"],
+  }),
+  programDrill({
+    name: "restore-machine",
+    description:
+      "'hybrid restore' with real restic on an existing machine: with its disk lost, with its volumes kept, and from a VM",
+    tools: backupTools,
+    programs: ["drills/backups/restoreWhole/main.ts --machine"],
+  }),
+];

@@ -1,0 +1,37 @@
+import { root } from "../../../config/root";
+import { runInside } from "../../grounds/daemons/inside";
+import { keepLogs, runDrills } from "../../grounds/daemons/run";
+import { DrillContext } from "../../harness/drill";
+import { Stage } from "../../grounds/cluster/stage";
+import { withEstate } from "../../grounds/cluster/estate";
+import { seed } from "./disturbances";
+import { drillsOn, missingForRestore } from "./drills";
+import { Line } from "./line";
+import { machineDrills } from "./machine";
+import { HomeNode } from "./node";
+
+/*
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine] [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `hybrid restore` with data, on one VM or on one existing machine.
+ * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ */
+
+runInside(
+  __filename,
+  missingForRestore,
+  async () => {
+    console.log(`SEED=${seed}`);
+    const stage = await Stage.open({ root, directory: "/run/lab" });
+    const context = new DrillContext(stage, (text) => process.stdout.write(text));
+    const node = await HomeNode.start(stage.lab);
+    let code = 1;
+    await withEstate(context, async (estate) => {
+      const line = new Line(`${stage.lab.networks.homePrefix}.251`, estate.bucket.endpoint);
+      const drills = process.argv.includes("--machine") ? machineDrills : drillsOn;
+      code = await runDrills(stage, drills({ ...estate, node, line }));
+      keepLogs("/run");
+    });
+    return context.problems.length === 0 ? code : 1;
+  },
+  { reapsOrphans: true },
+);

@@ -1,0 +1,190 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { stringify } from "yaml";
+import { pulumiArguments } from "../../../config/pulumi/process";
+import { root } from "../../../config/root";
+import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
+import { installPlugins } from "../../../simulation/plugins/install";
+import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
+import { programOf } from "../../grounds/daemons/prerequisites";
+import type { DaemonStage } from "../../grounds/daemons/run";
+import { attempt, type Finished, run, until } from "../../grounds/daemons/command";
+
+const directory = "/run/state";
+
+export const places = {
+  project: `${directory}/project`,
+  /** The `file://` state backend. */
+  backend: `${directory}/backend`,
+  /** The remote with backups. */
+  remote: `${directory}/remote`,
+  identity: `${directory}/identity.txt`,
+  /** The backup program as one file, as the runbook runs it. */
+  program: `${directory}/backup.js`,
+} as const;
+
+export const s3 = "127.0.0.1:9440";
+export const backends = {
+  files: `file://${places.backend}`,
+  s3: `s3://drill?endpoint=${s3}&disableSSL=true&s3ForcePathStyle=true`,
+} as const;
+
+export const stackFile = "Pulumi.prod.yaml";
+
+const filesIn = (parent: string): readonly string[] =>
+  existsSync(parent) ? readdirSync(parent, { recursive: true, encoding: "utf8" }).toSorted() : [];
+
+/** Backups on the remote, oldest first. */
+export const backups = (): readonly string[] =>
+  filesIn(places.remote).filter((file) => file.endsWith(".age"));
+export const hasUnverifiedBackup = (): boolean =>
+  filesIn(places.remote).some((file) => file.endsWith(".unverified"));
+/** The id of the process that holds the stack. */
+export function lockHolder(): number | undefined {
+  const locks = `${places.backend}/.pulumi/locks`;
+  try {
+    const file = filesIn(locks).find((name) => name.endsWith(".json")) ?? "";
+    const lock = readFileSync(path.join(locks, file), "utf8");
+    return (JSON.parse(lock) as { readonly pid: number }).pid;
+  } catch {
+    // There is no lock, or the engine removes it at this moment.
+    return undefined;
+  }
+}
+export const hasStack = (): boolean =>
+  filesIn(`${places.backend}/.pulumi/stacks`).some((file) => file.endsWith("prod.json"));
+
+export const recipientOf = async (identity: string): Promise<string> =>
+  (await run("age-keygen", ["-y", identity])).trim();
+
+/** Runs the engine. @throws Error when it fails */
+export const pulumi = (...args: readonly string[]): Promise<string> =>
+  run("pulumi", pulumiArguments(args));
+
+/** Sets the secret of the configuration, and deploys. */
+export async function deploy(token: string): Promise<void> {
+  await pulumi("config", "set", "--secret", "--stack", "prod", "token", token);
+  await pulumi("up", "--stack", "prod", "--yes", "--skip-preview");
+}
+
+/** The resources and outputs with decrypted secrets: an import encrypts them anew. */
+export async function decryptedState(): Promise<unknown> {
+  const text = await pulumi("stack", "export", "--stack", "prod", "--show-secrets");
+  const { deployment } = JSON.parse(text) as { readonly deployment: object };
+  return { ...deployment, manifest: undefined };
+}
+
+/** Deletes the `file://` backend and the stack file. */
+export function loseEverything(): void {
+  for (const one of [places.backend, stackFile]) rmSync(one, { recursive: true, force: true });
+  mkdirSync(places.backend);
+}
+
+export const backupCommand = (remote: string = places.remote): readonly string[] => [
+  "node",
+  places.program,
+  "backup",
+  "--stack",
+  "prod",
+  "--remote",
+  remote,
+];
+export const backUp = (remote?: string): Promise<Finished> => attempt("env", backupCommand(remote));
+
+export const restoreCommand = (...options: readonly string[]): readonly string[] => [
+  "node",
+  places.program,
+  "restore",
+  "--stack",
+  "prod",
+  "--identity",
+  places.identity,
+  "--remote",
+  places.remote,
+  ...options,
+];
+
+/** Restores the newest backup. Of repeated options, the last one is used. */
+export const restore = (...options: readonly string[]): Promise<Finished> =>
+  attempt("env", restoreCommand(...options));
+
+/**
+ * Runs a command, and kills a process of it.
+ *
+ * @param victim gets the command's process group, and returns what to kill as soon as it is time
+ */
+export async function killDuring(
+  [command = "", ...args]: readonly string[],
+  victim: (group: number) => number | undefined | Promise<number | undefined>,
+): Promise<void> {
+  const child = spawn(command, args, { detached: true, stdio: "ignore" });
+  const exited = once(child, "exit");
+  for (;;) {
+    if (child.pid === undefined || child.exitCode !== null) throw new Error("nothing to kill");
+    const pid = await victim(-child.pid);
+    if (pid !== undefined) {
+      process.kill(pid, "SIGKILL");
+      break;
+    }
+    await sleep(20);
+  }
+  await exited;
+}
+
+/** Creates a project on the real engine, with a deployed stack and an S3 server beside it. */
+export async function openStage(): Promise<DaemonStage> {
+  const home = `${directory}/home`;
+  for (const one of [places.project, places.backend, home]) mkdirSync(one, { recursive: true });
+  process.chdir(places.project);
+  process.env = {
+    ...offlineEnvironment(root, { home, state: places.backend }, process.env),
+    HOME: home,
+    NO_COLOR: "1",
+    AWS_REGION: "us-east-1",
+    AWS_ACCESS_KEY_ID: "drill",
+    AWS_SECRET_ACCESS_KEY: "drill",
+    RCLONE_CONFIG_STORE_TYPE: "s3",
+    RCLONE_CONFIG_STORE_PROVIDER: "Other",
+    RCLONE_CONFIG_STORE_ENV_AUTH: "true",
+    RCLONE_CONFIG_STORE_ENDPOINT: `http://${s3}`,
+  };
+  installPlugins({ home });
+  const requires = (...files: readonly string[]): string =>
+    files.map((file) => `require(${JSON.stringify(path.join(root, file))});\n`).join("");
+  await run("age-keygen", ["--output", places.identity]);
+  const runtime = { name: "nodejs", options: { typescript: false } };
+  for (const [file, text] of Object.entries({
+    "Pulumi.yaml": stringify({ name: "drill", runtime }),
+    "package.json": JSON.stringify({ name: "drill", main: "index.js" }),
+    "index.js": `${requires("tools/typescript.js")}module.exports = ${requires("drills/backups/state/program.ts")}`,
+    "backup.yaml": stringify({
+      recipients: [await recipientOf(places.identity)],
+      keep: { count: 2, days: 0 },
+    }),
+    [places.program]: requires("tools/typescript.js", "cli/backup/main.ts"),
+  })) {
+    writeFileSync(file, text);
+  }
+  symlinkSync(path.join(root, "node_modules"), "node_modules");
+  // With a pipe that nobody reads, its log would block it.
+  spawn(programOf("gofakes3"), ["-host", s3, "-initialbucket", "drill", "-backend", "memory"], {
+    stdio: "ignore",
+  });
+  const isUp = async (): Promise<boolean> =>
+    (await fetch(`http://${s3}/`).catch(() => undefined))?.ok === true;
+  if ((await until(isUp, readyTimeoutSeconds)) === undefined) throw new Error("no S3 server");
+  await pulumi("stack", "init", "prod", "--no-select");
+  await deploy("first");
+  return { signal: new AbortController().signal, tables: new Map() };
+}

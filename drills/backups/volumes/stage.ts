@@ -1,0 +1,194 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync } from "node:fs";
+import { contextOfKubeconfig } from "../../harness/commandContext";
+import { Application } from "../../../cli/stack/cluster/application";
+import { runStep } from "../../../cli/stack/cluster/job";
+import { serverTemplate } from "../../../cli/backups/server/jobs";
+import { readMaintenance } from "../../../cli/backups/server/maintenance";
+import { checkAppBackup } from "../../../cli/health/doctor/appBackups";
+import { checkMaintenance } from "../../../cli/health/doctor/backupMaintenance";
+import { Connection } from "../../../components/kubernetes/connection";
+import { shellWord } from "../../../cli/base/terminal/shell";
+import { backupNamespace, repositoryUrl, serverPort } from "../../../config/backups/server";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { program, root } from "../../../config/root";
+import { settings } from "../../../tests/support/settings";
+import { startAlone } from "../../grounds/controlPlane/alone";
+import { waitFor } from "../../grounds/daemons/command";
+import { localHosts, podDirectory } from "../../grounds/daemons/container";
+import { renderApps } from "../../grounds/daemons/renderedApp";
+import type { DaemonStage } from "../../grounds/daemons/run";
+import { markOf } from "../../harness/markOf";
+import { ApiClient } from "../../../lab/kubernetes/apiClient";
+import type { ApiObject } from "../../../lab/kubernetes/apiObject";
+import {
+  appBackups,
+  bucketHost,
+  bucketPort,
+  startBucket,
+} from "../../grounds/daemons/volumes/bucket";
+import { FaultyProxy } from "./faultyProxy";
+import { nodeName, startKubelet } from "../../grounds/daemons/volumes/kubelet";
+
+/** Schedules must not start a Job during the drill. */
+const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
+const common = { image: "ghcr.io/me/app:1", site: "home", user: 1000 } as const;
+const apps = [
+  {
+    ...common,
+    name: "wiki",
+    volumes: { "/data": 1, "/config": 1, "/cache": 1 },
+    skipBackup: ["/cache"],
+    // Not mounted, but the pod starts only if Kubernetes binds the claim.
+    shared: { "/media": "media" },
+  },
+  { ...common, name: "report", volumes: { "/data": 1 }, schedule: cron },
+  {
+    ...common,
+    name: "shop",
+    volumes: { "/data": 1 },
+    sqlite: ["/data/**/*.db"],
+    backupCopies: {
+      "/data/index": 'test ! -e /data/broken; mkdir "$COPY"; echo copied >"$COPY/all"',
+    },
+  },
+];
+
+export const serverHost = new URL(repositoryUrl("", "home").replace("rest:", "")).hostname;
+
+const sharedStorage = { server: "127.0.0.1", path: "/shared" };
+const storageClass = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "proxmox" },
+  provisioner: "drill",
+  volumeBindingMode: "WaitForFirstConsumer",
+};
+
+/** What the owner types in a terminal once a text appears. */
+export interface Typing {
+  readonly after: string;
+  readonly keys: string;
+}
+
+/** A real control plane with applications and the backup server as the program renders them, and a bucket. */
+export class VolumeStage implements DaemonStage {
+  public readonly signal = new AbortController().signal;
+
+  private constructor(
+    private readonly api: Connection,
+    private readonly kubeconfigFile: string,
+    /** As the program renders them. */
+    public readonly objects: readonly JsonObject[],
+    /** Between the pods and the bucket. */
+    public readonly proxy: FaultyProxy,
+  ) {}
+
+  /** @param wiki further settings of that application */
+  public static async open(wiki: JsonObject = {}): Promise<VolumeStage> {
+    const tls = await localHosts([bucketHost, nodeName, serverHost]);
+    const proxy = new FaultyProxy(bucketPort + 1, bucketPort);
+    await startBucket(tls, "127.0.0.1", proxy.port);
+    const objects = await renderApps(
+      settings({
+        apps: apps.map((app) => (app.name === "wiki" ? { ...app, ...wiki } : app)),
+        sharedStorage,
+        appBackups: { ...appBackups, cron },
+      }),
+    );
+    console.error("starting a control plane …");
+    const { kubeconfig, adminKubeconfig } = await startAlone("/run/control-plane");
+    const client = ApiClient.fromKubeconfig(kubeconfig);
+    const inOrder = objects.toSorted(
+      (a, b) => Number(b["kind"] === "Namespace") - Number(a["kind"] === "Namespace"),
+    );
+    for (const object of [storageClass, markOf("prod"), ...(inOrder as ApiObject[])]) {
+      if (object.kind !== "CiliumNetworkPolicy") await client.apply(object, { manager: "drill" });
+    }
+    await startKubelet(kubeconfig, tls, objects);
+    await waitFor(
+      async () => (await fetch(`http://${serverHost}:${serverPort}/`)).status === 401,
+      () => "the backup server does not start",
+    );
+    return new VolumeStage(Connection.fromKubeconfig(kubeconfig), adminKubeconfig, objects, proxy);
+  }
+
+  /** Runs a command of the owner; with `typing`, in a terminal. */
+  public async run(file: string, args: readonly string[], typing?: Typing) {
+    const line = `exec ${[process.execPath, ...program(file), ...args].map(shellWord).join(" ")}`;
+    const options = { cwd: root, env: { ...process.env, KUBECONFIG: this.kubeconfigFile } };
+    const child = typing
+      ? spawn("script", ["-qec", line, "/dev/null"], options)
+      : spawn("sh", ["-c", `${line} 2>&1`], options);
+    let output = "";
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+      const isDue =
+        typing && !output.includes(typing.after) && (output + text).includes(typing.after);
+      if (isDue) child.stdin.write(typing.keys);
+      output += text;
+    });
+    const [code] = (await once(child, "close")) as [number];
+    appendFileSync(`${podDirectory}/commands.log`, `$ ${file} ${args.join(" ")}\n${output}\n`);
+    return { code, output };
+  }
+
+  /** The Deployments with replicas and the CronJobs that are not suspended, and Jobs of restores. */
+  public async active(app: string): Promise<readonly string[]> {
+    const list = async (group: string, resource: string) => {
+      const path = `/apis/${group}/v1/namespaces/${app}/${resource}`;
+      return objectsAt(await this.api.ask({ method: "GET", path }), "items");
+    };
+    return [
+      ...(await list("batch", "cronjobs")),
+      ...(await list("apps", "deployments")),
+      ...(await list("batch", "jobs")),
+    ]
+      .filter(
+        (one) => valueAt(one, "spec", "suspend") !== true && valueAt(one, "spec", "replicas") !== 0,
+      )
+      .map((one) => textAt(one, "metadata", "name"))
+      .filter((name) => !name.startsWith("backup-"));
+  }
+
+  /** For the functions of the commands. It logs to `commands.log`. */
+  public application(name: string): Application {
+    const context = contextOfKubeconfig(this.kubeconfigFile, { interruption: this.signal });
+    return new Application(context, name, (line) => {
+      appendFileSync(`${podDirectory}/commands.log`, `${line}\n`);
+    });
+  }
+
+  /** Runs the maintenance as its schedule would, or for one repository. @returns the doctor's findings afterwards */
+  public async maintain(
+    only = "",
+    variables: Readonly<Record<string, string>> = {},
+  ): Promise<readonly string[]> {
+    const app = this.application(backupNamespace);
+    const { job: before } = (await readMaintenance(this.api)) ?? {};
+    await runStep(app, {
+      title: "maintenance",
+      fix: "",
+      variables: { REPOSITORY: only, ...variables },
+      template: await serverTemplate(app),
+    }).catch((error: unknown) => {
+      app.log(messageOf(error));
+    });
+    await waitFor(
+      async () => (await readMaintenance(this.api))?.job !== before,
+      () => "the Job of the maintenance does not end",
+    );
+    return this.findings();
+  }
+
+  public async findings(): Promise<readonly string[]> {
+    const findings = await checkMaintenance(this.api, new Date());
+    return findings.flatMap((one) => (one.outcome === "ok" ? [] : [`${one.subject}: ${one.seen}`]));
+  }
+
+  public async doctor(app: string, daysLater = 0): Promise<string> {
+    const now = new Date(Date.now() + daysLater * 86_400_000);
+    return (await checkAppBackup(this.api, app, now)).outcome;
+  }
+}

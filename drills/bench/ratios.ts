@@ -1,0 +1,156 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { parse, stringify } from "yaml";
+import { type JsonObject, objectAt, objectsAt } from "../../config/json";
+import { root } from "../../config/root";
+import { readStackFile } from "../../config/stackFile";
+import { completeNames, completeText, exampleText } from "../../tests/support/examples";
+import { checkOutRelease, releaseCommit } from "../harness/releaseSources";
+import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { javaScriptRuntime, packOf, type Preview, previewOf, writeProject } from "./previewCost";
+
+/** A program with as many resources, its stack included, and with our shortcuts for Pulumi's SDK. */
+const plainProgram = (directory: string, resources: number): string =>
+  writeProject(path.join(directory, `plain-${resources}`), {
+    "Pulumi.yaml": `name: hybrid\n${javaScriptRuntime}`,
+    "package.json": '{ "name": "plain", "version": "0.0.1" }',
+    "index.js": `require(${JSON.stringify(path.join(root, "tools", "quickStart.js"))});
+const { ConfigMap } = require("@pulumi/kubernetes").core.v1;
+for (let index = 1; index < ${resources}; index += 1) {
+  new ConfigMap("plain-" + index, { data: { index: String(index) } });
+}`,
+  });
+
+/** The processor time of a preview with the pack, against that of the last release. */
+export const release: Bench = {
+  name: "release",
+  title: "Against the last release",
+  run: async (directory, say) => {
+    say("previews of the production example …");
+    const sources = path.join(directory, "release");
+    checkOutRelease(root, sources, releaseCommit);
+    const preview = await previewOf(path.join(directory, "stack"), readStackFile(root, "prod"));
+    const sides = [root, sources].map((checkout) => () => preview(packOf(checkout), checkout));
+    // Fills the caches.
+    for (const side of sides) await side();
+    const [ours = [], released = []] = await inRounds(sides);
+    return [
+      `| processor time, ${roundsText} | against \`${releaseCommit}\` | target |`,
+      "| --- | ---: | ---: |",
+      `| production example | ${ratioOf(ours, released, "cpuSeconds")} | 1.05 |`,
+    ].join("\n");
+  },
+};
+
+/** The processor time of previews without the pack, against those of as many plain resources. */
+export const plain: Bench = {
+  name: "plain",
+  title: "Against plain resources",
+  run: async (directory, say) => {
+    const rows = [
+      `| processor time, ${roundsText} | resources | against the plain program | target |`,
+      "| --- | ---: | ---: | ---: |",
+    ];
+    const stacks = [
+      { name: "production example", text: readStackFile(root, "prod") },
+      ...completeNames.map((name) => ({
+        name: `complete example \`${name}\``,
+        text: completeText(name),
+      })),
+    ];
+    for (const [index, { name, text }] of stacks.entries()) {
+      say(`previews of the ${name} …`);
+      const preview = await previewOf(path.join(directory, String(index)), text);
+      // Also fills the caches.
+      const { resources } = await preview();
+      const [ours = [], ofPlain = []] = await inRounds(
+        [root, plainProgram(directory, resources)].map((program) => () => preview([], program)),
+      );
+      rows.push(`| ${[name, resources, ratioOf(ours, ofPlain, "cpuSeconds"), 1.5].join(" | ")} |`);
+    }
+    return rows.join("\n");
+  },
+};
+
+interface Growing {
+  readonly what: string;
+  readonly counts: readonly [few: number, many: number];
+  readonly sections: (names: readonly string[]) => JsonObject;
+}
+
+export const applications: Growing = {
+  what: "applications",
+  counts: [20, 200],
+  sections: (names) => ({
+    "hybrid:apps": names.map((name) => ({
+      name,
+      image: "ghcr.io/me/app:1.0.0",
+      site: "home",
+      user: 1_000,
+      port: 8080,
+      hostname: `${name}.example.org`,
+      secrets: { KEY: { generate: 32 } },
+    })),
+  }),
+};
+
+const growing: readonly Growing[] = [
+  applications,
+  {
+    what: "tenants",
+    counts: [5, 50],
+    sections: (names) => ({
+      "hybrid:tenants": names.map((name) => ({
+        name,
+        memoryGiB: 1,
+        hostnames: [`${name}.example.org`],
+      })),
+    }),
+  },
+];
+
+/** The example `hybrid` with room for everything. */
+export function grown({ sections }: Growing, count: number): string {
+  const config = objectAt(parse(exampleText("hybrid")) as JsonObject, "config");
+  const nodes = objectsAt(config, "hybrid:nodes").map((node) =>
+    node["role"] === "worker" ? { ...node, cores: 64, memoryMiB: 262_144 } : node,
+  );
+  const names = Array.from({ length: count }, (_, index) => `n${index}`);
+  return stringify({ config: { ...config, "hybrid:nodes": nodes, ...sections(names) } });
+}
+
+/** How processor time and memory of a preview with the pack grow with the stack file. */
+export const growth: Bench = {
+  name: "growth",
+  title: "Growth",
+  run: async (directory, say) => {
+    const rows = [
+      `| ratio, ${roundsText} | resources | processor time | memory | target |`,
+      "| --- | ---: | ---: | ---: | ---: |",
+    ];
+    // A large stack may exceed the limits of the pack.
+    const settings = path.join(directory, "advisory.json");
+    writeFileSync(settings, JSON.stringify({ all: "advisory" }));
+    const pack = [...packOf(root), "--policy-pack-config", settings];
+    for (const one of growing) {
+      const { what, counts } = one;
+      say(`previews with ${counts.join(" and ")} ${what} …`);
+      const previews: Preview[] = [];
+      for (const count of counts) {
+        previews.push(await previewOf(path.join(directory, `${what}-${count}`), grown(one, count)));
+      }
+      // Fills the caches.
+      await previews[0]?.(pack);
+      const [few = [], many = []] = await inRounds(previews.map((preview) => () => preview(pack)));
+      const cells = [
+        `${counts[1]} ${what} against ${counts[0]}`,
+        `${many[0]?.resources} against ${few[0]?.resources}`,
+        ratioOf(many, few, "cpuSeconds"),
+        ratioOf(many, few, "memoryMiB"),
+        counts[1] / counts[0],
+      ];
+      rows.push(`| ${cells.join(" | ")} |`);
+    }
+    return rows.join("\n");
+  },
+};

@@ -1,0 +1,69 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { type JsonObject, textAt } from "../../config/json";
+import { program } from "../../config/root";
+import { parseSettings } from "../../config/stackSettings";
+import { features } from "../../features";
+import { StatusCluster } from "../../tests/support/statusCluster";
+import { renderApps } from "../grounds/daemons/renderedApp";
+import { LabError } from "../../lab/lab";
+import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { writeProject } from "./previewCost";
+import { timed } from "./processorTime";
+import { applications, grown } from "./ratios";
+
+/** A project whose kubeconfig leads to a stand-in with the rendered Deployments and their pods. */
+async function projectWith(directory: string, count: number) {
+  const text = grown(applications, count);
+  const files = { "Pulumi.yaml": "{}", "package.json": "{}", "Pulumi.main.yaml": text };
+  const cwd = writeProject(path.join(directory, String(count)), files);
+  const settings = parseSettings(text, "main", () => undefined, cwd, features);
+  const api = new StatusCluster(settings);
+  for (const object of await renderApps(settings)) {
+    if (object["kind"] !== "Deployment") continue;
+    const key = ["namespace", "name"].map((one) => textAt(object, "metadata", one)).join("/");
+    api.set("deployments", key, object);
+    api.set("pods", key, (object["spec"] as JsonObject)["template"] ?? {});
+  }
+  const served = await api.serve();
+  writeFileSync(path.join(cwd, "kubeconfig"), served.kubeconfig);
+  const measure = async () => {
+    api.requests.length = 0;
+    const command = [process.execPath, ...program("cli/main.ts"), "status"];
+    const env = { ...process.env, KUBECONFIG: "" };
+    const { code, output, cpuSeconds } = await timed(command, { cwd, env });
+    if (code !== 0) throw new LabError(`${output}'hybrid status' failed with exit code ${code}`);
+    return { cpuSeconds, requests: api.requests.length };
+  };
+  return { measure, served };
+}
+
+/** How the processor time and the requests of `hybrid status` grow with the applications. */
+export const status: Bench = {
+  name: "status",
+  title: "Status",
+  run: async (directory, say) => {
+    const { counts } = applications;
+    say(`'hybrid status' with ${counts.join(" and ")} applications …`);
+    const projects = [];
+    try {
+      for (const count of counts) projects.push(await projectWith(directory, count));
+      // Fills the caches.
+      await projects[0]?.measure();
+      const [few = [], many = []] = await inRounds(projects.map(({ measure }) => measure));
+      const cells = [
+        `${counts[1]} applications against ${counts[0]}`,
+        `${many[0]?.requests} against ${few[0]?.requests}`,
+        ratioOf(many, few, "cpuSeconds"),
+        counts[1] / counts[0],
+      ];
+      return [
+        `| ratio, ${roundsText} | requests | processor time | target |`,
+        "| --- | ---: | ---: | ---: |",
+        `| ${cells.join(" | ")} |`,
+      ].join("\n");
+    } finally {
+      for (const { served } of projects) served.close();
+    }
+  },
+};

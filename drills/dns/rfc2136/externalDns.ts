@@ -1,0 +1,43 @@
+import { providerDnsValues } from "../../../components/dns/provider";
+import type { Settings } from "../../../config/schema";
+import { attempt, type Finished } from "../../grounds/daemons/command";
+import { programOf } from "../../grounds/daemons/prerequisites";
+
+type Values = ReturnType<typeof providerDnsValues>;
+
+/** The arguments that the chart derives from the values. */
+function argumentsOf(values: Values): readonly string[] {
+  const flags: Readonly<Record<string, boolean | string | readonly string[]>> = {
+    interval: values.interval,
+    events: values.triggerLoopOnEvent,
+    source: values.sources,
+    policy: values.policy,
+    registry: values.registry,
+    "txt-owner-id": values.txtOwnerId,
+    "txt-prefix": values.txtPrefix,
+    "domain-filter": values.domainFilters,
+    "exclude-domains": values.excludeDomains ?? [],
+    "annotation-prefix": values.annotationPrefix,
+    provider: values.provider.name,
+    ...values.extraArgs,
+  };
+  return Object.entries(flags).flatMap(([name, value]) =>
+    typeof value === "boolean"
+      ? `--${value ? "" : "no-"}${name}`
+      : [value].flat().map((one) => `--${name}=${one}`),
+  );
+}
+
+/** Runs one synchronization of ExternalDNS with the values of a stack. */
+export function synchronize(
+  settings: Settings,
+  kubeconfig: string,
+  secret: string,
+): Promise<Finished> {
+  const { provider } = settings.dns;
+  if (provider === undefined) throw new RangeError("the stack has no dns.provider");
+  const values = providerDnsValues(settings, provider, "");
+  const local = ["--once", `--kubeconfig=${kubeconfig}`, "--metrics-address=127.0.0.1:0"];
+  const env = Object.fromEntries(values.env.map(({ name }) => [name, secret]));
+  return attempt(programOf("external-dns"), [...argumentsOf(values), ...local], undefined, { env });
+}

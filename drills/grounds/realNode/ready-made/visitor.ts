@@ -1,0 +1,89 @@
+import { type IncomingMessage, request } from "node:http";
+import { text } from "node:stream/consumers";
+import type { Json } from "../../../../config/json";
+import { addressOf, type Context } from "../pods/podDrill";
+
+export interface Answer {
+  readonly status: number;
+  readonly location: string;
+  readonly body: string;
+  json(): Json;
+}
+
+interface Call {
+  readonly method?: string;
+  /** Sent as JSON, as a form, or as it is. */
+  readonly body?: object | URLSearchParams | Buffer;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+export const basic = (user = "", password = ""): Record<string, string> => ({
+  authorization: `Basic ${btoa(`${user}:${password}`)}`,
+});
+
+export const bearer = (token = ""): Record<string, string> => ({
+  authorization: `Bearer ${token}`,
+});
+
+/** A client with cookies. Its requests reach the Service of an application with the headers of the Gateway. */
+export class Visitor {
+  readonly #cookies = new Map<string, string>();
+
+  public constructor(
+    private readonly address: string,
+    private readonly hostname: string,
+    private readonly port = 80,
+  ) {}
+
+  public static async of(context: Context, name: string, hostname: string): Promise<Visitor> {
+    return new Visitor(await addressOf(context, name), hostname);
+  }
+
+  public cookie(prefix: string): readonly [string, string] | undefined {
+    return [...this.#cookies].find(([name]) => name.startsWith(prefix));
+  }
+
+  /** @param target a path, or a URL on the host name */
+  public async send(
+    target: string,
+    { body, method = body ? "POST" : "GET", headers }: Call = {},
+  ): Promise<Answer> {
+    const { pathname, search } = new URL(target, `https://${this.hostname}`);
+    const isForm = body instanceof URLSearchParams;
+    const all = {
+      host: this.hostname,
+      "x-forwarded-proto": "https",
+      "x-forwarded-for": "198.51.100.7",
+      "content-type": isForm ? "application/x-www-form-urlencoded" : "application/json",
+      cookie: [...this.#cookies].map((pair) => pair.join("=")).join("; "),
+      ...headers,
+    };
+    const options = {
+      host: this.address,
+      port: this.port,
+      path: pathname + search,
+      method,
+      headers: all,
+      agent: false,
+    };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request({ ...options, signal: AbortSignal.timeout(120_000) }, resolve)
+        .on("error", reject)
+        .end(isForm ? body.toString() : Buffer.isBuffer(body) ? body : JSON.stringify(body));
+    });
+    for (const cookie of response.headers["set-cookie"] ?? []) {
+      const [, name = "", value = ""] = /^([^=]+)=([^;]*)/.exec(cookie) ?? [];
+      this.#cookies.set(name, value);
+    }
+    const content = await text(response);
+    const {
+      statusCode: status = 0,
+      headers: { location = "" },
+    } = response;
+    return { status, location, body: content, json: () => JSON.parse(content) as Json };
+  }
+
+  public async statusOf(target: string, call?: Call): Promise<number> {
+    return (await this.send(target, call)).status;
+  }
+}

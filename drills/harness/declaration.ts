@@ -1,0 +1,46 @@
+import { run } from "../../config/processes";
+import { program } from "../../config/root";
+import { stepsLeftTo } from "./runbooks/page";
+import { cannotRun, CannotRunError, type Drill } from "./drill";
+
+/** Everything that `make drill` and the runner know of a drill. */
+export interface Declaration extends Drill {
+  /** What make builds first: programs of `.tools/bin`, and sets that a makefile defines as `TOOLS_<name>`. */
+  readonly tools: readonly string[];
+  /** The drill whose cluster it takes over if both run. Alone, it deploys its own. */
+  readonly follows?: string | undefined;
+  /** A name that selects it together with others. */
+  readonly group?: string;
+  /** `make test-clusters` leaves it out, because it takes too long. */
+  readonly isLong?: true;
+  /** Set if it runs as programs with namespaces of their own: the path of each in the project, and its arguments. */
+  readonly programs?: readonly string[];
+}
+
+/** The simulated cluster, and the clients that `hybrid` and the runbooks start. */
+export const ownerTools: readonly string[] = ["cluster", "kubectl", "helm", "talosctl"];
+
+/** The same with a bucket and backups of volumes. */
+export const backupTools: readonly string[] = [...ownerTools, "gofakes3", "restic"];
+
+export const programDrill = (
+  declared: Omit<Declaration, "run"> & Required<Pick<Declaration, "programs">>,
+): Declaration => ({
+  ...declared,
+  run: async (context) => {
+    for (const command of declared.programs) {
+      const [file = "", ...args] = command.split(" ");
+      const { code } = await run(process.execPath, [...program(file), ...args], {
+        cwd: context.stage.options.root,
+        stdio: "inherit",
+        signal: context.stage.signal,
+      });
+      if (code === cannotRun) {
+        throw new CannotRunError("cannot run here, for the reasons above");
+      }
+      context.check("exit code of the scenarios above", code, 0);
+    }
+    // The programs run the steps of the runbooks themselves.
+    for (const step of stepsLeftTo(declared.name)) context.runSteps.add(step);
+  },
+});

@@ -1,0 +1,39 @@
+import { globSync } from "node:fs";
+import path from "node:path";
+import { nearest } from "../../config/nearest";
+import { root } from "../../config/root";
+import type { Declaration } from "./declaration";
+import { UsageError } from "./entry";
+
+const isDeclaration = (value: unknown): value is Declaration =>
+  typeof value === "object" && value !== null && "tools" in value && "run" in value;
+
+function declaredIn(file: string): readonly Declaration[] {
+  // oxlint-disable-next-line typescript/no-require-imports -- No list names the files.
+  const exported: unknown[] = Object.values(require(path.join(root, file)) as object);
+  return exported.flat().filter(isDeclaration);
+}
+
+/** What the files `drill.ts` and `*.drill.ts` export, alone or in a list. */
+export const drills: readonly Declaration[] = globSync("{drills,features}/**/{drill,*.drill}.ts", {
+  cwd: root,
+  exclude: ["*/node_modules"],
+})
+  .toSorted()
+  .flatMap(declaredIn);
+
+const namesOf = ({ name, aliases = [], group }: Declaration): readonly string[] =>
+  [name, aliases, group ?? []].flat();
+
+export const drillNames: readonly string[] = [...new Set(drills.flatMap(namesOf))];
+
+/** One drill, or those of a group. @throws UsageError with the most similar name */
+export function drillsNamed(name: string): readonly Declaration[] {
+  const found = drills.filter((drill) => namesOf(drill).includes(name));
+  if (found.length > 0) return found;
+  const similar = nearest(name, drillNames);
+  const hint = similar === undefined ? "" : ` Did you mean '${similar}'?`;
+  throw new UsageError(
+    `NAME: there is no drill '${name}'.${hint} Fix: 'make drill' lists the drills`,
+  );
+}

@@ -1,0 +1,29 @@
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import path from "node:path";
+import { runSync } from "../../config/processes";
+import { CannotRunError } from "./drill";
+
+export const releaseCommits = {
+  "0.2.0": "f4e3235",
+  "0.3.0": "f328bef9",
+  "0.4.0": "2984b9e6",
+  "0.5.0": "b0135dea",
+} as const;
+
+/** The last release. */
+export const releaseCommit: string = releaseCommits["0.5.0"];
+
+/** Unpacks the sources of a release. They run with the packages and tools of this checkout. */
+export function checkOutRelease(root: string, directory: string, commit: string): void {
+  mkdirSync(directory, { recursive: true });
+  const script = 'set -o pipefail; git archive "$0" | tar -x -C "$1"';
+  if (runSync("bash", ["-c", script, commit, directory], { cwd: root }).code !== 0) {
+    throw new CannotRunError(
+      `commit ${commit}: not in this checkout. Fix: use a Git clone, after 'git fetch --unshallow'`,
+    );
+  }
+  for (const name of ["node_modules", "package-lock.json", ".tools"]) {
+    rmSync(path.join(directory, name), { force: true });
+    symlinkSync(path.join(root, name), path.join(directory, name));
+  }
+}

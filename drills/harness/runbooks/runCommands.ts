@@ -1,0 +1,36 @@
+import { run } from "../../../config/processes";
+import { inside } from "../../grounds/daemons/command";
+
+/** Environment variables of a command. */
+export type Variables = Readonly<Record<string, string>>;
+
+/** A command of a runbook failed. The message contains the command and its output. */
+export class StepError extends Error {}
+
+export interface CommandOptions {
+  /** By default the current directory. */
+  readonly directory?: string;
+  /** Standard input, such as a secret. */
+  readonly input?: string;
+}
+
+/**
+ * Runs commands of a runbook with `sh -eu`.
+ *
+ * @param machine network namespace, by default that of the drill
+ * @returns what it printed, without the last line break
+ * @throws StepError if it fails
+ */
+export async function runCommands(
+  commands: string,
+  variables: Variables,
+  machine?: string,
+  { directory, input }: CommandOptions = {},
+): Promise<string> {
+  const args = ["-eu", "-c", commands];
+  const [command, options] = machine === undefined ? ["sh", args] : inside(machine, "sh", ...args);
+  const env = { ...process.env, ...variables };
+  const { code, stdout, output } = await run(command, options, { cwd: directory, env, input });
+  if (code !== 0) throw new StepError(`${commands}\nexit code ${code}\n${output}`);
+  return stdout.trimEnd();
+}

@@ -1,0 +1,77 @@
+import { writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { parseArgs } from "node:util";
+import { exclusively } from "../../../lab/supervisor/supervisorSocket";
+import { cannotRun } from "../drill";
+import { entry, UsageError } from "../entry";
+import { drills, drillsNamed } from "../registry";
+import { currentCommit, hasPassedAt, type Outcome, readRecord, record, recordFile } from "./record";
+import { runChain } from "./runChain";
+import { chainsOf, runChains } from "./schedule";
+
+/* `make drills`: docs/development/drills.md. `--totals <file>` gets the counts of the last line as JSON. */
+
+const text = { type: "string", default: "" } as const;
+const options = {
+  name: text,
+  minutes: text,
+  jobs: text,
+  totals: text,
+  record: { type: "string", default: recordFile },
+  "without-long": { type: "boolean" },
+} as const;
+
+function countOf(variable: string, value: string): number | undefined {
+  if (value === "") return undefined;
+  if (/^[1-9]\d{0,3}$/.test(value)) return Number(value);
+  throw new UsageError(`${variable}: expected 1 to 9999, got '${value}'. Fix: ${variable}=2`);
+}
+
+entry(async (interruption) => {
+  const { values } = parseArgs({ options });
+  const minutes = countOf("MINUTES", values.minutes);
+  // Each drill has a whole cluster. With more of them than cores, their requests time out.
+  const jobs = countOf("JOBS", values.jobs) ?? Math.min(4, availableParallelism());
+  const named = new Set(
+    values.name
+      .split(/[\s,]+/)
+      .filter(Boolean)
+      .flatMap(drillsNamed),
+  );
+  const selected =
+    named.size > 0 ? [...named] : drills.filter((one) => !(values["without-long"] && one.isLong));
+  const limit = new AbortController();
+  if (minutes !== undefined)
+    setTimeout(() => {
+      limit.abort();
+    }, minutes * 60_000);
+  const signal = AbortSignal.any([interruption, limit.signal]);
+
+  const [rows, head] = [readRecord(values.record), currentCommit()];
+  const due = selected.filter((one) => named.has(one) || !hasPassedAt(head, rows.get(one.name)));
+  console.log(`${due.length} of ${selected.length} drills are due at ${head}`);
+  const seen: Outcome[] = [];
+  await exclusively(values.record, "make drills", () =>
+    runChains(chainsOf(due, rows), { jobs, signal }, (chain) => {
+      const started = currentCommit();
+      return runChain(chain, signal, (result) => {
+        const { drill, outcome, checks, processorSeconds } = result;
+        const commit = currentCommit() === started ? started : started.replace(/\+?$/, "+");
+        const ended = `${new Date().toISOString().slice(0, 16)}Z`;
+        record(values.record, { ...result, commit, ended });
+        seen.push(outcome);
+        console.log(
+          `${drill}: ${outcome}, ${checks} checks, ${processorSeconds} processor seconds (${seen.length} of ${due.length})`,
+        );
+      });
+    }),
+  );
+
+  const count = (outcome: Outcome): number => seen.filter((one) => one === outcome).length;
+  const [passed, failed] = [selected.length - due.length + count("passed"), count("failed")];
+  const skipped = selected.length - passed - failed;
+  if (values.totals) writeFileSync(values.totals, JSON.stringify({ passed, failed, skipped }));
+  if (seen.length < due.length) console.log(`stopped, ${due.length - seen.length} still due`);
+  console.log(`${passed} passed, ${failed} failed, ${skipped} not run`);
+  return failed > 0 ? 1 : skipped > 0 ? cannotRun : 0;
+});

@@ -1,0 +1,198 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { root } from "../../../config/root";
+import type { Declaration } from "../../harness/declaration";
+import type { DrillContext } from "../../harness/drill";
+import { isUnchanged } from "../../../lab/lab";
+import { takeDown } from "../../../lab/takeDown";
+import { copyCheckout, documentedProgram, Owner, writeFiles } from "./owner";
+
+const hybrid = "node_modules/.bin/hybrid";
+
+const secretInClear = `
+import * as k8s from "@pulumi/kubernetes";
+import type { CustomContext } from "hybrid";
+
+export default function ({ inCluster }: CustomContext): void {
+  const metadata = { name: "mine", namespace: "default" };
+  new k8s.core.v1.Secret("mine", { metadata, stringData: { password: "typed in clear" } }, inCluster);
+}
+`;
+
+/** Its provider is in the state as code, which loads a module of Node and a package. */
+const dynamicProvider = `
+import * as fs from "node:fs";
+import * as pulumi from "@pulumi/pulumi";
+import type { CustomContext } from "hybrid/components/custom";
+import { namespace } from "hybrid/config/stackText";
+import { machine } from "hybrid/talos";
+import { stringify } from "yaml";
+
+const provider: pulumi.dynamic.ResourceProvider = {
+  create: async () => ({ id: "note", outs: {} }),
+  delete: async (id) => fs.writeFileSync("deleted.yaml", stringify({ id })),
+};
+
+class Note extends pulumi.dynamic.Resource {}
+
+export default ({ settings }: CustomContext) => ({
+  note: new Note(provider, "note", {}).id,
+  names: [settings.cluster.name, namespace, machine.Secrets.name],
+});
+`;
+
+/** The other files of `pulumi new typescript`. Pulumi compiles such a program itself, and checks its types. */
+const ordinaryProject = {
+  "Pulumi.yaml": "name: hybrid\nruntime: nodejs\n",
+  "tsconfig.json": JSON.stringify({
+    compilerOptions: {
+      strict: true,
+      target: "es2020",
+      module: "commonjs",
+      moduleResolution: "node",
+    },
+    files: ["index.ts"],
+  }),
+};
+
+/** Each file of a directory with the time of its last change. */
+const listing = (directory: string): readonly string[] =>
+  readdirSync(directory, { recursive: true, encoding: "utf8" }).map(
+    (name) => `${name} ${statSync(path.join(directory, name)).mtimeMs}`,
+  );
+
+async function pack(context: DrillContext, owner: Owner, clone: string): Promise<string> {
+  await owner.outputOf(clone, "npm", "pack", "--pack-destination", "..");
+  const name = readdirSync(path.dirname(clone)).find((one) => one.endsWith(".tgz"));
+  const tarball = path.join(path.dirname(clone), name ?? "");
+  const files = (await owner.outputOf(clone, "tar", "-tzf", tarball)).split("\n");
+  // The tests of an example are for the owner.
+  const ofTests = files
+    .filter((file) => !file.startsWith("package/examples/"))
+    .filter((file) => /\/(tests|drills?)(\/|\.js)|_test\.go|\.test\./.test(file));
+  context.check("tests and drills in it", ofTests, []);
+  const publint = path.join(root, "node_modules", ".bin", "publint");
+  const { code, output } = await owner.run(clone, publint, "run", tarball, "--strict");
+  context.check("publint passes", code === 0 || output, true);
+  const compiled = await owner.outputOf(clone, "tar", "-xzOf", tarball, "package/lib");
+  const forClones = /Fix: (run ')?make (setup|build|lab)\b.*|[uU]pdate config\/.*/g;
+  context.check("fixes that need a clone", compiled.match(forClones) ?? [], []);
+  return tarball;
+}
+
+/** From an empty folder to a cluster in the lab. */
+async function begin(
+  context: DrillContext,
+  owner: Owner,
+  project: string,
+  source: string,
+): Promise<void> {
+  mkdirSync(project);
+  context.measure("Node on PATH", (await owner.outputOf(project, "node", "--version")).trim());
+  await owner.outputOf(project, "npm", "install", "--prefix", ".", source);
+  const installed = path.join(project, "node_modules", "hybrid");
+  const before = listing(installed);
+  await owner.outputOf(project, hybrid, "init", "--trial", "--shape", "one-vps");
+  const preview = await owner.outputOf(project, hybrid, "preview", "--diff");
+  context.check("the preview runs the pack", preview.includes("hybrid-cluster@") || preview, true);
+  await owner.outputOf(project, hybrid, "lab");
+  context.check(
+    "the lab has a cluster",
+    existsSync(path.join(project, ".lab/lab/kubeconfig")),
+    true,
+  );
+  await owner.outputOf(project, hybrid, "lab", "down");
+  const changed = listing(installed).filter((file) => !before.includes(file));
+  context.check("files written into the package", changed, []);
+}
+
+async function drill(context: DrillContext, directory: string): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const at = (name: string): string => path.join(directory, name);
+  const [clone, packed, fromGit] = [at("clone"), at("my cluster"), at("from-git")];
+  const owner = new Owner(at("home"), stage.signal);
+  const [, , ...packSettings] = lab.forOperators.policies;
+  const preview = (project: string): ReturnType<typeof lab.pulumi> =>
+    lab.pulumi(["preview", "--cwd", project, "--policy-pack", "policies", ...packSettings]);
+
+  await copyCheckout(clone);
+  const tarball = await context.step("npm pack", () => pack(context, owner, clone));
+  await context.step("install the tarball; init, preview, lab", () =>
+    begin(context, owner, packed, tarball),
+  );
+  await context.step("the owner writes a Secret in clear", async () => {
+    writeFiles(packed, { "custom/index.ts": secretInClear });
+    const { code, output } = await owner.run(packed, hybrid, "preview");
+    const isRefused = code === 1 && /in\s+clear\s+in\s+custom\/index\.ts/.test(output);
+    context.check("the pack refuses it", isRefused || output, true);
+  });
+
+  await context.step("install a Git URL; init, preview, lab", () =>
+    begin(context, owner, fromGit, `git+file://${clone}`),
+  );
+  await context.step("the owner installs the compiler", async () => {
+    await owner.outputOf(fromGit, "npm", "install", "--save-dev", "typescript@5");
+    const wrong =
+      'import type { Settings } from "hybrid";\nexport const wrong = (all: Settings): number => all.cluster.name;';
+    writeFiles(fromGit, { "custom/index.ts": `${dynamicProvider}${wrong}` });
+    const { output } = await owner.run(fromGit, "node_modules/.bin/tsc");
+    context.check("it finds his one error", output.match(/error TS.*/g), [
+      "error TS2322: Type 'string' is not assignable to type 'number'.",
+    ]);
+  });
+  await context.step("an ordinary Pulumi program uses the components and the pack", async () => {
+    writeFiles(fromGit, { ...ordinaryProject, "index.ts": documentedProgram() });
+    await lab.start();
+    const { code, output } = await preview(fromGit);
+    const passes =
+      code === 0 && output.includes("hcloud:index:Server ") && output.includes("hybrid-cluster@");
+    context.check("its preview passes", passes || output, true);
+  });
+
+  await context.step("a clone deploys a cluster and a dynamic provider", () => {
+    writeFiles(clone, { "custom/index.ts": dynamicProvider });
+    return stage.cluster(stage.stackFile, ["--cwd", clone]);
+  });
+  await context.step("the owner moves to the package", async () => {
+    rmSync(clone, { recursive: true });
+    writeFiles(packed, { "custom/index.ts": dynamicProvider });
+    const { code, output } = await preview(packed);
+    context.check("nothing changes", (code === 0 && isUnchanged(output)) || output, true);
+    const urn = "urn:pulumi:lab::hybrid::pulumi-nodejs:dynamic:Resource::note";
+    const deletion = await lab.pulumi([
+      "destroy",
+      "--cwd",
+      packed,
+      "--yes",
+      "--skip-preview",
+      "--target",
+      urn,
+    ]);
+    const hasRun = existsSync(path.join(packed, "deleted.yaml"));
+    context.check("the provider in the state still runs", hasRun || deletion.output, true);
+  });
+}
+
+async function run(context: DrillContext): Promise<void> {
+  // Below the checkout, Node would find the checkout's packages.
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-package-"));
+  try {
+    await drill(context, directory);
+  } finally {
+    for (const project of readdirSync(directory, { withFileTypes: true })) {
+      const lab = path.join(directory, project.name, ".lab", "lab");
+      if (project.isDirectory()) await takeDown({ directory: lab, say: () => undefined });
+    }
+    rmSync(directory, { recursive: true });
+  }
+}
+
+export const packageDrill: Declaration = {
+  name: "package",
+  description:
+    "the package runs from a tarball and from Git, and takes over the cluster of a clone",
+  tools: ["cluster", "kubectl"],
+  run,
+};

@@ -1,0 +1,96 @@
+import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import path from "node:path";
+import { shellWord } from "../../../cli/base/terminal/shell";
+import { outputOf, run } from "../../../config/processes";
+import { root } from "../../../config/root";
+import type { Finished, Lab } from "../../../lab/lab";
+import { copyCheckout, writeFiles } from "../package/owner";
+import type { Step, Variables } from "./jobs";
+
+/** A job gets these only if its file passes them on. */
+const ofPipeline = new Set(["PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE"]);
+
+/** Runs each job in a new clone of a repository with the lab's stack, and without hybrid's tools on its path. */
+export class Runner {
+  public constructor(
+    private readonly lab: Lab,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  public at(...names: readonly string[]): string {
+    return path.join(this.lab.directory, "ci", ...names);
+  }
+
+  public async createRepository(): Promise<void> {
+    await copyCheckout(this.at("origin"));
+    await this.#git("branch", "--move", "main");
+    mkdirSync(this.at("drive"));
+  }
+
+  /** Commits the lab's stack file, and other files. */
+  public async commit(files: Variables = {}): Promise<void> {
+    cpSync(this.lab.forOperators.configFile, this.at("origin", "Pulumi.lab.yaml"));
+    writeFiles(this.at("origin"), files);
+    const author = ["-c", "user.name=drill", "-c", "user.email=drill@example.org"];
+    await this.#git(...author, "-c", "commit.gpgsign=false", "commit", "-qanm", "change");
+  }
+
+  /** @returns the exit code of the first step that fails, and the output of all */
+  public async run(steps: readonly Step[]): Promise<Finished> {
+    const cwd = this.at("job");
+    for (const name of ["job", "temp"]) rmSync(this.at(name), { recursive: true, force: true });
+    await this.#git("clone", "--quiet", ".", cwd);
+    writeFiles(this.at("temp"), { path: "", env: "" });
+    let result: Finished = { code: 0, output: "" };
+    for (const { script, env, isAlways } of steps) {
+      if (result.code !== 0 && !isAlways) continue;
+      const args = ["-eo", "pipefail", "-c", `${this.#prelude()}\n${script}`];
+      const options = { cwd, env: this.#environment(env), signal: this.signal };
+      const { code, output } = await run("bash", args, options);
+      this.signal.throwIfAborted();
+      result = { code: result.code || code, output: result.output + output };
+    }
+    return result;
+  }
+
+  /** The drill `package` installs the real package. The pack needs the lab's networks. */
+  #prelude(): string {
+    const [, , ...packSettings] = this.lab.forOperators.policies;
+    return [
+      `npm() { test "$*" = ci && ln -s ${shellWord(path.join(root, "node_modules"))} .; }`,
+      `pulumi() { command pulumi "$@" ${packSettings.map(shellWord).join(" ")}; }`,
+      'gh() { echo "gh $*" && cat "${@: -1}"; }',
+    ].join("\n");
+  }
+
+  #environment(ofStep: Variables): NodeJS.ProcessEnv {
+    const { env } = this.lab.forOperators;
+    const lines = (name: string): readonly string[] =>
+      readFileSync(this.at("temp", name), "utf8").match(/.+/g) ?? [];
+    const ofMachine = (env["PATH"] ?? "")
+      .split(path.delimiter)
+      .filter((one) => !one.startsWith(root));
+    return {
+      ...Object.fromEntries(Object.entries(env).filter(([name]) => !ofPipeline.has(name))),
+      ...Object.fromEntries(lines("env").map((line) => line.split("=", 2) as [string, string])),
+      ...ofStep,
+      PATH: [...lines("path").toReversed(), ...ofMachine].join(path.delimiter),
+      GITHUB_PATH: this.at("temp", "path"),
+      GITHUB_ENV: this.at("temp", "env"),
+      RUNNER_TEMP: this.at("temp"),
+      STACK: "lab",
+      RELEASES: "off",
+      // It has the simulated providers.
+      PULUMI_HOME: env["PULUMI_HOME"],
+      // A folder in place of Google Drive.
+      ...("RCLONE_CONFIG_GDRIVE_TYPE" in ofStep && {
+        RCLONE_CONFIG_GDRIVE_TYPE: "alias",
+        RCLONE_CONFIG_GDRIVE_REMOTE: this.at("drive"),
+      }),
+    };
+  }
+
+  #git(...args: readonly string[]): Promise<string> {
+    return outputOf("git", args, { cwd: this.at("origin") });
+  }
+}

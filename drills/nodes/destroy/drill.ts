@@ -1,0 +1,257 @@
+import type { ChildProcess } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
+import { parseDocument } from "yaml";
+import { decrypt } from "../../../cli/backups/state/encryption";
+import { isOwnMachine } from "../../../config/planning/topology";
+import { run } from "../../../config/processes";
+import { root } from "../../../config/root";
+import { readStackFile } from "../../../config/stackFile";
+import { Faults } from "../../../simulation/faults";
+import { HetznerCloud } from "../../../simulation/hetzner/cloud";
+import { type ServedVendors, serveVendors } from "../../../simulation/http/serveVendors";
+import { Outages } from "../../../simulation/outages";
+import {
+  completeNames,
+  completeText,
+  exampleNames,
+  exampleText,
+} from "../../../tests/support/examples";
+import type { Declaration } from "../../harness/declaration";
+import type { DrillContext } from "../../harness/drill";
+import { Terminal } from "../../grounds/cluster/terminal";
+import type { Finished, Lab } from "../../../lab/lab";
+import { leftovers } from "../../grounds/cluster/leftovers";
+import { hybridProgram, inLab } from "../../../lab/operatorShell";
+import { DrillBucket } from "../../grounds/cluster/bucket";
+import { withApps } from "../shapes/drill";
+import { enginesOf } from "../../../lab/supervisor/labProcesses";
+import { addDisks } from "../../grounds/cluster/disks";
+
+/** The Kubernetes API of this example does not respond. It has an application, whose claims are in the state. */
+const unreachableExample = "hybrid";
+
+/** Runs the command. With `killAt`, it and its engine are killed at this output. */
+async function destroy(
+  lab: Lab,
+  vendors: ServedVendors,
+  args: readonly string[],
+  killAt?: RegExp,
+): Promise<Finished> {
+  const { cwd, env } = inLab(lab);
+  let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
+  const words = [...hybridProgram, "destroy", "--stack", "lab", ...args];
+  const { code, output } = await run(process.execPath, words, {
+    cwd,
+    env: { ...env, HCLOUD_ENDPOINT: vendors.hetzner },
+    onStart: (child) => (command = child),
+    onOutput: (text) => {
+      printed += text;
+      if (killAt?.test(printed) !== true || command?.killed !== false) return;
+      command.kill("SIGKILL");
+      for (const { pid } of enginesOf(lab.directory)) process.kill(pid, "SIGKILL");
+    },
+  });
+  return { code, output };
+}
+
+/** @returns the function that reads the backups */
+async function addRemote({ directory }: Lab): Promise<() => Promise<readonly string[]>> {
+  const [identity, remote] = [await generateX25519Identity(), path.join(directory, "backups")];
+  mkdirSync(remote);
+  const recipients = [await identityToRecipient(identity)];
+  writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify({ remote, recipients }));
+  return () =>
+    Promise.all(
+      readdirSync(remote, { recursive: true, encoding: "utf8" })
+        .filter((file) => file.endsWith(".age"))
+        .map((file) => decrypt(readFileSync(path.join(remote, file)), [identity])),
+    );
+}
+
+/** The resources that are neither components nor providers, with their secrets. */
+async function resourcesOf(lab: Lab): Promise<readonly (readonly [string, unknown])[]> {
+  const { resources } = (await lab.cli.decryptedState()).deployment;
+  return resources
+    .filter(({ custom, type }) => custom === true && !type.startsWith("pulumi:providers:"))
+    .map(({ urn, outputs }) => [urn, outputs] as const)
+    .toSorted(([one], [other]) => one.localeCompare(other));
+}
+
+async function runExample(
+  context: DrillContext,
+  name: string,
+  text: string,
+  vendors: ServedVendors,
+  bucket: DrillBucket,
+): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const file = parseDocument(lab.adopt(withApps(text)));
+  const proxmox = ["config", "hybrid:sites", "home", "proxmox"];
+  if (file.hasIn(proxmox)) {
+    file.setIn([...proxmox, "endpoint"], vendors.proxmox);
+    file.setIn([...proxmox, "insecure"], true);
+  }
+  const backup = ["config", "hybrid:backup"];
+  if (file.hasIn(backup)) file.setIn(backup, { bucket: "drill", endpoint: bucket.endpoint });
+  const cluster = await context.step("deployment", () => stage.cluster(file.toString(), []));
+  const cloud = new HetznerCloud(lab.world);
+  const clusterName = lab.adopted?.cluster.name ?? "";
+  const [{ claimed, foreign }, backups] = [await addDisks(lab, cluster), await addRemote(lab)];
+  const terminal = await Terminal.open(context, { HCLOUD_ENDPOINT: vendors.hetzner });
+  const [resources, objects] = [await resourcesOf(lab), leftovers(lab.world)];
+  const inState = (claim: string): boolean =>
+    resources.some(([, outputs]) =>
+      JSON.stringify(outputs ?? {}).includes(`"uid":"${claimed.get(claim)?.slice(4)}"`),
+    );
+  const unknown =
+    name === unreachableExample ? [...claimed.keys()].filter((claim) => !inState(claim)) : [];
+  const adopted = (lab.adopted?.nodes ?? []).flatMap((node) =>
+    node.site === "vps" && node.primaryIpv4 ? `primary_ip-${node.primaryIpv4.id}` : [],
+  );
+  const staying = [...foreign, ...adopted, ...unknown.map((claim) => claimed.get(claim) ?? "")];
+  if (name === unreachableExample) {
+    new Outages(lab.world).begin({ kind: "operatorCutOff" });
+    await context.eventually("control planes that accept writes", [], () => cluster.writableOn());
+    context.check("the state has claims", unknown.length < claimed.size, true);
+  }
+
+  await context.step("--yes does not replace the name", async () => {
+    const { code, output } = await destroy(lab, vendors, ["--yes"]);
+    context.measure("its output", `\n${output}`);
+    context.check("it is refused", [code, output.includes("Nothing was deleted")], [1, true]);
+    const [deleted = ""] = output.split("This is kept");
+    context.check(
+      "nodes that it does not list",
+      cluster.named().filter((node) => !deleted.includes(node)),
+      [],
+    );
+    context.check(
+      "claims that it does not list",
+      [...claimed.keys()].filter((claim) => !deleted.includes(`${claim} `)),
+      unknown,
+    );
+    context.check("the vendors", leftovers(lab.world), objects);
+  });
+
+  await context.step("it is killed after the first machine", async () => {
+    const args = ["--confirm", clusterName, "--verbose"];
+    // Existing machines are reset before the protections are removed.
+    const hasVendor = !cluster.nodes.every(isOwnMachine);
+    const killAt = hasVendor ? /:(Server|VmLegacy) \S+ deleted/ : /removing the protections/;
+    const end = await destroy(lab, vendors, args, killAt);
+    context.check("it was killed", end.code === 137 || end, true);
+    await context.eventually("engines", [], () => enginesOf(lab.directory));
+    context.check(
+      "more than the foreign objects are left",
+      leftovers(lab.world).length > staying.length,
+      hasVendor,
+    );
+  });
+
+  if (name === unreachableExample) {
+    await context.step("it skips a site", async () => {
+      const atHome = (): unknown =>
+        leftovers(lab.world).filter(({ what }) => what.endsWith("at home"));
+      const before = atHome();
+      const end = await destroy(lab, vendors, ["--confirm", clusterName, "--skip-site", "home"]);
+      context.check(
+        "it is incomplete",
+        (end.code === 3 && end.output.includes("home is not destroyed")) || end,
+        true,
+      );
+      context.check("home", atHome(), before);
+      context.check(
+        "servers",
+        cloud.all("server").map((server) => server.name),
+        ["mail"],
+      );
+    });
+  }
+
+  await context.step("it continues, also after an error of Hetzner", async () => {
+    const faults = new Faults(lab.world);
+    if (cloud.all("firewall").length > 0) {
+      faults.inject({
+        vendor: "hetzner",
+        operation: "delete_firewall",
+        kind: "serverError",
+        times: 1,
+      });
+    }
+    const output = await terminal.run("destroy-one-vps#destroy", {}, `${clusterName}\n`);
+    context.measure("its output", `\n${output}`);
+    context.check("errors that have not occurred", faults.pending(), []);
+    const left = leftovers(lab.world).map(({ what }) => what);
+    const isAmong = (what: string, one: string): boolean => what.includes(`${one} at `);
+    context.check(
+      "objects of the cluster that are left",
+      left.filter((what) => !staying.some((one) => isAmong(what, one))),
+      [],
+    );
+    context.check(
+      "others that are gone",
+      staying.filter((one) => !left.some((what) => isAmong(what, one))),
+      [],
+    );
+    const report = output.slice(output.indexOf("asking the vendors what is left"));
+    context.check(
+      "volumes that it does not report",
+      staying.filter((one) => one.startsWith("pvc-") && !report.includes(one)),
+      [],
+    );
+    const identities = resources.filter(([urn]) =>
+      /(?<!TalosNode)\$(random:|talos:machine\/secrets)[^$]*$/.test(urn),
+    );
+    const now = await resourcesOf(lab);
+    context.check(
+      "the state has only the identities",
+      now.map(([urn]) => urn),
+      identities.map(([urn]) => urn),
+    );
+    context.check("they are unchanged", JSON.stringify(now) === JSON.stringify(identities), true);
+    const isWhole = (backup: string): boolean => resources.every(([urn]) => backup.includes(urn));
+    context.check("one backup has the whole state", (await backups()).map(isWhole), [true]);
+  });
+
+  await context.step("a further run has nothing to do", async () => {
+    const before = leftovers(lab.world);
+    const { code, output } = await destroy(lab, vendors, []);
+    context.check(
+      "it asks nothing",
+      (code === 0 && output.includes("nothing to delete")) || output,
+      true,
+    );
+    context.check("the vendors", leftovers(lab.world), before);
+    await terminal.run("destroy-one-vps#forget");
+  });
+}
+
+const texts: Readonly<Record<string, () => string>> = {
+  ...Object.fromEntries(exampleNames.map((name) => [name, () => exampleText(name)])),
+  ...Object.fromEntries(
+    completeNames.map((name) => [`complete-${name}`, () => completeText(name)]),
+  ),
+  prod: () => readStackFile(root, "prod"),
+};
+
+/** A drill for each stack file in `examples/`, and for `Pulumi.prod.yaml`. */
+export const destroyDrills: readonly Declaration[] = Object.entries(texts).map(([name, text]) => ({
+  name: `destroy-${name}`,
+  description: `'hybrid destroy' of the example '${name}' is killed, continues, and leaves only what is not the cluster's`,
+  tools: ["cluster", "gofakes3", "talosctl"],
+  group: "destroy",
+  run: async (context) => {
+    const { world, secrets } = context.stage.lab;
+    const vendors = await serveVendors(world, {
+      hetznerTokens: { [secrets["hybrid:hcloudToken"] ?? ""]: "read and write" },
+      proxmoxTokens: [secrets["hybrid:proxmoxApiToken"] ?? ""],
+    });
+    const bucket = new DrillBucket(`${context.stage.lab.networks.publicPrefix}.250`);
+    await runExample(context, name, text(), vendors, bucket).finally(() => {
+      for (const server of [vendors, bucket]) server.close();
+    });
+  },
+}));

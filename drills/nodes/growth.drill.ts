@@ -1,0 +1,218 @@
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { Faults } from "../../simulation/faults";
+import { networkSettings } from "../../simulation/network/network";
+import { Outages } from "../../simulation/outages";
+import { changeSetting } from "../../simulation/settings";
+import { TalosFaults } from "../../simulation/talos/faults";
+import { entryOf } from "./shapes/observation";
+import { type Declaration, ownerTools } from "../harness/declaration";
+import type { DrillContext } from "../harness/drill";
+import { app, type Config, example, nodesOf, Owner } from "./growthOwner";
+
+const hostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINdamAGCsQq31Uv+08lkBzoO4XLz2qYjJa8CGmj3B1Ea";
+
+const withNodes = (config: Config, ...nodes: readonly JsonObject[]): Config => ({
+  ...config,
+  "hybrid:nodes": [...nodes],
+});
+const withApps = (config: Config, ...apps: readonly JsonObject[]): Config => ({
+  ...config,
+  "hybrid:apps": [...apps],
+});
+const marked = (node: JsonObject): JsonObject => ({ ...node, quorumMember: true });
+
+/** Returns a check that the secrets and the volumes of now are still there. */
+async function remember(context: DrillContext, owner: Owner): Promise<() => Promise<void>> {
+  const look = async () => ({
+    secret: await owner.secretOf("notes", "program"),
+    volume: await owner.volumeOf("notes", "data"),
+    unsealKey: await owner.secretOf("vault", "vault-start"),
+    vaultVolume: await owner.volumeOf("vault", "data-openbao-0"),
+    vaultNode: (await owner.vaultNodes())[0],
+  });
+  const before = await look();
+  return async () => {
+    context.check("the secrets and the volumes of the first day", await look(), before);
+  };
+}
+
+async function checkVault(context: DrillContext, owner: Owner, nodes: string): Promise<void> {
+  context.check("the nodes of Vault", (await owner.vaultNodes()).toSorted().join(" "), nodes);
+}
+
+/** The step for the second terminal: the run waits for a Galera pod that still names its old node. */
+async function replacePendingGalera(context: DrillContext, owner: Owner): Promise<void> {
+  const reference = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    namespace: "dns",
+    name: "galera",
+  };
+  const revision = async (): Promise<string> =>
+    textAt(await owner.cluster.client().get(reference), "status", "updateRevision");
+  const old = await revision();
+  await context.eventually(
+    "Galera has a new template",
+    true,
+    async () => (await revision()) !== old,
+  );
+  await owner.run("shrink#pending-galera");
+}
+
+const hybrid = (): Config => withApps(example("hybrid"), app("notes", "vps"), app("wiki", "home"));
+
+export const grow: Declaration = {
+  name: "grow",
+  description: "one VPS becomes the hybrid cluster, with the secrets and volumes of its first day",
+  tools: ownerTools,
+  run: async (context) => {
+    const owner = await Owner.of(context, withApps(example("one-vps"), app("notes", "vps")));
+    const checkData = await remember(context, owner);
+    const [first = {}, second = {}, ...atHome] = nodesOf(hybrid());
+    await context.step("unsafe ways are refused", async () => {
+      const third = { ...second, name: "vps-2", localPathGiB: 0 };
+      const vps = withApps(example("one-vps"), app("notes", "vps"));
+      owner.edit(withNodes(vps, marked(second), first, third));
+      await owner.isRefused(
+        "a new node as the API endpoint, and as the only node of Vault",
+        "got the new vps-1 as the API endpoint",
+        "the data of Vault is on vps-0",
+      );
+    });
+    await context.step("the growth fails between the two joins", async () => {
+      const faults = new Faults(context.stage.lab.world);
+      const soldOut = { operation: "create_server", kind: "stockExhausted" } as const;
+      const fault = faults.inject({ vendor: "hetzner", ...soldOut, times: "until removed" });
+      // The deploy key is a stack output that waits for the nodes, so the run writes no output.
+      const config = {
+        ...hybrid(),
+        "hybrid:gitops": { url: "ssh://git@127.0.0.1/cluster.git", hostKey },
+      };
+      owner.edit(withNodes(config, first, ...atHome, second));
+      await owner.fails(["home-0", "vps-0"]);
+      faults.remove(fault);
+      const outputs = (await context.stage.lab.outputs()) as JsonObject;
+      context.check("the output lacks the new nodes", objectsAt(outputs, "nodes").length, 1);
+    });
+    await context.step("the old stack file is refused", async () => {
+      owner.edit(withApps(example("one-vps"), app("notes", "vps")));
+      await owner.unprotect(await owner.isRefused("one VPS again", "restore the nodes at home"));
+      await owner.isRefused("also without the protections", "home-0 is an etcd member");
+    });
+    await context.step("one node becomes four", async () => {
+      owner.edit(withNodes(hybrid(), first, second, ...atHome));
+      await owner.update();
+      await checkVault(context, owner, "home-1 vps-0 vps-1");
+      await checkData();
+    });
+    await context.step("the way back is refused", async () => {
+      owner.edit(withApps(example("one-vps"), app("notes", "vps")));
+      await owner.isRefused("one node again", "Vault cannot go back to one node");
+      owner.edit(hybrid());
+    });
+    await owner.finish();
+  },
+};
+
+export const shrink: Declaration = {
+  name: "shrink",
+  description: "home is lost for good: the cluster continues on three VPS, and never calls Proxmox",
+  tools: ownerTools,
+  follows: "grow",
+  run: async (context) => {
+    const owner = await Owner.of(context, hybrid());
+    const checkData = await remember(context, owner);
+    const oldVolume = await owner.volumeOf("wiki", "data");
+    const values = { OTHER_ADDRESS: owner.cluster.addressOf("vps-0"), APP: "wiki" };
+    const { world } = context.stage.lab;
+    // The examples allow only this address.
+    changeSetting(world, networkSettings.operatorAddress, "203.0.113.7");
+    new Outages(world).begin({ kind: "siteCutOff", site: "home" });
+    owner.edit(withApps(example("vps"), app("notes", "vps"), app("wiki", "vps")));
+    await context.step("the run names the runbook", async () => {
+      await owner.run("shrink#forget");
+      await owner.unprotect(await owner.isRefused("no home", "shrink.md#continue-without-home"));
+    });
+    await context.step("home is taken out of the cluster", async () => {
+      await owner.vacate("home-1", { responds: false });
+      await owner.run("shrink#delete-nodes", { NODES: "home-0 home-1" });
+      await owner.run("shrink#delete-claims", values);
+      const refusal = await owner.isRefused("an etcd member", "home-0 is an etcd member");
+      const [, MEMBER = "none"] = /remove-member (\w+)/.exec(refusal) ?? [];
+      const members = await owner.run("shrink#members", values);
+      context.check("the refusal names its ID", RegExp(`${MEMBER} +home-0`).test(members), true);
+      await owner.run("shrink#remove-member", { ...values, MEMBER });
+    });
+    await context.step("a third VPS takes its place", async () => {
+      await Promise.all([owner.update(), replacePendingGalera(context, owner)]);
+      await checkVault(context, owner, "vps-0 vps-1 vps-2");
+      await checkData();
+      context.check(
+        "the VM at home is untouched",
+        owner.cluster.machine("home-0").isPoweredOn,
+        true,
+      );
+      const volumes = await owner.cluster.client().list("v1", "PersistentVolume");
+      const phaseOf = (name: string): string =>
+        textAt(
+          volumes.find(({ metadata }) => metadata.name === name),
+          "status",
+          "phase",
+        );
+      context.check("the volume at home is kept", phaseOf(oldVolume), "Released");
+      context.check("its successor", phaseOf(await owner.volumeOf("wiki", "data")), "Bound");
+    });
+    await owner.finish();
+  },
+};
+
+export const growHome: Declaration = {
+  name: "grow-home",
+  description: "one VM becomes three and gets a VPS, with the secrets and volumes of its first day",
+  tools: ownerTools,
+  run: async (context) => {
+    const { lab } = context.stage;
+    const oneVm = withApps(example("one-vm"), app("notes", "home"));
+    const withEntry = withApps(example("entry"), app("notes", "home"));
+    const vms = nodesOf(withEntry).filter(({ site }) => site === "home");
+    const gateway = { ...objectAt(oneVm, "hybrid:gateway"), address: "192.168.1.19" };
+    const threeVms = withNodes({ ...oneVm, "hybrid:gateway": gateway }, ...vms);
+    const owner = await Owner.of(context, oneVm);
+    const checkData = await remember(context, owner);
+    const update = async (config: Config, entryNodes: readonly string[]): Promise<void> => {
+      owner.edit(config);
+      await owner.update();
+      await checkVault(context, owner, "home-0 home-1 home-2");
+      await checkData();
+      const { nodes } = await entryOf(owner.cluster.client());
+      context.check("the nodes of the Gateway", nodes, entryNodes);
+    };
+    const faults = new TalosFaults(lab.world);
+    const times = "until removed";
+    const withoutDiscovery = ["home-1", "home-2"].map((machine) =>
+      faults.inject({ kind: "noDiscovery", machine, times }),
+    );
+    await context.step("the growth fails between the two joins", async () => {
+      const fault = faults.inject({ kind: "maintenanceRefused", machine: "home-2", times });
+      owner.edit(threeVms);
+      await owner.fails(["home-0", "home-1"]);
+      faults.remove(fault);
+    });
+    await context.step("the old stack file is refused", async () => {
+      owner.edit(oneVm);
+      await owner.unprotect(await owner.isRefused("one VM again", "restore the entry of home-1"));
+      await owner.isRefused("also without the protections", "home-1 is an etcd member");
+    });
+    await context.step("one VM becomes three, without the discovery service", () =>
+      update(threeVms, ["home-0", "home-1", "home-2"]),
+    );
+    for (const fault of withoutDiscovery) faults.remove(fault);
+    await context.step("a VPS becomes the entry", () => update(withEntry, ["vps-0"]));
+    await context.step("the way back is refused", async () => {
+      owner.edit(threeVms);
+      await owner.isRefused("no VPS", "cannot lose its last VPS");
+      owner.edit(withEntry);
+    });
+    await owner.finish();
+  },
+};

@@ -1,0 +1,94 @@
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { root } from "../../../config/root";
+import { run } from "../../grounds/daemons/command";
+import { programOf } from "../../grounds/daemons/prerequisites";
+import { type Image, newImage } from "../../grounds/daemons/registry/image";
+import { installerImage } from "./installer";
+import { serveRegistry } from "./registry";
+
+/** What `tools/talos-node` builds. */
+export const builtFile = (name: string): string => path.join(root, ".tools", "talos-node", name);
+
+export const network = "10.53.0";
+export const routerAddress = `${network}.1`;
+export const tapDevice = "lan";
+
+/** The only lease of the router. */
+export const lease = { mac: "02:00:00:00:53:01", address: `${network}.10` } as const;
+
+/** The node pulls every image from the drill. */
+export const mirrorDocument = {
+  apiVersion: "v1alpha1",
+  kind: "RegistryMirrorConfig",
+  name: "*",
+  endpoints: [{ url: `http://${routerAddress}` }],
+  skipFallback: true,
+} as const;
+
+/** One image for both services: the real etcd, and a kubelet that only answers Talos's health check. */
+async function serviceImage(): Promise<Image> {
+  const files = "/run/image";
+  const programs = `${files}/usr/local/bin`;
+  mkdirSync(programs, { recursive: true });
+  copyFileSync(programOf("etcd"), `${programs}/etcd`);
+  copyFileSync(builtFile("busybox"), `${files}/busybox`);
+  writeFileSync(`${files}/healthz`, "ok");
+  const kubelet = "#!/busybox sh\nexec /busybox httpd -f -p 127.0.0.1:10248 -h /\n";
+  writeFileSync(`${programs}/kubelet`, kubelet);
+  await run("tar", ["-cf", `${files}.tar`, "--mode=755", "-C", files, "."]);
+  return newImage(readFileSync(`${files}.tar`));
+}
+
+/** SNTP (RFC 4330). */
+async function serveTime(): Promise<void> {
+  const millisecondsBefore1970 = 2_208_988_800_000;
+  const socket = createSocket("udp4", (request, { port, address }) => {
+    const now = (BigInt(Date.now() + millisecondsBefore1970) << 32n) / 1_000n;
+    const answer = Buffer.alloc(48);
+    // Version 4 and mode "server", stratum, poll interval, precision.
+    answer.set([0x24, 1, 6, 0xf6]);
+    request.copy(answer, 24, 40, 48);
+    for (const at of [16, 32, 40]) answer.writeBigUInt64BE(BigInt.asUintN(64, now), at);
+    socket.send(answer, port, address);
+  });
+  await once(socket.bind(123, routerAddress), "listening");
+}
+
+/** While `talosctl reset` waits, it connects without a pause, and takes half of the emulated processor. */
+const connectionLimit = `table ip lan {
+  chain output {
+    type filter hook output priority 0
+    tcp flags == syn limit rate over 5/second drop
+  }
+}
+`;
+
+/** Creates the node's LAN in the drill's namespace. Every name resolves to the router, which has no other link. */
+export async function openLan(): Promise<void> {
+  const lines = [
+    `tuntap add ${tapDevice} mode tap`,
+    `address add ${routerAddress}/24 dev ${tapDevice}`,
+    `link set ${tapDevice} up`,
+  ];
+  await run("ip", ["-batch", "-"], `${lines.join("\n")}\n`);
+  await run("nft", [connectionLimit]);
+  await run("dnsmasq", [
+    ..."--conf-file=/dev/null --log-facility=/run/dns.log --user=root --group= --no-resolv --no-hosts".split(
+      " ",
+    ),
+    "--local=/#/",
+    `--address=/#/${routerAddress}`,
+    "--leasefile-ro",
+    `--dhcp-range=${network}.0,static`,
+    `--dhcp-host=${lease.mac},${lease.address}`,
+  ]);
+  await serveTime();
+  const image = await serviceImage();
+  const installer = await installerImage(builtFile("busybox"));
+  await serveRegistry(routerAddress, (repository) =>
+    repository.startsWith("metal-installer/") ? installer : image,
+  );
+}

@@ -1,0 +1,22 @@
+import { runInside } from "../../grounds/daemons/inside";
+import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
+import { keepLogs, runDrills } from "../../grounds/daemons/run";
+import { nodesDirectory } from "./checks";
+import { drills, talosNeeds } from "./drills";
+import { openLan } from "./lan";
+
+/*
+ * `node start.js drills/nodes/talos/main.ts [--only <scenario>] [--release] [--logs <directory>]`: the drill of a real Talos
+ * node. With `--release`, the node keeps the size of EPHEMERAL that 0.3.0 renders, and the drill fails.
+ */
+
+runInside(
+  __filename,
+  () => missingPrerequisites(talosNeeds),
+  async () => {
+    await openLan();
+    const code = await runDrills(new AbortController(), drills);
+    keepLogs(nodesDirectory);
+    return code;
+  },
+);

@@ -1,0 +1,126 @@
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { parse } from "yaml";
+import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
+import {
+  clientCertificate,
+  type ClientCredentials,
+} from "../../../components/certificates/clientCertificate";
+import {
+  administratorCredentials,
+  authorityOf,
+} from "../../../components/certificates/credentials";
+import { validFor } from "../../../components/certificates/validity";
+import { apiUrl } from "../../../components/kubeconfig";
+import { serializeDocument } from "../../../components/talos/document";
+import { talosconfig } from "../../../components/talosconfig";
+import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { root } from "../../../config/root";
+import type { HomeNodeSettings, Settings } from "../../../config/schema";
+import { parseSettings } from "../../../config/stackSettings";
+import { generatorContract } from "../../../config/planning/talosLibrary";
+import { toolDirectory } from "../../../simulation/installation";
+import { generateConfiguration, generateSecrets } from "../../../simulation/talos/talosctl";
+import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
+import { runCommands } from "../../harness/runbooks/runCommands";
+import { mirrorDocument, network } from "./lan";
+
+const daySeconds = 86_400;
+
+/** The first node of a stack file, by default the example `one-vm`, as its owner and the program reach it. */
+export class TalosNode {
+  public readonly settings: HomeNodeSettings;
+
+  private constructor(
+    public readonly directory: string,
+    private readonly stack: Settings,
+    private readonly secrets: string,
+    /** The credentials of the gate. */
+    public readonly reader: ClientCredentials,
+    /** The credentials of the machine config's hooks. */
+    public readonly administrator: ClientCredentials,
+  ) {
+    this.settings = stack.nodes[0] as HomeNodeSettings;
+  }
+
+  /** @param edit changes the stack file */
+  public static async create(
+    directory: string,
+    edit = (text: string): string => text,
+  ): Promise<TalosNode> {
+    const example = readFileSync(path.join(root, "examples", "Pulumi.one-vm.yaml"), "utf8");
+    const stack = parseSettings(edit(example.replaceAll("192.168.1", network)), "one-vm");
+    const secrets = await generateSecrets(generatorContract);
+    const certs = objectAt(parse(secrets) as JsonObject, "certs");
+    const pair = (name: string) => ({
+      cert: textAt(certs, name, "crt"),
+      key: textAt(certs, name, "key"),
+    });
+    const authorities = { os: pair("os"), k8s: pair("k8s") };
+    const client = (role: string): Promise<ClientCredentials> =>
+      clientCertificate(
+        authorityOf("talos", authorities),
+        `O=os:${role},CN=hybrid-gate`,
+        validFor(daySeconds),
+      );
+    const administrator = await administratorCredentials("talos", authorities, new Date());
+    const node = new TalosNode(
+      directory,
+      stack,
+      secrets,
+      await client("reader"),
+      await client("admin"),
+    );
+    const nodes = [node.settings.address];
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(
+      `${directory}/talosconfig`,
+      talosconfig({ clusterName: stack.cluster.name, endpoints: nodes, nodes }, administrator),
+    );
+    return node;
+  }
+
+  /** Runs commands with the variables of docs/runbooks/etcd.md. */
+  public run(commands: string): Promise<string> {
+    const variables = {
+      PATH: [toolDirectory, process.env["PATH"]].join(path.delimiter),
+      no_proxy: "*",
+      NO_PROXY: "*",
+      TALOSCONFIG: `${this.directory}/talosconfig`,
+      NODE_ADDRESS: this.settings.address,
+      FIRST: this.settings.address,
+      WORK: this.directory,
+    };
+    const bounded = `talosctl() { timeout ${readyTimeoutSeconds} talosctl "$@"; }`;
+    return runCommands(`${bounded}\n${commands}`, variables);
+  }
+
+  /** Applies the rendered machine config, with more patches. */
+  public async apply(flags: string, patches: readonly object[] = []): Promise<void> {
+    const { name: clusterName, kubernetesVersion } = this.stack.cluster;
+    const configuration = await generateConfiguration({
+      clusterName,
+      endpoint: apiUrl(this.settings),
+      secrets: this.secrets,
+      role: this.settings.role,
+      talosVersion: generatorContract,
+      kubernetesVersion,
+      hasDocs: false,
+      hasExamples: false,
+      patches: [
+        ...nodeConfiguration(this.stack, this.settings).split(/^---\n/m),
+        ...[mirrorDocument, ...patches].map(serializeDocument),
+      ],
+    });
+    writeFileSync(`${this.directory}/config.yaml`, configuration);
+    await this.run(
+      `talosctl --nodes "$NODE_ADDRESS" apply-config --file "$WORK/config.yaml" ${flags}`,
+    );
+  }
+
+  /** The `spec` of one of Talos's resources. */
+  public async get(type: string, id: string): Promise<JsonObject> {
+    const resource = await this.run(`talosctl get ${type} ${id} --output json`);
+    return objectAt(JSON.parse(resource) as JsonObject, "spec");
+  }
+}

@@ -1,0 +1,28 @@
+import { ownerTools, programDrill } from "../../harness/declaration";
+
+const main = "drills/nodes/talosCluster/main.ts";
+const common = { group: "first-up", tools: [...ownerTools, "talos-container", "gofakes3"] };
+
+export default [
+  programDrill({
+    ...common,
+    name: "first-up-one-node",
+    description:
+      "'hybrid init' and 'hybrid up' on one real Talos node: no change, a patch, a refresh",
+    programs: [`${main} --one-node`],
+  }),
+  programDrill({
+    ...common,
+    name: "first-up-continued",
+    description:
+      "the first deployment of 0.5.0 fails on a real Talos node, and 'hybrid up' continues it",
+    programs: [`${main} --one-node --stopped --only again`],
+  }),
+  programDrill({
+    ...common,
+    name: "talos-cluster",
+    description:
+      "'hybrid up' on four real Talos nodes: join without discovery, gate, etcd snapshot, clean shutdown",
+    programs: [main],
+  }),
+];

@@ -1,0 +1,139 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { outputOf } from "../../../config/processes";
+import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { Outages } from "../../../simulation/outages";
+import { type TalosFaultKind, TalosFaults } from "../../../simulation/talos/faults";
+import { recordsOf } from "../../../simulation/talos/records";
+import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
+import type { Cluster } from "../../grounds/cluster/cluster";
+import { type Declaration, ownerTools } from "../../harness/declaration";
+import type { DrillContext } from "../../harness/drill";
+import type { Finished } from "../../../lab/lab";
+import { inLab } from "../../../lab/operatorShell";
+import { checkEnd, runUpgrade, withValues } from "./command";
+import { machinesOf } from "../../grounds/cluster/observer";
+
+const next = "v1.13.99";
+const [worker, controlPlane] = ["lab-pve-worker-0", "lab-vps-cp-0"];
+
+function configure({ stage }: DrillContext, values: Parameters<typeof withValues>[1] = {}): void {
+  stage.lab.configure(withValues(stage.stackFile, { talosVersion: next, ...values }));
+}
+
+const upgraded = ({ stage }: DrillContext): readonly string[] =>
+  machinesOf(stage)
+    .flatMap(({ name, talosVersion }) => (talosVersion === next ? name : []))
+    .sort();
+
+async function refusals(context: DrillContext, cluster: Cluster): Promise<void> {
+  const { stage } = context;
+  const faults = new TalosFaults(stage.lab.world);
+  configure(context);
+  checkEnd(context, await stage.lab.pulumi(["preview"]), "Fix: hybrid upgrade --stack lab");
+  checkEnd(context, await runUpgrade(stage, { options: [] }), "its GPU may hang");
+  checkEnd(context, await runUpgrade(stage, { answer: "no" }), "Not confirmed");
+  const fault = faults.inject({ kind: "etcdUnhealthy", machine: controlPlane, times: 1 });
+  await context.eventually(
+    "one control plane is down",
+    2,
+    async () => (await cluster.writableOn()).length,
+  );
+  checkEnd(context, await runUpgrade(stage), `not healthy: control plane ${controlPlane}`);
+  faults.remove(fault);
+  await context.eventually("it is back", 3, async () => (await cluster.writableOn()).length);
+  faults.inject({ kind: "imageMissing", machine: controlPlane, times: 1 });
+  checkEnd(
+    context,
+    await runUpgrade(stage),
+    `${controlPlane}: cannot pull factory.talos.dev/hcloud-installer/`,
+  );
+  context.check("no node has changed", upgraded(context), []);
+}
+
+/** Runs the command until the fault has stopped it. On a busy machine, the short timeout stops it earlier too. */
+async function runInto(
+  context: DrillContext,
+  kind: TalosFaultKind,
+  machine: string,
+): Promise<Finished> {
+  const faults = new TalosFaults(context.stage.lab.world);
+  configure(context, { timeoutSeconds: "10" });
+  faults.inject({ kind, machine, times: 1 });
+  let finished: Finished = { code: 0, output: "" };
+  await context.eventually(
+    `the upgrade reaches ${machine}`,
+    true,
+    async () => {
+      finished = await runUpgrade(context.stage);
+      return !faults.isPending(kind, machine) || finished.output;
+    },
+    readyTimeoutSeconds,
+  );
+  return finished;
+}
+
+async function run(context: DrillContext): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const cluster = await context.step("every pod is ready", () => stage.cluster());
+  await context.step("refusals", () => refusals(context, cluster));
+
+  await context.step("a worker does not boot", async () => {
+    checkEnd(context, await runInto(context, "noBoot", worker), "qm reset 2201");
+    context.check("no other node has changed", upgraded(context), []);
+    configure(context, { talosVersion: "v1.13.98" });
+    checkEnd(context, await runUpgrade(stage), "is unfinished, and the stack file names");
+    new Outages(lab.world).endAll();
+  });
+
+  await context.step("the etcd of a control plane rejects its old data", async () => {
+    const { output } = await runInto(context, "oldEtcdData", controlPlane);
+    await context.eventually("no later node has changed", [worker, controlPlane], () =>
+      upgraded(context),
+    );
+    const talosconfig = String((await lab.outputs())["talosconfig"]);
+    writeFileSync(path.join(lab.directory, "talosconfig"), talosconfig, { mode: 0o600 });
+    await outputOf("sh", ["-c", /talosctl .* rollback/.exec(output)?.[0] ?? "false"], inLab(lab));
+    await context.eventually("the printed command rolls it back", [[worker], 1], () => [
+      upgraded(context),
+      cluster.etcd().margin,
+    ]);
+    checkEnd(context, await runUpgrade(stage, { options: ["--abandon"] }), "is abandoned", true);
+    await stage.cluster();
+  });
+
+  await context.step("another attempt", async () => {
+    configure(context);
+    checkEnd(context, await runUpgrade(stage), `The cluster runs Talos ${next}`, true);
+    const { talosVersion } = parseSettings(
+      stage.stackFile,
+      "lab",
+      undefined,
+      undefined,
+      features,
+    ).cluster;
+    context.check(
+      "every node runs the new version, and can roll back",
+      recordsOf(lab.world)
+        .machines.entries()
+        .map(([, { boot }]) => [boot?.version, boot?.fallback]),
+      cluster.nodes.map(() => [next, talosVersion]),
+    );
+  });
+
+  await context.step("a stack file without versions", async () => {
+    configure(context, { talosVersion: undefined, kubernetesVersion: undefined });
+    checkEnd(context, await runUpgrade(stage), "Nothing to upgrade", true);
+    checkEnd(context, await lab.pulumi(["preview", "--expect-no-changes"]), "unchanged", true);
+  });
+}
+
+export const upgradeFaults: Declaration = {
+  name: "upgrade-faults",
+  description: "an upgrade is refused, stops at a node that fails, is rolled back, and succeeds",
+  tools: [...ownerTools, "etcdctl"],
+  follows: "replace-switches",
+  run,
+};

@@ -1,0 +1,8 @@
+import { programDrill } from "../../harness/declaration";
+
+export default programDrill({
+  name: "hashicorp-vault",
+  description: "the scenarios of the drill 'vault' with three real HashiCorp Vault nodes",
+  tools: ["control-plane", "kubectl", "vault"],
+  programs: ["drills/secrets/hashicorp-vault/main.ts"],
+});

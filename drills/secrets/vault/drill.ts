@@ -1,0 +1,9 @@
+import { programDrill } from "../../harness/declaration";
+
+export default programDrill({
+  name: "vault",
+  description:
+    "three real OpenBao nodes: leader lost, sealed, disks lost, restore, policies, logins, audit",
+  tools: ["control-plane", "kubectl", "bao"],
+  programs: ["drills/secrets/vault/main.ts"],
+});

@@ -1,0 +1,4 @@
+import { drills, etcdNeeds } from "../../backups/etcd/drills";
+import { describeScenarios } from "./ownProcess";
+
+describeScenarios("etcd", drills.length, etcdNeeds);

@@ -1,0 +1,4 @@
+import { drills, registryNeeds } from "../../apps/registry/drills";
+import { describeScenarios } from "./ownProcess";
+
+describeScenarios("registry", drills.length, registryNeeds);

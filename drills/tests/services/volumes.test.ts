@@ -1,0 +1,4 @@
+import { drills, volumeNeeds } from "../../backups/volumes/drills";
+import { describeScenarios } from "./ownProcess";
+
+describeScenarios("volumes", drills.length, volumeNeeds);

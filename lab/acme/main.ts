@@ -1,4 +1,0 @@
-import { runDnsDrills } from "../dns/run";
-import { drills, needs } from "./drills";
-
-runDnsDrills(__filename, drills, needs);

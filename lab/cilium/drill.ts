@@ -1,9 +1,0 @@
-import { programDrill } from "../drills/declaration";
-
-export default programDrill({
-  name: "cilium",
-  description:
-    "real Cilium and cert-manager under the examples: certificates, flows, denials, the update of DNS",
-  tools: ["cilium"],
-  programs: ["lab/cilium/main.ts"],
-});
