@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { defineConfig, type OxlintOverride } from "oxlint";
 
 const core = ["catalog", "config"];
@@ -166,8 +167,48 @@ const featureRules = [
     otherFolders("the parts of a feature's commands", 2, [...core, "cli"]),
     ...withinFeature(2),
   ]),
-  forbidImports("features/*/{lab.ts,drill.ts,drill/*,drill/*/*}", [], [fastCheck, ...onlySpawn]),
   forbidImports("features/*/tests/**", [], [fastCheck]),
+];
+
+const onlyTestSupport: Pattern = {
+  group: ["**/tests/**", "!**/tests/support/**"],
+  message: "Of the tests, the lab and the drills may import only tests/support.",
+};
+
+const noDrills: Pattern = { regex: "/drills/", message: "The lab may not import a drill." };
+
+/** Every other folder of `drills/` is a subject. */
+const subjects = readdirSync(new URL("drills", import.meta.url))
+  .filter((name) => !/\.|^(harness|grounds)$/.test(name))
+  .join("|");
+
+const otherSubject = (regex: string): Pattern => ({
+  regex,
+  message: "A drill may not import another subject. Move what both need to drills/grounds.",
+});
+
+const labRules = [
+  {
+    ...forbidImports("lab/**", [onlyTestSupport, noDrills], onlySpawn),
+    excludeFiles: ["lab/tests/**"],
+  },
+  forbidImports("features/*/lab.ts", [noDrills], [fastCheck, ...onlySpawn]),
+  ...[1, 2, 3].map((depth) => ({
+    ...forbidImports(
+      `drills/${"*/".repeat(depth)}*`,
+      [
+        onlyTestSupport,
+        otherSubject(`(^(\\.\\./){${depth}}|/drills/)(${subjects})/|/features/[^/]+/drill(/|$)`),
+      ],
+      onlySpawn,
+    ),
+    excludeFiles: ["drills/tests/**"],
+  })),
+  forbidImports(
+    "features/*/{drill.ts,drill/*,drill/*/*}",
+    [otherSubject(`/drills/(${subjects})/|(^(\\.\\./)+|/features/)\\w+/drill(/|$)`)],
+    [fastCheck, ...onlySpawn],
+  ),
 ];
 
 const errors = (plugin: string, names: string): Record<string, "error"> =>
@@ -249,18 +290,6 @@ export default defineConfig({
         message: "The program may not import cli, simulation, lab, drills or tests.",
       },
     ]),
-    {
-      ...forbidImports(
-        "lab/**",
-        [
-          {
-            group: ["**/tests/**", "!**/tests/support/**"],
-            message: "Of the tests, the lab may import only tests/support.",
-          },
-        ],
-        onlySpawn,
-      ),
-      excludeFiles: ["lab/tests/**"],
-    },
+    ...labRules,
   ],
 });
