@@ -107,8 +107,8 @@ class OrphanImport {
     const imported = [...ids.keys()];
     const state = await this.#setProgramInputs(imported);
     const incomplete = incompleteVms(state, imported, this.unfinished);
-    // The error shows the plan guard that the VM has no data. A small disk alone does not prove that.
-    const killed = incomplete
+    // The error shows the plan guard that the VM has no data. Only a small disk and a killed creation together prove that.
+    const killed = incompleteVms(state, imported, [])
       .filter((urn) => this.unfinished.includes(urn))
       .map((urn) => [urn, { initErrors: ["creating the VM: the run was killed"] }] as const);
     if (killed.length > 0) await this.pulumi.importState(withChanges(state, new Map(killed)));
