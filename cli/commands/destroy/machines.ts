@@ -23,7 +23,8 @@ export async function machinesIn(
       const node = nodes.find((one) => one.name === name);
       if (!isOwnMachine(node)) return [];
       const answer = await new Machines(context, resources).read(node.address);
-      return hasMac(answer, mac) && answer.isNode ? [{ name, address: node.address, mac }] : [];
+      const mayBeNode = "cause" in answer || (hasMac(answer, mac) && answer.isNode);
+      return mayBeNode ? [{ name, address: node.address, mac }] : [];
     },
   );
   const deployed = (await Promise.all(found)).flat();

@@ -19,7 +19,7 @@ describe("a machine without a machine config in the state", () => {
     ["is reset if it runs as a node", { isNode: true, links: [{ mac }] }, [pc]],
     ["stays in maintenance mode", { isNode: false, links: [{ mac }] }, []],
     ["stays if another node answers", { isNode: true, links: [{ mac: "02:00:00:00:00:02" }] }, []],
-    ["stays if nothing answers", { cause: "no Talos answers" }, []],
+    ["is remembered if nothing answers", { cause: "no Talos answers" }, [pc]],
   ])("%s", async (_, answer, expected) => {
     const readHardware = jest.fn(() => Promise.resolve(answer as MachineAnswer));
     expect(await machinesIn({ readHardware }, [machine], [node])).toEqual(expected);
