@@ -59,6 +59,7 @@ function slotProblem({ vmId }: Vm, card: Json, slot: string): string | undefined
   if (isEmptySlot(card)) {
     return (
       `each deployment updates the VM, because it has a gap between its network cards, got no ${slot}. ` +
+      "The update can remove a card that was added since the last refresh. " +
       `Fix: on its host, add a disconnected card with 'qm set ${vmId} --${slot} virtio,link_down=1'`
     );
   }
