@@ -235,7 +235,7 @@ test-lab: $(TEST_LAB_TOOLS) ## test the lab, and run the quick drills
 	@tools/test.sh lab
 
 .PHONY: test-clusters
-test-clusters: $(TEST_LAB_TOOLS) ## run and record all drills but the longest, then the tests that need their tools
+test-clusters: setup ## run and record all drills but the longest, then the tests that need their tools
 	@tools/test.sh clusters
 
 .PHONY: clean

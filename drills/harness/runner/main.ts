@@ -1,6 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import path from "node:path";
 import { parseArgs } from "node:util";
+import { root } from "../../../config/root";
 import { exclusively } from "../../../lab/supervisor/supervisorSocket";
 import { cannotRun } from "../drill";
 import { entry, UsageError } from "../entry";
@@ -11,13 +13,19 @@ import { chainsOf, runChains } from "./schedule";
 
 /* `make drills`: docs/development/drills.md. `--totals <file>` gets the counts of the last line as JSON. */
 
+/** The committed record has only results with the default plugins. */
+const hasOtherPlugins = Boolean(process.env["PLUGINS"]);
+
 const text = { type: "string", default: "" } as const;
 const options = {
   name: text,
   minutes: text,
   jobs: text,
   totals: text,
-  record: { type: "string", default: recordFile },
+  record: {
+    type: "string",
+    default: hasOtherPlugins ? path.join(root, ".tools", "plugins.tsv") : recordFile,
+  },
   "without-long": { type: "boolean" },
 } as const;
 
@@ -48,9 +56,11 @@ entry(async (interruption) => {
   const signal = AbortSignal.any([interruption, limit.signal]);
 
   const [rows, head] = [readRecord(values.record), currentCommit()];
-  const due = selected.filter((one) => named.has(one) || !hasPassedAt(head, rows.get(one.name)));
+  const due = selected.filter(
+    (one) => hasOtherPlugins || named.has(one) || !hasPassedAt(head, rows.get(one.name)),
+  );
   console.log(`${due.length} of ${selected.length} drills are due at ${head}`);
-  const seen: Outcome[] = [];
+  const seen = new Map<string, Outcome>();
   await exclusively(values.record, "make drills", () =>
     runChains(chainsOf(due, rows), { jobs, signal }, (chain) => {
       const started = currentCommit();
@@ -59,19 +69,20 @@ entry(async (interruption) => {
         const commit = currentCommit() === started ? started : started.replace(/\+?$/, "+");
         const ended = `${new Date().toISOString().slice(0, 16)}Z`;
         record(values.record, { ...result, commit, ended });
-        seen.push(outcome);
+        seen.set(drill, outcome);
         console.log(
-          `${drill}: ${outcome}, ${checks} checks, ${processorSeconds} processor seconds (${seen.length} of ${due.length})`,
+          `${drill}: ${outcome}, ${checks} checks, ${processorSeconds} processor seconds (${seen.size} of ${due.length})`,
         );
       });
     }),
   );
 
-  const count = (outcome: Outcome): number => seen.filter((one) => one === outcome).length;
+  const count = (outcome: Outcome): number =>
+    [...seen.values()].filter((one) => one === outcome).length;
   const [passed, failed] = [selected.length - due.length + count("passed"), count("failed")];
   const skipped = selected.length - passed - failed;
   if (values.totals) writeFileSync(values.totals, JSON.stringify({ passed, failed, skipped }));
-  if (seen.length < due.length) console.log(`stopped, ${due.length - seen.length} still due`);
+  if (seen.size < due.length) console.log(`stopped, ${due.length - seen.size} still due`);
   console.log(`${passed} passed, ${failed} failed, ${skipped} not run`);
   return failed > 0 ? 1 : skipped > 0 ? cannotRun : 0;
 });

@@ -55,17 +55,24 @@ export async function runChain(
   console.log(`${names.join(", ")}: running, log in ${path.relative(root, file)}`);
   const log = openSync(file, "w");
   // A terminal's Ctrl-C reaches the whole group, and so does the abort signal.
-  await run(process.execPath, [...program("drills/harness/runner/chain.ts"), logs, ...names], {
-    cwd: root,
-    stdio: ["ignore", log, log, "ipc"],
-    interrupts: "group",
-    signal,
-    timeoutSeconds: limitHours * 3_600,
-    onStart: (child) => child.on("message", add),
-  });
+  const { code } = await run(
+    process.execPath,
+    [...program("drills/harness/runner/chain.ts"), logs, ...names],
+    {
+      cwd: root,
+      stdio: ["ignore", log, log, "ipc"],
+      interrupts: "group",
+      signal,
+      timeoutSeconds: limitHours * 3_600,
+      onStart: (child) => child.on("message", add),
+    },
+  );
   closeSync(log);
-  const hasCrashed =
-    results.length < names.length && results.every((one) => one.outcome === "passed");
-  if (hasCrashed) endNext("failed");
+  if (results.every(({ outcome }) => outcome === "passed")) {
+    const last = results[names.length - 1];
+    if (last === undefined) endNext("failed");
+    // Its lab was not removed.
+    else if (code !== 0 && !signal.aborted) report({ ...last, outcome: "failed" });
+  }
   return chain.slice(results.length);
 }

@@ -71,7 +71,12 @@ export class TalosCluster implements DaemonStage {
     changeSetting(lab.world, hostNetworkSetting, lan);
     const accounts = { hetznerTokens: {}, proxmoxTokens: [proxmoxToken] };
     const vendors = await serveOwnerVendors(lab.world, accounts);
-    const owner = new Owner(stage, { ...vendors.variables, HYBRID_REAL_TALOS: "true" });
+    const owner = new Owner(stage, {
+      ...vendors.variables,
+      HYBRID_REAL_TALOS: "true",
+      NO_PROXY: "*",
+      no_proxy: "*",
+    });
     return new TalosCluster(nodes, lab, vendors, owner);
   }
 

@@ -56,6 +56,8 @@ export async function join(context: Context): Promise<void> {
   ]);
   await context.step("the cluster is complete", async () => {
     await expectWholeCluster(context);
+    const [beforeBootstrap = ""] = cluster.nodes[0].console().split("bootstrap request received");
+    context.check("etcd waits", beforeBootstrap.includes("service[etcd](Running)"), false);
     for (const node of cluster.nodes) {
       const isNew = node.console().includes("entering maintenance service");
       context.check(`${node.name} has started in maintenance mode`, isNew, true);
