@@ -109,6 +109,21 @@ describe("a VM that a killed run created and did not start", () => {
     expect(commands).toContain("state");
   });
 
+  it.each([
+    [2, [vm], true],
+    [60, [vm], false],
+    [2, [], false],
+  ])(
+    "with %i GiB and the killed creations %j, is empty to the plan guard: %s",
+    async (size, unfinished, isEmpty) => {
+      const { pulumi, state } = engine(
+        read({ started: false, disks: [{ interface: "scsi0", size }] }),
+      );
+      await adoptOrphans(pulumi, findNothing, { unfinished });
+      expect(JSON.stringify(state()).includes("the run was killed")).toBe(isEmpty);
+    },
+  );
+
   it("is replaced in a second recovery if its disk still has the size of the image", async () => {
     const disks = [{ interface: "scsi0", size: 2 }];
     const { pulumi } = engine(read({ started: false, disks }));
