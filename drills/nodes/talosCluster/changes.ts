@@ -1,11 +1,12 @@
 import { probeApiServer } from "../../../components/gate/apiServer";
 import { apiUrl } from "../../../components/kubeconfig";
 import { seconds } from "../../grounds/daemons/command";
+import { stack } from "../../harness/owner";
 import { clientsOf, type Context, eventually, expectWholeCluster } from "./checks";
 import type { TalosCluster } from "./cluster";
 import { ownEndpoints, withInputs } from "./earlierReleases";
 import type { TalosContainer } from "./node";
-import { addPatch, up } from "./project";
+import { addPatch, up, upArguments } from "./project";
 
 /** Talos replaces the pod of the API server for it. */
 const newFlag = { cluster: { apiServer: { extraArgs: { "event-ttl": "2h" } } } };
@@ -36,14 +37,30 @@ async function readyDuring(
   return rounds;
 }
 
+/**
+ * Without discovery, a node with the endpoint of 0.4.0 knows only its own API server. After a slow restart of that
+ * server, its pods are not ready yet when `hybrid up` reads the cluster.
+ */
+async function upAndSettle(context: Context): Promise<void> {
+  const { owner } = context.stage;
+  const { code, output } = await owner.hybrid(upArguments);
+  if (!output.includes(`\n${stack}: deployed\n`)) throw new Error(`hybrid up failed:\n${output}`);
+  context.measure("exit code of 'hybrid up'", `${code}`);
+  await eventually(context, "'hybrid status' succeeds", true, async () => {
+    const status = await owner.hybrid(["status"]);
+    return status.code === 0 || status.output;
+  });
+}
+
 /** Runs `hybrid up`, which must change the machine config of these nodes alone. @returns the API servers that were not ready at some time */
 async function update(
   context: Context,
   changed: readonly TalosContainer[],
+  deploy: (context: Context) => Promise<unknown> = up,
 ): Promise<readonly string[]> {
   const { stage: cluster } = context;
   const before = cluster.nodes.map(({ applyModes }) => applyModes.length);
-  const rounds = await readyDuring(cluster, () => up(context));
+  const rounds = await readyDuring(cluster, () => deploy(context));
   context.check(
     "how each node has applied its config",
     cluster.nodes.map(({ applyModes }, at) => [...new Set(applyModes.slice(before[at]))]),
@@ -89,12 +106,14 @@ export async function changes(context: Context): Promise<void> {
   const names = controlPlanes.map(({ name }) => name);
   await context.step("a new flag of the API servers, and the endpoints of 0.4.0", async () => {
     addPatch(owner, "controlplane", newFlag);
-    const away = await withInputs(owner, ownEndpoints, () => update(context, controlPlanes));
+    const away = await withInputs(owner, ownEndpoints, () =>
+      update(context, controlPlanes, upAndSettle),
+    );
     context.check("API servers that have restarted", away, names);
     await expectOwnEndpoints(context, names);
   });
   await context.step("the update from 0.4.0: today's endpoints", async () => {
-    const away = await update(context, controlPlanes);
+    const away = await update(context, controlPlanes, upAndSettle);
     context.measure("API servers that were not ready", away.join(", ") || "none");
     await expectOwnEndpoints(context, []);
     await expectWholeCluster(context);
