@@ -147,7 +147,7 @@ export async function openStage(): Promise<DaemonStage> {
   const home = `${directory}/home`;
   for (const one of [places.project, places.backend, home]) mkdirSync(one, { recursive: true });
   process.chdir(places.project);
-  process.env = {
+  const env = {
     ...offlineEnvironment(root, { home, state: places.backend }, process.env),
     HOME: home,
     NO_COLOR: "1",
@@ -159,6 +159,9 @@ export async function openStage(): Promise<DaemonStage> {
     RCLONE_CONFIG_STORE_ENV_AUTH: "true",
     RCLONE_CONFIG_STORE_ENDPOINT: `http://${s3}`,
   };
+  // Child processes do not get an object that replaces `process.env`.
+  for (const name of Object.keys(process.env)) Reflect.deleteProperty(process.env, name);
+  Object.assign(process.env, env);
   installPlugins({ home });
   const requires = (...files: readonly string[]): string =>
     files.map((file) => `require(${JSON.stringify(path.join(root, file))});\n`).join("");
