@@ -41,9 +41,13 @@ export async function runChain(
     results.push(result);
     report(result);
   };
+  /** An interrupted drill keeps its former result. */
+  const unlessStopped = (act: typeof report, result: Result): void => {
+    if (!signal.aborted) act(result);
+  };
   const endNext = (outcome: Result["outcome"]): void => {
     const drill = chain[results.length]?.name;
-    if (drill && !signal.aborted) add({ drill, outcome, checks: 0, processorSeconds: 0 });
+    if (drill) unlessStopped(add, { drill, outcome, checks: 0, processorSeconds: 0 });
   };
   const names = (await prepared(chain, signal)).map(({ name }) => name);
   if (names[0] === undefined || signal.aborted) {
@@ -72,7 +76,7 @@ export async function runChain(
     const last = results[names.length - 1];
     if (last === undefined) endNext("failed");
     // Its lab was not removed.
-    else if (code !== 0 && !signal.aborted) report({ ...last, outcome: "failed" });
+    else if (code !== 0) unlessStopped(report, { ...last, outcome: "failed" });
   }
   return chain.slice(results.length);
 }
