@@ -44,7 +44,7 @@ async function readyDuring(
 async function upAndSettle(context: Context): Promise<void> {
   const { owner } = context.stage;
   const { code, output } = await owner.hybrid(upArguments);
-  if (!output.includes(`\n${stack}: deployed\n`)) throw new Error(`hybrid up failed:\n${output}`);
+  if (!output.includes(`\n${stack}: deployed\n`)) throw new Error(`not deployed:\n${output}`);
   context.measure("exit code of 'hybrid up'", `${code}`);
   await eventually(context, "'hybrid status' succeeds", true, async () => {
     const status = await owner.hybrid(["status"]);
