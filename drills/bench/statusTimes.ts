@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { type JsonObject, textAt } from "../../config/json";
-import { program } from "../../config/root";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { StatusCluster } from "../../tests/support/statusCluster";
 import { renderApps } from "../grounds/daemons/renderedApp";
 import { LabError } from "../../lab/lab";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { hybridOf } from "../harness/hybrid";
 import { writeProject } from "./previewCost";
 import { timed } from "./processorTime";
 import { applications, grown } from "./ratios";
@@ -29,7 +29,7 @@ async function projectWith(directory: string, count: number) {
   writeFileSync(path.join(cwd, "kubeconfig"), served.kubeconfig);
   const measure = async () => {
     api.requests.length = 0;
-    const command = [process.execPath, ...program("cli/main.ts"), "status"];
+    const command = [hybridOf(), "status"];
     const env = { ...process.env, KUBECONFIG: "" };
     const { code, output, cpuSeconds } = await timed(command, { cwd, env });
     if (code !== 0) throw new LabError(`${output}'hybrid status' failed with exit code ${code}`);

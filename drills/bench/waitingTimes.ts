@@ -10,6 +10,7 @@ import { LabError } from "../../lab/lab";
 import { checkOutRelease, releaseCommits } from "../harness/releaseSources";
 import { deployFirst, initStack, withEstate } from "../grounds/cluster/estate";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
+import { hybridOf } from "../harness/hybrid";
 import { timed } from "./processorTime";
 
 interface Times {
@@ -26,25 +27,18 @@ interface Comparison {
   readonly target: number;
 }
 
-const hybridOf = (sources: string, ...args: readonly string[]): readonly string[] => [
-  process.execPath,
-  path.join(sources, "start.js"),
-  path.join(sources, "cli", "main.ts"),
-  ...args,
-];
-
 const comparisons = (release: string): readonly Comparison[] => [
   {
     what: "`hybrid up` without a change, against `pulumi preview`",
-    ours: hybridOf(root, "up"),
+    ours: [hybridOf(), "up"],
     theirs: ["pulumi", "preview", "--stack", stack, "--policy-pack", "policies"],
     prints: /: no changes$|^Resources:\n +\d+ unchanged$/m,
     target: 1.35,
   },
   {
     what: "`hybrid status`, against that of 0.4.0",
-    ours: hybridOf(root, "status"),
-    theirs: hybridOf(release, "status"),
+    ours: [hybridOf(), "status"],
+    theirs: [hybridOf(release), "status"],
     prints: /: healthy$/m,
     target: 0.7,
   },

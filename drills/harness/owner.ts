@@ -1,14 +1,13 @@
-import type { ChildProcess } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Document, parseDocument } from "yaml";
 import { shellWord } from "../../cli/base/terminal/shell";
-import { run } from "../../config/processes";
 import { program } from "../../config/root";
 import { fillToolCache } from "../../tests/support/toolCache";
 import type { Stage } from "../grounds/cluster/stage";
 import type { Finished } from "../../lab/lab";
 import type { DrillContext } from "./drill";
+import { type Conversation, hybrid, shell } from "./hybrid";
 
 export const stack = "main";
 
@@ -18,15 +17,6 @@ const entryPoints = {
   "start.js": "start.js",
   "policies.js": "policies/start.js",
 };
-
-export interface Conversation {
-  /** Variables beside those of the owner's shell. */
-  readonly env?: NodeJS.ProcessEnv;
-  /** Runs the command in a pseudo-terminal. */
-  readonly isTerminal?: boolean;
-  /** What the owner does, once, when the output contains a text. Without it, the input is empty. */
-  readonly at?: Readonly<Record<string, (command: ChildProcess) => unknown>>;
-}
 
 /** An empty folder in which the package is installed, and a shell without a passphrase or a token. */
 export class Owner {
@@ -76,54 +66,30 @@ export class Owner {
   }
 
   /** Runs `hybrid` in the project. */
-  public async hybrid(
+  public hybrid(
     args: readonly string[],
-    { env, at, isTerminal }: Conversation = {},
+    conversation: Omit<Conversation, "env"> = {},
   ): Promise<Finished> {
-    const waiting = new Map(Object.entries(at ?? {}));
-    let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
-    const words = [process.execPath, ...program("cli/main.ts"), ...args];
-    const inTerminal = [
-      "script",
-      "--quiet",
-      "--return",
-      "--command",
-      words.map(shellWord).join(" "),
-      "/dev/null",
-    ];
-    const [file = "", ...rest] = isTerminal ? inTerminal : words;
-    const { code, output } = await run(file, rest, {
-      cwd: this.project,
-      // Without a status line, which would fill the transcript.
-      env: { ...this.env, TERM: "dumb", ...env },
-      stdio: [at === undefined ? "ignore" : "pipe", "pipe", "pipe"],
-      signal: this.stage.signal,
-      onStart: (child) => (command = child),
-      onOutput: (text) => {
-        printed += text;
-        for (const [awaited, act] of waiting) {
-          if (command && printed.includes(awaited) && waiting.delete(awaited)) act(command);
-        }
-      },
-    });
-    this.transcript += `$ hybrid ${args.join(" ")}\n${output}\n`;
-    writeFileSync(path.join(this.stage.lab.directory, "log", "commands.log"), this.transcript);
-    return { code, output };
+    return this.#noted(`hybrid ${args.join(" ")}`, hybrid(args, this.#atDesk(conversation)));
   }
 
   /** Runs commands of a runbook in the project. */
-  public async shell(commands: string, env: NodeJS.ProcessEnv): Promise<Finished> {
-    const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
-    const { code, output } = await run(
-      "sh",
-      ["-euc", `hybrid() { ${hybrid} "$@"; }\n${commands}`],
-      {
-        cwd: this.project,
-        env: { ...this.env, KUBECONFIG: path.join(this.project, "kubeconfig"), ...env },
-        signal: this.stage.signal,
-      },
-    );
-    this.transcript += `$ ${commands}\n${output}\n`;
+  public shell(commands: string, variables: NodeJS.ProcessEnv): Promise<Finished> {
+    const KUBECONFIG = path.join(this.project, "kubeconfig");
+    const conversation = this.#atDesk({ variables: { KUBECONFIG, ...variables } });
+    return this.#noted(commands, shell(commands, conversation));
+  }
+
+  #atDesk(conversation: Conversation): Conversation {
+    // Without a status line, which would fill the transcript.
+    const env = { ...this.env, TERM: "dumb" };
+    return { cwd: this.project, env, signal: this.stage.signal, ...conversation };
+  }
+
+  async #noted(typed: string, end: Promise<Finished>): Promise<Finished> {
+    const { code, output } = await end;
+    this.transcript += `$ ${typed}\n${output}\n`;
+    writeFileSync(path.join(this.stage.lab.directory, "log", "commands.log"), this.transcript);
     return { code, output };
   }
 
@@ -138,16 +104,6 @@ export class Owner {
       writeFileSync(name, text);
     };
   }
-}
-
-export function checkEnd(
-  context: Pick<DrillContext, "check">,
-  end: Finished,
-  code: number,
-  ...texts: string[]
-): void {
-  const isExpected = end.code === code && texts.every((text) => end.output.includes(text));
-  context.check(`exit code ${code}, "${texts.join('", "')}"`, isExpected || end, true);
 }
 
 export function prepareForLab(context: DrillContext, owner: Owner, name = stack): void {

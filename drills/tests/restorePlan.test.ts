@@ -31,7 +31,7 @@ function contextWith(key: string): BucketContext {
 const snapshots = async (key = "key") => (await repositoriesOf(contextWith(key))).snapshots("wiki");
 
 beforeAll(async () => {
-  bucket = new DrillBucket(`127.${randomInt(100, 250)}.${randomInt(256)}.250`);
+  bucket = new DrillBucket(`127.${randomInt(100, 250)}.${randomInt(256)}.250:9440`);
   await waitFor(
     () => bucket.keys("").then(Boolean),
     () => "the bucket does not respond",

@@ -6,16 +6,16 @@ import path from "node:path";
 import { objectsAt, textAt } from "../../../config/json";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import { up } from "../../grounds/cluster/home";
-import { type Conversation, stack } from "../../harness/owner";
+import { stack } from "../../harness/owner";
 import { isReady } from "../../../lab/kubernetes/apiObject";
 import {
   deployFirst,
   type Estate,
   initStack,
   objectsOf,
-  requireEnd,
   withEstate,
 } from "../../grounds/cluster/estate";
+import { type Conversation, requireEnd } from "../../harness/hybrid";
 
 type Answers = NonNullable<Conversation["at"]>;
 

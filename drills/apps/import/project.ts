@@ -2,12 +2,10 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { App } from "../../../components/app";
 import { createFeatures } from "../../../components/features/createFeatures";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
-import { run } from "../../../config/processes";
-import { program, root } from "../../../config/root";
+import { root } from "../../../config/root";
 import { parseStackFile } from "../../../config/stackText";
 import { validate } from "../../../config/validate";
 import { textOrEmpty, valueAt } from "../../../config/values";
@@ -16,6 +14,7 @@ import { install } from "../../grounds/realNode/postgres/deployment";
 import { record } from "../../../tests/support/record";
 import { objectsOf } from "../../grounds/daemons/renderedApp";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
+import { shell as inShell } from "../../harness/hybrid";
 
 /* The owner's project, with the example `one-vm`. */
 
@@ -39,16 +38,13 @@ export function writeProject(): void {
 /** Runs a line of the owner in the project, and checks its exit code. @returns its output */
 export function shell(context: Context, line: string, expectedCode = 0): Promise<string> {
   return context.step(line.split("\n")[0] ?? "", async () => {
-    const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
-    const env = {
-      ...process.env,
+    const variables = {
       PATH: `${path.join(root, ".tools/bin")}:${process.env["PATH"] ?? ""}`,
       PULUMI_CONFIG_PASSPHRASE: passphrase,
       KUBECONFIG: context.stage.kubeconfigFile,
       KUBECACHEDIR: "/run/kubectl",
     };
-    const script = `hybrid() { ${hybrid} "$@"; }\n${line}`;
-    const { code, output } = await run("sh", ["-c", script], { cwd: directory, env });
+    const { code, output } = await inShell(line, { cwd: directory, variables });
     console.log(output.replaceAll(/^/gm, "    | "));
     context.check("exit code", code, expectedCode);
     return output;

@@ -1,7 +1,6 @@
 import { rmSync } from "node:fs";
-import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
 import { appBackups, flipBit } from "../../grounds/daemons/volumes/bucket";
+import { hybrid } from "../../harness/hybrid";
 import { runMaintenance, serverImages, serverIsReady, startDrillBucket } from "./backupServer";
 import {
   becomesReady,
@@ -37,10 +36,8 @@ async function deployWithBackups(context: Context, app: SampleApp): Promise<void
 
 /** Runs a command of `hybrid app`, and checks that it succeeds. */
 async function command(context: Context, ...args: readonly string[]): Promise<void> {
-  const env = { ...process.env, KUBECONFIG: context.stage.kubeconfigFile };
-  const { code, output } = await run(process.execPath, [...program("cli/main.ts"), ...args], {
-    env,
-  });
+  const variables = { KUBECONFIG: context.stage.kubeconfigFile };
+  const { code, output } = await hybrid(args, { variables });
   context.check(`hybrid ${args.join(" ")}`, code === 0 ? 0 : output, 0);
 }
 

@@ -1,7 +1,6 @@
-import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
 import type { Image } from "../../grounds/realNode/images";
 import { appBackups } from "../../grounds/daemons/volumes/bucket";
+import { hybrid } from "../../harness/hybrid";
 import { serverImages, serverIsReady, startDrillBucket } from "./backupServer";
 import {
   becomesReady,
@@ -113,9 +112,8 @@ async function losesAndRestores(context: Context, one: Case): Promise<void> {
   const { name } = one.app;
   const shell = shellOf(context, name, `deployment/${name}`, one.container);
   const sql = (statements: string) => shell(`echo "${statements};" | sql`);
-  const hybrid = async (code: number, ...args: readonly string[]): Promise<string> => {
-    const env = { ...process.env, KUBECONFIG: context.stage.kubeconfigFile };
-    const result = await run(process.execPath, [...program("cli/main.ts"), ...args], { env });
+  const command = async (code: number, ...args: readonly string[]): Promise<string> => {
+    const result = await hybrid(args, { variables: { KUBECONFIG: context.stage.kubeconfigFile } });
     context.check(`hybrid ${args.join(" ")}`, result.code === code || result.output, true);
     return result.output;
   };
@@ -141,7 +139,7 @@ async function losesAndRestores(context: Context, one: Case): Promise<void> {
   await write();
   await context.eventually("the writer runs", true, async () => (await transfers()) > 20, 60);
   const before = await transfers();
-  const saved = /snapshot (\w+) saved/.exec(await hybrid(0, "app", "backup", name))?.[1] ?? "none";
+  const saved = /snapshot (\w+) saved/.exec(await command(0, "app", "backup", name))?.[1] ?? "none";
   const after = await transfers();
   await context.eventually("the writer goes on", true, async () => (await transfers()) > after);
 
@@ -149,11 +147,11 @@ async function losesAndRestores(context: Context, one: Case): Promise<void> {
   const oldFile = '"${PGDATA:-/var/lib/mysql}/old"';
   await shell(`touch ${oldFile}`);
   await sql(one.changePassword);
-  const failure = await hybrid(1, "app", "backup", name);
+  const failure = await command(1, "app", "backup", name);
   context.check("a copy without a login is reported", /denied|authentication/.test(failure), true);
 
   await shell(`rm ${oldFile}`);
-  await hybrid(0, "app", "restore", name);
+  await command(0, "app", "restore", name);
   await answers();
   context.check(
     "an old file joins no data directory",
@@ -161,7 +159,7 @@ async function losesAndRestores(context: Context, one: Case): Promise<void> {
     "1",
   );
 
-  await hybrid(0, "app", "restore", name, "--replace", "--at", saved);
+  await command(0, "app", "restore", name, "--replace", "--at", saved);
   await answers();
   context.check("rows, and the differences of three sums", await sql(sums), "20000 0 0");
   const restored = await transfers();

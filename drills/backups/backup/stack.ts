@@ -9,8 +9,8 @@ import { claimBackups } from "../../../components/backup/claims/claimBackups";
 import { createFeatures } from "../../../components/features/createFeatures";
 import type { JsonObject } from "../../../config/json";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
-import { outputOf, run } from "../../../config/processes";
-import { program, root } from "../../../config/root";
+import { outputOf } from "../../../config/processes";
+import { root } from "../../../config/root";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
@@ -20,6 +20,7 @@ import { record } from "../../../tests/support/record";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import { objectsOf } from "../../grounds/daemons/renderedApp";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
+import { shell } from "../../harness/hybrid";
 import { bucketKey, bucketName, endpoint } from "./s3Server";
 
 export const nodeName = "home-0";
@@ -114,9 +115,10 @@ export async function writeProject(written: object = sections): Promise<void> {
 /** Runs a command in the project, and checks its exit code. @returns its output */
 export function hybrid(context: Context, line: string, expectedCode = 0): Promise<string> {
   return context.step(`hybrid ${line}`, async () => {
-    const env = { ...process.env, ...variables, KUBECONFIG: context.stage.kubeconfigFile };
-    const args = [...program("cli/main.ts"), ...line.split(" ")];
-    const { code, output } = await run(process.execPath, args, { cwd: directory, env });
+    const { code, output } = await shell(`hybrid ${line}`, {
+      cwd: directory,
+      variables: { ...variables, KUBECONFIG: context.stage.kubeconfigFile },
+    });
     console.log(output.replaceAll(/^/gm, "    | "));
     context.check("exit code", code, expectedCode);
     return output;

@@ -3,7 +3,7 @@ import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import { stopVm } from "../../../simulation/proxmox/vmPower";
 import { deleteVm } from "../../../simulation/proxmox/vms";
 import { backupTools, type Declaration } from "../../harness/declaration";
-import { checkEnd, type Owner } from "../../harness/owner";
+import type { Owner } from "../../harness/owner";
 import { app } from "../../grounds/cluster/home";
 import {
   agree,
@@ -14,6 +14,7 @@ import {
   volumeOf,
   withEstate,
 } from "../../grounds/cluster/estate";
+import { checkEnd } from "../../harness/hybrid";
 
 async function loseVms({ context }: Estate, owner: Owner): Promise<void> {
   const { world } = context.stage.lab;

@@ -13,7 +13,7 @@ import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { Outages } from "../../../simulation/outages";
 import { hosts } from "../../../simulation/proxmox/home";
 import { backupTools, type Declaration } from "../../harness/declaration";
-import { checkEnd, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import { app, up } from "../../grounds/cluster/home";
 import { leftovers } from "../../grounds/cluster/leftovers";
 import {
@@ -24,11 +24,11 @@ import {
   initStack,
   objectsOf,
   proxmoxToken,
-  requireEnd,
   volumeOf,
   withEstate,
 } from "../../grounds/cluster/estate";
 import { putBackup } from "../../grounds/cluster/snapshot";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 
 /** A newer backup with other code, as anybody can write who has the key of the bucket. @returns its key */
 async function forge({ bucket }: Estate, { project }: Owner): Promise<string> {
@@ -131,16 +131,16 @@ async function loseHome(estate: Estate, owner: Owner): Promise<void> {
   burnHome(estate);
   accounts.proxmoxTokens = [proxmoxToken(2)];
   const args = ["restore", "--lost", "home", "--proxmox", vendors.proxmox, "--proxmox-insecure"];
-  const env = { PROXMOX_VE_API_TOKEN: proxmoxToken(2) };
+  const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken(2) };
   const file = readStackFile(owner.project, stack);
-  checkEnd(context, await owner.hybrid(args, { env }), 1, "EUR a month", "not confirmed");
+  checkEnd(context, await owner.hybrid(args, { variables }), 1, "EUR a month", "not confirmed");
   context.check(
     "without an answer, the stack file is the same",
     readStackFile(owner.project, stack) === file,
     true,
   );
 
-  const end = await owner.hybrid(args, { env, at: agree });
+  const end = await owner.hybrid(args, { variables, at: agree });
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 1, "add --skip photos", "volumes of wiki");
   await context.eventually("wiki and photos run", [true, false], () =>

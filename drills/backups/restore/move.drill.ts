@@ -1,6 +1,6 @@
 import { readStackFile } from "../../../config/stackFile";
 import { backupTools, type Declaration } from "../../harness/declaration";
-import { checkEnd, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import { app, up } from "../../grounds/cluster/home";
 import {
   agree,
@@ -11,9 +11,9 @@ import {
   fieldOf,
   initStack,
   objectsOf,
-  requireEnd,
   withEstate,
 } from "../../grounds/cluster/estate";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 
 const target = "larger";
 

@@ -7,7 +7,7 @@ import { deleteServer } from "../../../simulation/hetzner/servers";
 import { soldOutSetting } from "../../../simulation/http/hetzner";
 import { changeSetting } from "../../../simulation/settings";
 import { backupTools, type Declaration } from "../../harness/declaration";
-import { checkEnd, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import { app, up } from "../../grounds/cluster/home";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
 import {
@@ -18,10 +18,10 @@ import {
   hetznerToken,
   initStack,
   killCommand,
-  requireEnd,
   volumeOf,
   withEstate,
 } from "../../grounds/cluster/estate";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 
 const keyOf = (owner: Owner): Promise<string> =>
   fieldOf(owner, "Secret", "notes/program", "data", "KEY");
@@ -101,7 +101,7 @@ async function loseEverything(estate: Estate, key: string): Promise<void> {
   accounts.hetznerTokens = { [hetznerToken(2)]: "read and write" };
   const owner = estate.newLaptop();
   const end = await owner.hybrid(["restore", sheet, "--lost", "vps"], {
-    env: { HCLOUD_TOKEN: hetznerToken(2) },
+    variables: { HCLOUD_TOKEN: hetznerToken(2) },
     at: agree,
   });
   context.measure("its output", `\n${end.output}`);

@@ -2,8 +2,9 @@ import type { ChildProcess } from "node:child_process";
 import path from "node:path";
 import { seconds } from "../../grounds/daemons/command";
 import type { DrillContext } from "../../harness/drill";
-import type { Conversation, Owner } from "../../harness/owner";
+import type { Owner } from "../../harness/owner";
 import { killCommand, processesOf } from "../../grounds/cluster/estate";
+import { type Conversation } from "../../harness/hybrid";
 
 /** Long, because the machine may be busy. */
 const timeoutSeconds = 1_800;

@@ -5,16 +5,11 @@ import { repositoryPath } from "../../../config/backups/server";
 import { type JsonObject, textAt } from "../../../config/json";
 import { until } from "../../grounds/daemons/command";
 import { app } from "../../grounds/cluster/home";
-import { type Conversation, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { isRealPod } from "../../../lab/nodes/realPods";
-import {
-  burnHome,
-  deployFirst,
-  type Estate,
-  initStack,
-  requireEnd,
-} from "../../grounds/cluster/estate";
+import { burnHome, deployFirst, type Estate, initStack } from "../../grounds/cluster/estate";
+import { type Conversation, requireEnd } from "../../harness/hybrid";
 import { RestoreCommand } from "./command";
 import { differences, type Files, filesIn, fill, makePrivate } from "./files";
 import type { Line } from "./line";

@@ -12,10 +12,11 @@ import {
 import { deleteMachineRecord } from "../../../simulation/talos/updateRecords";
 import { recordsOf } from "../../../simulation/talos/records";
 import type { Drill } from "../../harness/drill";
-import { checkEnd, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import { app, up } from "../../grounds/cluster/home";
 import { onlyMachine } from "../../grounds/cluster/onlyMachine";
-import { agree, burnHome, deployFirst, initStack, requireEnd } from "../../grounds/cluster/estate";
+import { agree, burnHome, deployFirst, initStack } from "../../grounds/cluster/estate";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 import { RestoreCommand } from "./command";
 import { differences, type Files, filesIn, fill } from "./files";
 import type { Ground } from "./home";

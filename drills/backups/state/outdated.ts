@@ -9,19 +9,16 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { parseDocument, stringify } from "yaml";
-import { shellWord } from "../../../cli/base/terminal/shell";
-import { program } from "../../../config/root";
 import { fillToolCache } from "../../../tests/support/toolCache";
-import { attempt, type Finished } from "../../grounds/daemons/command";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill, DrillContext } from "../../harness/drill";
+import { shell } from "../../harness/hybrid";
 import * as state from "./stage";
 
 type Context = DrillContext<DaemonStage>;
 
 const { places, stackFile } = state;
 const cache = "/run/state/cache";
-const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
 const backUp = "hybrid state backup --stack prod";
 const up = "pulumi up --stack prod --yes --skip-preview --non-interactive";
 const deploy = (token: string): string =>
@@ -61,15 +58,10 @@ class Machine {
   public async run(line: string, code = 0, text = ""): Promise<string> {
     const inherited = Object.entries(process.env).filter(([name]) => !/^(RCLONE|AWS)_/.test(name));
     const own = { HYBRID_CACHE: cache, PULUMI_BACKEND_URL: `file://${this.backend}` };
-    const end: Finished = await attempt(
-      "sh",
-      ["-c", `hybrid() { ${hybrid} "$@"; }; ${line}`],
-      undefined,
-      { cwd: this.project, env: { ...Object.fromEntries(inherited), ...own } },
-    );
-    const output = `${end.stdout}${end.stderr}`;
+    const env = { ...Object.fromEntries(inherited), ...own };
+    const { code: seen, output } = await shell(line, { cwd: this.project, env });
     const what = `${path.basename(this.project)}: ${line}`;
-    this.context.check(what, (end.code === code && output.includes(text)) || end, true);
+    this.context.check(what, (seen === code && output.includes(text)) || [seen, output], true);
     return output;
   }
 

@@ -1,4 +1,3 @@
-import type { ChildProcess } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -15,14 +14,13 @@ import { checksumOf } from "../../../cli/base/files/checksum";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { objectPath } from "../../../cli/backups/state/objectName";
 import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { parseSheet, restoreSteps, sheetFields } from "../../../cli/backups/sheet/sheet";
 import { run } from "../../../config/processes";
-import { program, root } from "../../../config/root";
+import { root } from "../../../config/root";
 import { fillToolCache } from "../../../tests/support/toolCache";
-import { attempt, type Finished } from "../../grounds/daemons/command";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill, DrillContext } from "../../harness/drill";
+import { checkEnd, type Conversation, shell, types } from "../../harness/hybrid";
 import { nasEndpoint, startNas } from "./nas";
 import * as state from "./stage";
 
@@ -33,7 +31,6 @@ const keys = { backupAccessKeyId: "key-of-the-nas", backupSecretKey: "secret-of-
 /** The folder `state/`, as the drill's own remote reaches it. */
 const folder = "store:drill/home/state";
 const [newProject, newHome, cache] = ["/run/state/new", "/run/state/new-home", "/run/state/cache"];
-const hybridWords = [process.execPath, ...program("cli/main.ts")];
 const ownFiles = { "custom/hook.sh": "#!/bin/sh\n", "custom/logo.bin": Buffer.of(0, 255, 254) };
 
 /** Without the drill's own remote, whose key must not be used. */
@@ -52,16 +49,8 @@ const newMachine = () => ({
   }),
 });
 
-const hybrid = (args: string, options: { cwd?: string; env?: NodeJS.ProcessEnv } = {}) =>
-  attempt("env", [...hybridWords, ...args.split(" ")], undefined, {
-    env: environment(),
-    ...options,
-  });
-
-function checkEnd(context: Context, what: string, end: Finished, code: number, text: string): void {
-  const output = `${end.stdout}${end.stderr}`;
-  context.check(what, (end.code === code && output.includes(text)) || end, true);
-}
+const typed = (line: string, conversation?: Conversation) =>
+  shell(line, { env: environment(), ...conversation });
 
 const rclone = (args: readonly string[], input?: Buffer) =>
   run("rclone", args, { input, env: rcloneEnvironment() });
@@ -106,13 +95,7 @@ async function backUp(context: Context): Promise<Archive> {
   // The third is beyond the minimum count too, but its successor is recent.
   const earlier = [400, 300, 200, 10, 9, 8, 7, 6, 5, 4, 3, 2].map(aged);
   for (const name of earlier) await rclone(["rcat", `${folder}/${name}`], Buffer.of(1));
-  checkEnd(
-    context,
-    "the backup",
-    await hybrid("state backup"),
-    0,
-    "drill/home/state and verifying",
-  );
+  checkEnd(context, await typed("hybrid state backup"), 0, "drill/home/state and verifying");
   const kept = (await stored()).filter((name) => name.endsWith(".age"));
   const newest = kept.pop() ?? "";
   context.check("only the expired backups are deleted", kept, earlier.slice(2));
@@ -123,13 +106,11 @@ async function backUp(context: Context): Promise<Archive> {
 }
 
 async function printSheet(context: Context): Promise<string> {
-  const command = `sheet --identity ${places.identity}`;
-  const piped = await hybrid(command);
+  const command = `hybrid sheet --identity ${places.identity}`;
+  const piped = await typed(command);
   context.check("a pipe gets no sheet", [piped.code, piped.stdout], [2, ""]);
-  const line = `${hybridWords.map(shellWord).join(" ")} ${command}`;
-  const script = ["--quiet", "--return", "--command", line, "/dev/null"];
-  const printed = await attempt("script", script, undefined, { env: environment() });
-  checkEnd(context, "a terminal gets it", printed, 0, "FULL CONTROL");
+  const printed = await typed(command, { isTerminal: true });
+  checkEnd(context, printed, 0, "FULL CONTROL");
   context.measure("its text", `\n${printed.stdout}`);
   return printed.stdout;
 }
@@ -139,31 +120,21 @@ async function typeSheet(context: Context, text: string): Promise<void> {
   const sheet = { ...parseSheet(text), endpoint: `http://${state.s3}` };
   const cwd = `${newProject}-typed`;
   mkdirSync(cwd);
-  const waiting = sheetFields
+  const answers = sheetFields
     .slice(0, sheetFields.indexOf("passphrase") + 1)
     .filter((field) => field !== "remote")
-    .map((field) => [field, sheet[field]] as const);
-  const line = `stty cols 200 rows 50; ${hybridWords.map(shellWord).join(" ")} state fetch`;
-  let command: ChildProcess | undefined;
-  let printed = "";
-  const end = await run("script", ["--quiet", "--return", "--command", line, "/dev/null"], {
+    .map((field) => [`  ${field}`, types(`${sheet[field] ?? ""}\r`)] as const);
+  const end = await typed("stty cols 200 rows 50; hybrid state fetch", {
     ...newMachine(),
     cwd,
-    stdio: ["pipe", "pipe", "pipe"],
+    isTerminal: true,
+    at: Object.fromEntries(answers),
     signal: AbortSignal.timeout(600_000),
-    onStart: (child) => (command = child),
-    onOutput: (output) => {
-      printed += output;
-      const [field, value = ""] = waiting[0] ?? [];
-      if (field === undefined || !printed.includes(`  ${field}`)) return;
-      waiting.shift();
-      command?.stdin?.write(`${value}\r`);
-    },
   });
-  checkEnd(context, "typed, and by plain HTTP", end, 0, "is authentic");
+  checkEnd(context, end, 0, "is authentic");
   context.check(
     "it shows a key",
-    [sheet.secretKey, sheet.identity].some((key = "") => printed.includes(key)),
+    [sheet.secretKey, sheet.identity].some((key = "") => end.output.includes(key)),
     false,
   );
 }
@@ -173,21 +144,14 @@ async function refuseForgeries(context: Context, archive: Archive, sheet: string
   const { content } = archive;
   const files = { ...content?.files, "index.js": { base64: btoa(code), isExecutable: false } };
   const time = new Date(archive.time.getTime() + 1);
-  const forgeries: Readonly<Record<string, Archive>> = {
-    "other code": { ...archive, time, content: content && { ...content, files } },
-    "format 1": { ...archive, time, content: undefined, hmac: undefined },
-  };
-  for (const [what, forged] of Object.entries(forgeries)) {
+  const otherCode: Archive = { ...archive, time, content: content && { ...content, files } };
+  const formatOne: Archive = { ...archive, time, content: undefined, hmac: undefined };
+  for (const forged of [otherCode, formatOne]) {
     const name = await upload(forged);
-    checkEnd(
-      context,
-      `${what}: fetch`,
-      await hybrid(`state fetch ${sheet}`, newMachine()),
-      1,
-      "is forged",
-    );
-    const end = await hybrid(`state restore --identity ${places.identity} --replace`);
-    checkEnd(context, `${what}: restore`, end, 1, `--at ${archive.time.toISOString()}`);
+    const fetched = await typed(`hybrid state fetch ${sheet}`, newMachine());
+    checkEnd(context, fetched, 1, "is forged");
+    const end = await typed(`hybrid state restore --identity ${places.identity} --replace`);
+    checkEnd(context, end, 1, `--at ${archive.time.toISOString()}`);
     await rclone(["deletefile", `${folder}/${name}`]);
   }
   const written = readdirSync(newProject).filter((name) => name !== ".tools");
@@ -209,14 +173,11 @@ async function followSheet(context: Context, sheet: string): Promise<void> {
     "hybrid state fetch",
     ...restoreSteps(parseSheet(text)),
   ];
-  const script = [`hybrid() { ${hybridWords.map(shellWord).join(" ")} "$@"; }`, ...steps].join(
-    "\n",
-  );
   // Pulumi takes the folder of `--local` from the account, not from HOME.
-  const isolated = script.replace("--local", `file://${newHome}`);
+  const isolated = steps.join("\n").replace("--local", `file://${newHome}`);
   mkdirSync(newHome, { recursive: true });
-  const end = await attempt("sh", ["-euc", isolated], readFileSync(sheet, "utf8"), newMachine());
-  checkEnd(context, "its steps", end, 0, "the preview has no changes");
+  const end = await shell(isolated, { ...newMachine(), input: text });
+  checkEnd(context, end, 0, "the preview has no changes");
   const names = [
     ...Object.keys(ownFiles),
     stackFile,

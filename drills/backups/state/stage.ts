@@ -16,10 +16,9 @@ import { pulumiArguments } from "../../../config/pulumi/process";
 import { root } from "../../../config/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
-import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
-import { programOf } from "../../grounds/daemons/prerequisites";
 import type { DaemonStage } from "../../grounds/daemons/run";
-import { attempt, type Finished, run, until } from "../../grounds/daemons/command";
+import { attempt, type Finished, run } from "../../grounds/daemons/command";
+import { DrillBucket } from "../../grounds/cluster/bucket";
 
 const directory = "/run/state";
 
@@ -180,13 +179,7 @@ export async function openStage(): Promise<DaemonStage> {
     writeFileSync(file, text);
   }
   symlinkSync(path.join(root, "node_modules"), "node_modules");
-  // With a pipe that nobody reads, its log would block it.
-  spawn(programOf("gofakes3"), ["-host", s3, "-initialbucket", "drill", "-backend", "memory"], {
-    stdio: "ignore",
-  });
-  const isUp = async (): Promise<boolean> =>
-    (await fetch(`http://${s3}/`).catch(() => undefined))?.ok === true;
-  if ((await until(isUp, readyTimeoutSeconds)) === undefined) throw new Error("no S3 server");
+  await new DrillBucket(s3).started();
   await pulumi("stack", "init", "prod", "--no-select");
   await deploy("first");
   return { signal: new AbortController().signal, tables: new Map() };

@@ -279,7 +279,7 @@ export const interruptedKeep: Drill<VolumeStage> = {
     const line = ["app", "restore", app, "--at", id, "--replace"];
     await stage.proxy.during(
       (request) => (existsSync(`${volume}/${restoreMarker}`) ? holdsData(request) : undefined),
-      () => stage.run("cli/main.ts", line, { after: "restoring snapshot", keys: "\u0003" }),
+      () => stage.hybrid(line, { after: "restoring snapshot", keys: "\u0003" }),
     );
     const output = await restore(0);
     context.check(

@@ -29,8 +29,8 @@ export async function filesOf(app: string): Promise<readonly string[]> {
 
 /** The owner's commands for an application. Each checks its exit code, and returns its output. */
 export function commands(context: Context, app: string) {
-  const expect = async (expected: number, ...command: Parameters<VolumeStage["run"]>) => {
-    const { code, output } = await context.stage.run(...command);
+  const expect = async (expected: number, ...command: Parameters<VolumeStage["script"]>) => {
+    const { code, output } = await context.stage.script(...command);
     const what = `exit code of ${command[0]} ${command[1].join(" ").trim()}`;
     context.check(what, code === expected ? code : `${code}\n${output}`, expected);
     return output;

@@ -68,7 +68,7 @@ install -m 755 /dev/null data/hook
 (umask 077; echo 'debug = false' >config/app.ini)`;
 
 async function hybridApp(context: DrillContext<VolumeStage>, verb: string): Promise<void> {
-  const { code, output } = await context.stage.run("cli/main.ts", ["app", verb, app]);
+  const { code, output } = await context.stage.hybrid(["app", verb, app]);
   context.check(`hybrid app ${verb}`, code === 0 ? 0 : output, 0);
 }
 

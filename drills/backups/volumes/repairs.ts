@@ -14,7 +14,7 @@ import {
 import type { Typing, VolumeStage } from "./stage";
 
 const withQuestions = ({ stage }: Context, typing?: Typing) =>
-  stage.run("cli/main.ts", ["app", "backup", app, "--repair"], typing);
+  stage.hybrid(["app", "backup", app, "--repair"], typing);
 
 async function repairs(context: Context, expected: readonly string[]): Promise<string> {
   const { code, output } = await repair(context);
@@ -111,7 +111,7 @@ export const stepsOfRepair: Drill<VolumeStage> = {
       await context.step(`Ctrl-C at '${after}'`, async () => {
         await damage();
         const args = ["app", "backup", app, "--repair", "--yes"];
-        const { code } = await stage.run("cli/main.ts", args, { after, keys: "\u0003" });
+        const { code } = await stage.hybrid(args, { after, keys: "\u0003" });
         context.check("exit code", code, 130);
         await repairs(context, expected);
       });

@@ -92,7 +92,7 @@ export const withoutLostFile = (sample: Sample): readonly string[] =>
   sample.contents.map((line) => line.replace("[] deleted", "[repaired] "));
 
 export const repair = ({ stage }: Context) =>
-  stage.run("cli/main.ts", ["app", "backup", app, "--repair", "--yes"]);
+  stage.hybrid(["app", "backup", app, "--repair", "--yes"]);
 
 /** The expected lines that the repository lacks. */
 export async function lacking(expected: readonly string[]): Promise<readonly string[]> {

@@ -41,7 +41,7 @@ export const secondKey: Drill<VolumeStage> = {
       let writes = 0;
       await stage.proxy.during(
         (line) => ((writes += Number(line.startsWith("PUT"))) < 2 ? 404 : undefined),
-        () => stage.run("cli/main.ts", ["app", "backup", app]),
+        () => stage.hybrid(["app", "backup", app]),
       );
       context.check("it has tried to write", writes > 0, true);
       context.check("the keys", await keyFiles(), own);
@@ -82,7 +82,7 @@ export const loneKey: Drill<VolumeStage> = {
     await context.step("the repository has only a key", async () => {
       await sample.reset();
       await remove((await storedKeys()).filter((key) => !key.startsWith(keyFolder)));
-      const { output } = await stage.run("cli/main.ts", ["app", "backup", app]);
+      const { output } = await stage.hybrid(["app", "backup", app]);
       const fix = `hybrid app backup ${app} --repair`;
       context.check("the next backup names the repair", output.includes(fix) || output, true);
       const repaired = await repair(context);

@@ -1,5 +1,3 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { appendFileSync } from "node:fs";
 import { contextOfKubeconfig } from "../../harness/commandContext";
 import { Application } from "../../../cli/stack/cluster/application";
@@ -9,7 +7,6 @@ import { readMaintenance } from "../../../cli/backups/server/maintenance";
 import { checkAppBackup } from "../../../cli/health/doctor/appBackups";
 import { checkMaintenance } from "../../../cli/health/doctor/backupMaintenance";
 import { Connection } from "../../../components/kubernetes/connection";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { backupNamespace, repositoryUrl, serverPort } from "../../../config/backups/server";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
@@ -29,6 +26,8 @@ import {
   bucketPort,
   startBucket,
 } from "../../grounds/daemons/volumes/bucket";
+import { converse, hybridOf, types } from "../../harness/hybrid";
+import { type Finished } from "../../../lab/lab";
 import { FaultyProxy } from "./faultyProxy";
 import { nodeName, startKubelet } from "../../grounds/daemons/volumes/kubelet";
 
@@ -115,22 +114,23 @@ export class VolumeStage implements DaemonStage {
     return new VolumeStage(Connection.fromKubeconfig(kubeconfig), adminKubeconfig, objects, proxy);
   }
 
-  /** Runs a command of the owner; with `typing`, in a terminal. */
-  public async run(file: string, args: readonly string[], typing?: Typing) {
-    const line = `exec ${[process.execPath, ...program(file), ...args].map(shellWord).join(" ")}`;
-    const options = { cwd: root, env: { ...process.env, KUBECONFIG: this.kubeconfigFile } };
-    const child = typing
-      ? spawn("script", ["-qec", line, "/dev/null"], options)
-      : spawn("sh", ["-c", `${line} 2>&1`], options);
-    let output = "";
-    child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      const isDue =
-        typing && !output.includes(typing.after) && (output + text).includes(typing.after);
-      if (isDue) child.stdin.write(typing.keys);
-      output += text;
+  /** Runs `hybrid`; with `typing`, in a terminal. */
+  public hybrid(args: readonly string[], typing?: Typing): Promise<Finished> {
+    return this.#run([hybridOf(), ...args], typing);
+  }
+
+  /** The same for the script of a make target. */
+  public script(file: string, args: readonly string[], typing?: Typing): Promise<Finished> {
+    return this.#run([process.execPath, ...program(file), ...args], typing);
+  }
+
+  async #run(words: readonly string[], typing?: Typing): Promise<Finished> {
+    const { code, output } = await converse(words, {
+      cwd: root,
+      variables: { KUBECONFIG: this.kubeconfigFile },
+      ...(typing && { isTerminal: true, at: { [typing.after]: types(typing.keys) } }),
     });
-    const [code] = (await once(child, "close")) as [number];
-    appendFileSync(`${podDirectory}/commands.log`, `$ ${file} ${args.join(" ")}\n${output}\n`);
+    appendFileSync(`${podDirectory}/commands.log`, `$ ${words.join(" ")}\n${output}\n`);
     return { code, output };
   }
 

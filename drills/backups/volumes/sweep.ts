@@ -57,7 +57,7 @@ function repositorySubjects(context: Context, sample: Sample): readonly Subject[
     await flipBitOf(sample.lostPack);
   };
   const intact = (): Promise<void> => sample.reset();
-  const command = (verb: string) => stage.run("cli/main.ts", ["app", verb, app]);
+  const command = (verb: string) => stage.hybrid(["app", verb, app]);
   let damagedKeys: readonly string[] = [];
   return [
     {
@@ -200,7 +200,7 @@ export const noAnswer: Drill<VolumeStage> = {
     for (const answer of [404, "silence"] as const) {
       const { code, output } = await stage.proxy.during(
         () => answer,
-        () => stage.run("cli/main.ts", ["app", "backups", app]),
+        () => stage.hybrid(["app", "backups", app]),
       );
       const isRight = code === 1 && output.includes("bucket") && !output.includes("no backup yet");
       context.check(`its message after ${answer}`, isRight || output, true);

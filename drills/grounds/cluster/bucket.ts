@@ -1,17 +1,29 @@
 import { spawn } from "node:child_process";
 import { programOf } from "../daemons/prerequisites";
+import { waitFor } from "../daemons/command";
 
 /** An S3 server in memory. */
 export class DrillBucket {
   public readonly endpoint: string;
   public readonly close: () => void;
 
-  public constructor(address: string) {
-    this.endpoint = `http://${address}:9440`;
-    const args = ["-host", `${address}:9440`, "-initialbucket", "drill", "-backend", "memory"];
+  /** @param host its address and port */
+  public constructor(host: string) {
+    this.endpoint = `http://${host}`;
+    const args = ["-host", host, "-initialbucket", "drill", "-backend", "memory"];
+    // With a pipe that nobody reads, its log would block it.
     const server = spawn(programOf("gofakes3"), args, { stdio: "ignore" });
     this.close = () => void server.kill();
     process.once("exit", this.close);
+  }
+
+  /** Waits until it answers. */
+  public async started(): Promise<this> {
+    await waitFor(
+      async () => (await fetch(`${this.endpoint}/drill`)).ok,
+      () => "the S3 server does not start",
+    );
+    return this;
   }
 
   public async request(

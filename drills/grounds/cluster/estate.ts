@@ -17,9 +17,10 @@ import {
   withDescendants,
 } from "../../../simulation/runningProcesses";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
+import { requireEnd, types } from "../../harness/hybrid";
 import { createDisk } from "./disks";
 import type { DrillContext } from "../../harness/drill";
-import { checkEnd, prepareForLab, Owner, stack } from "../../harness/owner";
+import { prepareForLab, Owner, stack } from "../../harness/owner";
 import { up } from "./home";
 import { startVendors } from "./vendors";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
@@ -52,7 +53,7 @@ export async function withEstate(
   work: (estate: Estate) => Promise<void>,
 ): Promise<void> {
   const { directory, networks } = context.stage.lab;
-  const bucket = new DrillBucket(`${networks.homePrefix}.250`);
+  const bucket = new DrillBucket(`${networks.homePrefix}.250:9440`);
   const accounts = {
     hetznerTokens: { [hetznerToken(1)]: "read and write" as const },
     proxmoxTokens: [proxmoxToken(1)],
@@ -91,18 +92,6 @@ export async function withEstate(
   }
 }
 
-/** The later steps build on this result. */
-export function requireEnd(
-  context: DrillContext,
-  end: Finished,
-  code: number,
-  ...texts: string[]
-): void {
-  if (end.code !== code)
-    throw new Error(`expected the exit code ${code}, got ${end.code}:\n${end.output}`);
-  checkEnd(context, end, code, ...texts);
-}
-
 export interface StackChoice {
   readonly name?: string;
   readonly shape: string;
@@ -135,13 +124,13 @@ export async function initStack(
     ["--backup-endpoint", endpoint, "--backup-bucket", "drill"],
     machine ?? (shape === "one-vps" ? [] : ["--proxmox", vendors.proxmox]),
   ].flat();
-  const env = {
+  const variables = {
     HCLOUD_TOKEN: hetznerToken(1),
     PROXMOX_VE_API_TOKEN: proxmoxToken(1),
     BACKUP_ACCESS_KEY_ID: `key-of-${name}`,
     BACKUP_SECRET_KEY: "secret-of-the-bucket",
   };
-  requireEnd(context, await owner.hybrid(args, { env }), 0);
+  requireEnd(context, await owner.hybrid(args, { variables }), 0);
   prepareForLab(context, owner, name);
   owner.edit((file) => {
     for (const [key, value] of Object.entries(sections))
@@ -229,6 +218,4 @@ export function killCommand(command: ChildProcess): void {
   }
 }
 
-export const agree = {
-  "[yes/no]": (command: ChildProcess): unknown => command.stdin?.write("yes\n"),
-};
+export const agree = { "[yes/no]": types("yes\n") };

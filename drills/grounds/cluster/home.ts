@@ -1,6 +1,7 @@
 import type { JsonObject } from "../../../config/json";
 import type { DrillContext } from "../../harness/drill";
-import { checkEnd, prepareForLab, Owner } from "../../harness/owner";
+import { prepareForLab, Owner } from "../../harness/owner";
+import { checkEnd } from "../../harness/hybrid";
 import { startVendors } from "./vendors";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */
@@ -51,8 +52,8 @@ export async function withHome(
     await context.step("a cluster on one VM", async () => {
       const args = ["init", "--defaults", "--shape", "one-vm", "--proxmox", vendors.proxmox];
       const names = ["--domain", domain, "--email", `ops@${domain}`];
-      const env = { PROXMOX_VE_API_TOKEN: token };
-      checkEnd(context, await owner.hybrid([...args, ...names], { env }), 0);
+      const variables = { PROXMOX_VE_API_TOKEN: token };
+      checkEnd(context, await owner.hybrid([...args, ...names], { variables }), 0);
       prepareForLab(context, owner);
       setApps(...apps);
       const end = await owner.hybrid(up(true));

@@ -10,8 +10,9 @@ import { changeSetting } from "../../../simulation/settings";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { leftovers } from "../../grounds/cluster/leftovers";
-import { checkEnd, prepareForLab, Owner, stack } from "../../harness/owner";
+import { prepareForLab, Owner, stack } from "../../harness/owner";
 import { startVendors } from "../../grounds/cluster/vendors";
+import { checkEnd } from "../../harness/hybrid";
 
 /** None of them is contacted. A deployment refuses the domains and addresses of the documentation. */
 const domain = "admin-address.test";
@@ -161,7 +162,7 @@ async function run(context: DrillContext): Promise<void> {
         "--email",
         `ops@${domain}`,
       ];
-      checkEnd(context, await owner.hybrid(args, { env: { HCLOUD_TOKEN: token } }), 0);
+      checkEnd(context, await owner.hybrid(args, { variables: { HCLOUD_TOKEN: token } }), 0);
       prepareForLab(context, owner);
       checkEnd(context, await owner.hybrid(["up", "--yes"]), 0, `${stack}: deployed`);
     });

@@ -8,8 +8,9 @@ import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { isReady } from "../../../lab/kubernetes/apiObject";
 import { readRelease } from "../../../lab/kubernetes/release";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
-import { checkEnd, stack } from "../../harness/owner";
+import { stack } from "../../harness/owner";
 import { app, type Home, up, withHome } from "../../grounds/cluster/home";
+import { checkEnd } from "../../harness/hybrid";
 
 interface Cluster extends Home {
   readonly client: ApiClient;

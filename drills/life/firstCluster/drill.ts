@@ -18,8 +18,9 @@ import type { DrillContext } from "../../harness/drill";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { Finished } from "../../../lab/lab";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
-import { type Conversation, Owner, stack, checkEnd, prepareForLab } from "../../harness/owner";
+import { Owner, stack, prepareForLab } from "../../harness/owner";
 import { startVendors } from "../../grounds/cluster/vendors";
+import { checkEnd, type Conversation } from "../../harness/hybrid";
 
 /** Neither is contacted. A deployment refuses the domains and addresses of the documentation. */
 const domain = "first-cluster.test";
@@ -85,9 +86,9 @@ async function init(first: FirstCluster): Promise<void> {
     ["init", "--defaults", "--shape", "hybrid", "--dns", "cluster", "--domain", domain],
     ["--email", `ops@${domain}`, "--proxmox", vendors.proxmox],
   ].flat();
-  const env = { HCLOUD_TOKEN: hetznerToken, PROXMOX_VE_API_TOKEN: proxmoxToken };
+  const variables = { HCLOUD_TOKEN: hetznerToken, PROXMOX_VE_API_TOKEN: proxmoxToken };
   const command = (at?: Conversation["at"]): Promise<Finished> =>
-    owner.hybrid(args, { env, ...(at && { at }) });
+    owner.hybrid(args, { variables, ...(at && { at }) });
   await refusals(first, command, ["Hetzner does not know the token", "the token is read-only"], 2);
   checkEnd(context, await command({ "Going on with": ctrlC }), 130, "Interrupted");
   checkEnd(context, await command(), 0, "hybrid up");
@@ -101,7 +102,7 @@ async function snapshot({ context, owner, cloud }: FirstCluster): Promise<void> 
   const faults = new Faults(cloud.store);
   const duringDownload = (act: (command: ChildProcess) => unknown): Promise<Finished> =>
     owner.hybrid(["up", "--yes", "--verbose"], {
-      env: { SLOW_DOWNLOAD: "true" },
+      variables: { SLOW_DOWNLOAD: "true" },
       at: { "# Step 7": act },
     });
   faults.inject({ vendor: "hetzner", operation: "delete_server", kind: "locked", times: 1 });

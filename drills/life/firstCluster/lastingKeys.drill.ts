@@ -9,8 +9,9 @@ import { resourceType } from "../../../config/resourceTypes";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { stepOf } from "../../harness/runbooks/page";
-import { checkEnd, stack } from "../../harness/owner";
+import { stack } from "../../harness/owner";
 import { app, type Home, up, withHome } from "../../grounds/cluster/home";
+import { checkEnd } from "../../harness/hybrid";
 
 const earlierValue = "GeneratedByRelease030AndKeptEver";
 

@@ -11,12 +11,12 @@ import {
   type Estate,
   initStack,
   objectsOf,
-  requireEnd,
   withEstate,
 } from "../../grounds/cluster/estate";
 import { putBackup } from "../../grounds/cluster/snapshot";
-import { checkEnd, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import { up } from "../../grounds/cluster/home";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 import { recordPulumiStarts } from "./pulumiStarts";
 import { withVolume, firstDay } from "../../grounds/cluster/firstDay";
 

@@ -7,8 +7,9 @@ import { PulumiCli } from "../../../config/pulumi/cli";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { Finished } from "../../../lab/lab";
-import { checkEnd, type Owner, stack } from "../../harness/owner";
+import { type Owner, stack } from "../../harness/owner";
 import { app, type Home, up, withHome } from "../../grounds/cluster/home";
+import { checkEnd } from "../../harness/hybrid";
 
 const volumes = { "/data": 1 };
 const wiki = app("wiki", {

@@ -6,9 +6,10 @@ import { Outages } from "../../../simulation/outages";
 import { retrySecondsVariable } from "../../../simulation/plugins/providers/talos/request";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
-import { checkEnd, prepareForLab, Owner, stack } from "../../harness/owner";
+import { prepareForLab, Owner, stack } from "../../harness/owner";
 import { up } from "../../grounds/cluster/home";
 import { startVendors } from "../../grounds/cluster/vendors";
+import { checkEnd } from "../../harness/hybrid";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */
 const domain = "silent-node.test";
@@ -27,12 +28,12 @@ async function init(
   ...options: readonly string[]
 ): Promise<void> {
   const args = ["init", "--defaults", "--domain", domain, "--email", `ops@${domain}`, ...options];
-  checkEnd(context, await owner.hybrid(args, { env: tokens }), 0);
+  checkEnd(context, await owner.hybrid(args, { variables: tokens }), 0);
 }
 
 /** Hetzner assigns the address during the run. */
 async function silentServer(context: DrillContext, owner: Owner): Promise<void> {
-  const running = owner.hybrid(up(true), { env: { [retrySecondsVariable]: "60" } });
+  const running = owner.hybrid(up(true), { variables: { [retrySecondsVariable]: "60" } });
   while (addressOf(context) === undefined) {
     const early = await Promise.race([running, sleep(500)]);
     if (early) throw new Error(early.output);
@@ -98,8 +99,8 @@ async function run(context: DrillContext): Promise<void> {
         const answer = (): void => {
           outages.endAll();
         };
-        const env = { [retrySecondsVariable]: "600" };
-        const end = await owner.hybrid(up(true), { env, at: { [waiting]: answer } });
+        const variables = { [retrySecondsVariable]: "600" };
+        const end = await owner.hybrid(up(true), { variables, at: { [waiting]: answer } });
         checkEnd(context, end, 0, `${waiting} ${address}`, "normal while a node boots", "deployed");
         context.measure("its output", `\n${end.output.slice(end.output.indexOf("deploying"))}`);
       },

@@ -6,13 +6,12 @@ import { clusterMap } from "../../../cli/commands/map/page";
 import { readCluster } from "../../../cli/commands/map/readCluster";
 import { type Scenario, scenariosOf } from "../../../cli/commands/map/scenarios";
 import { Connection } from "../../../components/kubernetes/connection";
-import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
 import { Outages } from "../../../simulation/outages";
 import { exampleNames, exampleText } from "../../../tests/support/examples";
 import { withBrowser } from "../../harness/browser";
 import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
+import { hybrid } from "../../harness/hybrid";
 import { checkClicks, checkKeyboard, checkLooks, checkPrint, onPage } from "./pageChecks";
 import { settingsOfText, showcaseText } from "./showcase";
 
@@ -76,8 +75,7 @@ function commandOn(context: DrillContext): () => Promise<string> {
   ])
     symlinkSync(file, path.join(cwd, path.basename(file)));
   return async () => {
-    const args = [...program("cli/main.ts"), "map", "--stack", "lab"];
-    const { stdout, stderr } = await run(process.execPath, args, { cwd, env, signal });
+    const { stdout, stderr } = await hybrid(["map", "--stack", "lab"], { cwd, env, signal });
     const file = path.join(cwd, "dist/map/lab.html");
     context.check("'hybrid map' prints the path", stdout.trim() || stderr, file);
     context.check("its warnings", stderr.match(/^warning: the map.*/gm) ?? [], []);

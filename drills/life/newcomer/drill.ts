@@ -4,7 +4,7 @@ import { sheetFile } from "../../../cli/backups/sheet/sheet";
 import type { Report } from "../../../cli/health/status/report";
 import { objectAt } from "../../../config/json";
 import { backupTools, type Declaration } from "../../harness/declaration";
-import { checkEnd, prepareForLab, type Conversation, type Owner, stack } from "../../harness/owner";
+import { prepareForLab, type Owner, stack } from "../../harness/owner";
 import { up } from "../../grounds/cluster/home";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { Finished } from "../../../lab/lab";
@@ -13,10 +13,10 @@ import {
   domain,
   type Estate,
   proxmoxToken,
-  requireEnd,
   withEstate,
 } from "../../grounds/cluster/estate";
 import { putBackup } from "../../grounds/cluster/snapshot";
+import { checkEnd, type Conversation, requireEnd } from "../../harness/hybrid";
 import { checkScreen } from "./screens";
 
 interface Walk extends Estate {

@@ -4,8 +4,7 @@ import { createServer } from "node:https";
 import path from "node:path";
 import type { Report } from "../../../cli/health/status/report";
 import { type JsonObject, textAt } from "../../../config/json";
-import { run, type RunResult } from "../../../config/processes";
-import { program } from "../../../config/root";
+import type { RunResult } from "../../../config/processes";
 import { siteLabelKey } from "../../../config/siteLabel";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
@@ -16,6 +15,7 @@ import { drillAddress } from "../../grounds/realNode/network";
 import { nodesDirectory } from "../../grounds/realNode/node";
 import type { RealNodeOptions, RealNodeStage } from "../../grounds/realNode/stage";
 import { type Context, homeNode, stackFile, stackNodes } from "../verify/owner";
+import { hybrid } from "../../harness/hybrid";
 
 const image = "ghcr.io/me/app:1.2.3";
 const asRoot = "ghcr.io/me/root:1.0.0";
@@ -76,15 +76,12 @@ const text = stackFile({
   "hybrid:apps": apps,
 });
 
-const hybrid = (...args: readonly string[]): Promise<RunResult> =>
-  run(process.execPath, [...program("cli/main.ts"), ...args], {
-    cwd: project,
-    env: { ...process.env, KUBECONFIG: "", CI: "" },
-  });
+const typed = (...args: readonly string[]): Promise<RunResult> =>
+  hybrid(args, { cwd: project, variables: { KUBECONFIG: "", CI: "" } });
 
 /** For each application, its state and the cause of each problem. */
 async function findings(...names: readonly string[]): Promise<Record<string, string>> {
-  const { stdout, stderr } = await hybrid("status", "--json");
+  const { stdout, stderr } = await typed("status", "--json");
   if (stdout === "") throw new Error(stderr);
   return Object.fromEntries(
     (JSON.parse(stdout) as Report).applications
@@ -180,7 +177,7 @@ const causes: Drill<RealNodeStage> = {
     });
     await shrinkVolume(context, "full");
     await context.eventually("the disks whose use the kubelets report", true, async () => {
-      const { disks } = JSON.parse((await hybrid("status", "--json")).stdout) as Report;
+      const { disks } = JSON.parse((await typed("status", "--json")).stdout) as Report;
       const names = disks.map(({ namespace, name }) => namespace ?? name);
       return ["vps-0", "photos"].every((one) => names.includes(one)) || names;
     });
@@ -191,9 +188,9 @@ const causes: Drill<RealNodeStage> = {
       photos: "down: its volume is on home-0, which does not respond",
       deaf: "down: it does not listen on port 9999",
     });
-    let screen = await hybrid("status");
+    let screen = await typed("status");
     await context.eventually("the last line of the crash, without its secret", true, async () => {
-      screen = await hybrid("status");
+      screen = await typed("status");
       return screen.stdout.includes(
         "    | cannot open [secret]\n    Next: hybrid app logs crash\n",
       );

@@ -5,11 +5,12 @@ import path from "node:path";
 import { stringify } from "yaml";
 import type { CheckResult } from "../../../cli/health/checks/runChecks";
 import { type JsonObject, mergeJson } from "../../../config/json";
-import { run, type RunResult } from "../../../config/processes";
-import { program, root } from "../../../config/root";
+import type { RunResult } from "../../../config/processes";
+import { root } from "../../../config/root";
 import type { DrillContext } from "../../harness/drill";
 import { nodesDirectory } from "../../grounds/realNode/node";
 import type { RealNodeStage } from "../../grounds/realNode/stage";
+import { hybrid } from "../../harness/hybrid";
 
 export type Context = DrillContext<RealNodeStage>;
 
@@ -84,8 +85,7 @@ export function hybridVerify(
   writeFileSync(path.join(project, "Pulumi.drill.yaml"), stackFile(changes));
   if (isWithoutKeys) rmSync(path.join(project, "keys"), { recursive: true, force: true });
   else stage.giveKeys(project);
-  let command: ChildProcess | undefined;
-  return run(process.execPath, [...program("cli/main.ts"), "verify", ...args], {
+  return hybrid(["verify", ...args], {
     cwd: project,
     env: {
       // The links in `.tools` lead into the cache of the real home directory.
@@ -95,10 +95,7 @@ export function hybridVerify(
       KUBECONFIG: "",
       TALOSCONFIG: talosconfigFile,
     },
-    onStart: (child) => (command = child),
-    onOutput: (text) => {
-      if (at !== undefined && command !== undefined && text.includes(at[0])) at[1](command);
-    },
+    at: at && { [at[0]]: at[1] },
   });
 }
 

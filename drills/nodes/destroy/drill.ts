@@ -249,7 +249,7 @@ export const destroyDrills: readonly Declaration[] = Object.entries(texts).map((
       hetznerTokens: { [secrets["hybrid:hcloudToken"] ?? ""]: "read and write" },
       proxmoxTokens: [secrets["hybrid:proxmoxApiToken"] ?? ""],
     });
-    const bucket = new DrillBucket(`${context.stage.lab.networks.publicPrefix}.250`);
+    const bucket = new DrillBucket(`${context.stage.lab.networks.publicPrefix}.250:9440`);
     await runExample(context, name, text(), vendors, bucket).finally(() => {
       for (const server of [vendors, bucket]) server.close();
     });

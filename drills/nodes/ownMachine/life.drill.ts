@@ -8,13 +8,12 @@ import { recordsOf } from "../../../simulation/talos/records";
 import { exampleText } from "../../../tests/support/examples";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
-import { checkEnd } from "../../harness/owner";
 import { app } from "../../grounds/cluster/home";
 import type { Finished } from "../../../lab/lab";
 import { hybridProgram, inLab } from "../../../lab/operatorShell";
 import { runReplaceNode } from "../replaceNode/command";
-import { requireEnd } from "../../grounds/cluster/estate";
 import { onlyMachine } from "../../grounds/cluster/onlyMachine";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 
 /** The example `hybrid` with the node of the example `machine` in place of its VMs. */
 function stackText(sizeGiB: number): string {

@@ -14,10 +14,11 @@ import { addDisks } from "../../grounds/cluster/disks";
 import { Cluster } from "../../grounds/cluster/cluster";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
-import { checkEnd, prepareForLab, Owner, stack } from "../../harness/owner";
+import { prepareForLab, Owner, stack } from "../../harness/owner";
 import { startVendors } from "../../grounds/cluster/vendors";
 import { leftovers } from "../../grounds/cluster/leftovers";
 import { enginesOf, labProcesses } from "../../../lab/supervisor/labProcesses";
+import { checkEnd } from "../../harness/hybrid";
 import { Accounts, installProviders, requestLine, tokens } from "./plugins";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */
@@ -63,7 +64,7 @@ async function createProject({ context, owner, vendors, accounts }: Production):
     .replace(/203\.0\.113\.\d+/, accounts.publicAddress);
   const sections = configOf(context.stage.lab.adopt(example));
   const line = `init --defaults --shape hybrid --dns cluster --domain ${domain} --email ops@${domain} --proxmox ${vendors.proxmox}`;
-  checkEnd(context, await owner.hybrid(line.split(" "), { env: tokens }), 0, "hybrid up");
+  checkEnd(context, await owner.hybrid(line.split(" "), { variables: tokens }), 0, "hybrid up");
   owner.edit((file) => {
     const secrets = Object.entries(configOf(file.toString())).filter(([, one]) => isSecret(one));
     file.set("config", file.createNode({ ...sections, ...Object.fromEntries(secrets) }));

@@ -23,10 +23,10 @@ import { messageOf } from "../../../config/messageOf";
 import { ephemeralMiB, systemDiskGiB } from "../../../config/planning/systemDisk";
 import type { MachineNode } from "../../../config/planning/topology";
 import { machineVolumesDirectory, volumesGiBOf } from "../../../config/planning/volumeClasses";
-import { program, root } from "../../../config/root";
-import { attempt } from "../../grounds/daemons/command";
+import { root } from "../../../config/root";
 import { options } from "../../grounds/daemons/run";
 import type { Drill, Interruptible } from "../../harness/drill";
+import { hybrid } from "../../harness/hybrid";
 import {
   checkIsolation,
   type Context,
@@ -119,13 +119,8 @@ async function nodeAdd(directory: string, flags: string): Promise<{ code: number
   writeFileSync(`${directory}/package.json`, "{}");
   copyFileSync(path.join(root, "Pulumi.yaml"), `${directory}/Pulumi.yaml`);
   const args = `node add ${address} --stack machine --name home-0 --yes ${flags}`.split(" ");
-  const { code, stdout, stderr } = await attempt(
-    process.execPath,
-    [...program("cli/main.ts"), ...args],
-    undefined,
-    { cwd: directory },
-  );
-  console.log(`${stdout}${stderr}`.replaceAll(/^(?=.)/gm, "  | "));
+  const { code, output } = await hybrid(args, { cwd: directory });
+  console.log(output.replaceAll(/^(?=.)/gm, "  | "));
   return { code, text: readFileSync(file, "utf8") };
 }
 

@@ -1,8 +1,9 @@
 import { passphraseFile } from "../../../cli/stack/passphrase";
 import { listEtcdMembers } from "../../../components/gate/etcdMembers";
 import { run } from "../../grounds/daemons/command";
-import { checkEnd, stack } from "../../harness/owner";
+import { stack } from "../../harness/owner";
 import { choosePlugins } from "../../harness/pluginChoice";
+import { checkEnd } from "../../harness/hybrid";
 import { clientsOf, type Context, eventually, expectWholeCluster } from "./checks";
 import { ownEndpoints, partialTimeouts, withInputs } from "./earlierReleases";
 import { init, up, upArguments } from "./project";

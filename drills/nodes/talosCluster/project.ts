@@ -1,9 +1,9 @@
-import { spawn } from "node:child_process";
 import { ensureIdentity } from "../../../cli/backups/keys";
 import { backupSecretKeys } from "../../../config/secrets";
-import { programOf } from "../../grounds/daemons/prerequisites";
-import { checkEnd, type Owner } from "../../harness/owner";
+import type { Owner } from "../../harness/owner";
 import { drillAddress, nodeAddress } from "../../grounds/realNode/network";
+import { checkEnd } from "../../harness/hybrid";
+import { DrillBucket } from "../../grounds/cluster/bucket";
 import type { Context } from "./checks";
 import { proxmoxToken } from "./cluster";
 import { mirrorDocuments } from "./images";
@@ -52,8 +52,7 @@ export async function up(context: Context, ...texts: string[]): Promise<string> 
 
 async function addSnapshots(context: Context): Promise<void> {
   const { owner } = context.stage;
-  const flags = ["-host", bucketHost, "-initialbucket", "drill", "-backend", "memory"];
-  spawn(programOf("gofakes3"), flags, { stdio: "ignore" });
+  await new DrillBucket(bucketHost).started();
   const recipients = [await ensureIdentity(owner.project)];
   const snapshots = { bucket: "drill", endpoint: `http://${bucketHost}/`, recipients };
   set(owner, ["hybrid:cluster", "etcd"], { snapshots });
@@ -75,7 +74,7 @@ export async function init(context: Context): Promise<void> {
   ].flat();
   checkEnd(
     context,
-    await owner.hybrid(args, { env: { PROXMOX_VE_API_TOKEN: proxmoxToken } }),
+    await owner.hybrid(args, { variables: { PROXMOX_VE_API_TOKEN: proxmoxToken } }),
     0,
     "hybrid up",
   );

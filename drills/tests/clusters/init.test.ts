@@ -1,10 +1,10 @@
 import { copyFileSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { shapes } from "../../../cli/deploy/interview/questions";
-import { program } from "../../../config/root";
 import { tokens, useWorld } from "../../../tests/cli/init/vendors";
-import { finished, programLinks, root } from "../../../tests/support/engine";
+import { programLinks, root } from "../../../tests/support/engine";
 import { exampleText } from "../../../tests/support/examples";
+import { hybrid } from "../../harness/hybrid";
 
 const world = useWorld();
 
@@ -25,17 +25,16 @@ it.each(Object.keys(shapes))("hybrid preview accepts what init writes for %s", a
     PROXMOX_VE_API_TOKEN: tokens.proxmox,
   };
   linkProgram(cwd);
-  async function hybrid(args: readonly string[]): Promise<string> {
-    const words = [...program("cli/main.ts"), ...args];
-    const { code, stdout, stderr } = await finished(process.execPath, words, { cwd, env });
-    if (code !== 0) throw new Error(stdout + stderr);
+  async function printed(args: readonly string[]): Promise<string> {
+    const { code, stdout, output } = await hybrid(args, { cwd, env });
+    if (code !== 0) throw new Error(output);
     return stdout;
   }
   const example = exampleText(shape);
-  await hybrid([
+  await printed([
     ...`init --shape ${shape} --defaults --email me@mine.test --domain mine.test`.split(" "),
     ...(example.includes("site: home") ? ["--proxmox", proxmox] : []),
     ...(example.includes("hybrid:dns") ? ["--dns", "cluster"] : []),
   ]);
-  expect(await hybrid(["preview", "--skip-types"])).toMatch(/(vps|home)-0/);
+  expect(await printed(["preview", "--skip-types"])).toMatch(/(vps|home)-0/);
 });

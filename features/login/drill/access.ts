@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { type Json, objectAt, textAt, valueAt } from "../../../config/json";
-import { program } from "../../../config/root";
+import { hybridOf } from "../../../drills/harness/hybrid";
 import { modelsUrl, opensVault, wikiUrl } from "./person";
 import { clientsIn, hostnames } from "./stack";
 import type { LoginDrill } from "./stage";
@@ -137,8 +137,7 @@ export const kubectl: LoginDrill = {
     }
 
     const bob = await context.stage.person("bob");
-    const backupsOf = (app: string) =>
-      bob.run(process.execPath, [...program("cli/main.ts"), "app", "backups", app]);
+    const backupsOf = (app: string) => bob.run(hybridOf(), ["app", "backups", app]);
     const [first, second] = [await backupsOf("wiki"), await backupsOf("notes")];
     context.check(
       "a command of hybrid logs in once",

@@ -1,12 +1,12 @@
-import { spawn } from "node:child_process";
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
 import { createServer, type TlsOptions } from "node:tls";
 import { clientCredentials } from "../../../../components/backup/credentials";
 import { repositoryPath, verifyRunsOf } from "../../../../config/backups/server";
-import { attempt, waitFor } from "../command";
+import { attempt } from "../command";
 import { programOf } from "../prerequisites";
 import { password } from "../renderedApp";
+import { DrillBucket } from "../../cluster/bucket";
 import { resticProgram } from "./kubelet";
 
 export const bucketHost = "s3.example.net";
@@ -22,22 +22,10 @@ export async function startBucket(
   address = "127.0.0.1",
   port = bucketPort,
 ): Promise<void> {
-  const args = [
-    "-host",
-    `127.0.0.1:${bucketPort}`,
-    "-initialbucket",
-    "drill",
-    "-backend",
-    "memory",
-  ];
-  spawn(programOf("gofakes3"), args, { stdio: "ignore" });
+  await new DrillBucket(`127.0.0.1:${bucketPort}`).started();
   createServer(tls, (client) => {
     pipeline(client, connect(port, "127.0.0.1"), client, () => undefined);
   }).listen(443, address);
-  await waitFor(
-    async () => (await fetch(url)).ok,
-    () => "the S3 server does not start",
-  );
 }
 
 /** The repository of an application in the bucket. */

@@ -1,32 +1,22 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { shellWord } from "../../../../cli/base/terminal/shell";
-import { program } from "../../../../config/root";
+import type { ChildProcess } from "node:child_process";
+import type { Writable } from "node:stream";
 import { nodesDirectory } from "../node";
+import { shell } from "../../../harness/hybrid";
 import type { Context } from "./podDrill";
 
-/** Starts a line of a shell, in which `hybrid` is the command. `script` gives it a terminal. */
-export function start({ stage }: Context, line: string, hasTerminal = false) {
-  const hybrid = [process.execPath, ...program("cli/main.ts")].map(shellWord).join(" ");
-  const script = `exec 2>&1; ${line.replace(/^hybrid/, "exec hybrid").replace("hybrid", hybrid)}`;
-  const env = {
-    ...process.env,
-    KUBECONFIG: stage.kubeconfigFile,
-    KUBECACHEDIR: `${nodesDirectory}/kubectl`,
-    SHELL: "/bin/sh",
-  };
-  const child = hasTerminal
-    ? spawn("script", ["-qec", script, "/dev/null"], { env })
-    : spawn("sh", ["-c", script], { env });
-  let output = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text));
+/** Starts a line of a shell. `child` is the command if the line starts with it. */
+export function start({ stage }: Context, line: string, isTerminal = false) {
+  let [child, output]: [ChildProcess | undefined, string] = [undefined, ""];
   const lines = (): readonly string[] =>
     output.split(/\r?\n/).filter((one) => one !== "" && !one.startsWith("using the cluster"));
-  const ended = once(child, "close").then(([code]) => ({
-    code: code as number | null,
-    lines: lines(),
-  }));
-  return { child, lines, ended };
+  const ended = shell(`exec 2>&1; ${line.replace(/^hybrid/, "exec hybrid")}`, {
+    variables: { KUBECONFIG: stage.kubeconfigFile, KUBECACHEDIR: `${nodesDirectory}/kubectl` },
+    isTerminal,
+    at: {},
+    onStart: (started) => (child = started),
+    onOutput: (text) => (output += text),
+  }).then(({ code }) => ({ code, lines: lines() }));
+  return { child: child as unknown as ChildProcess & { readonly stdin: Writable }, lines, ended };
 }
 
 export function run(context: Context, line: string) {

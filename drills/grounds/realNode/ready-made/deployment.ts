@@ -12,8 +12,6 @@ import { defaultKeyNames, keySecrets } from "../../../../components/inference/na
 import { imageVersion } from "../../../../config/apps/version";
 import { type JsonObject, textAt } from "../../../../config/json";
 import { factsOf } from "../../../../config/planning/readyMadeSettings";
-import { outputOf } from "../../../../config/processes";
-import { program } from "../../../../config/root";
 import type { Settings } from "../../../../config/schema";
 import { validate } from "../../../../config/validate";
 import { features } from "../../../../features";
@@ -21,6 +19,7 @@ import { record } from "../../../../tests/support/record";
 import { settingsInput } from "../../../../tests/support/settings";
 import { objectsOf } from "../../daemons/renderedApp";
 import { becomesReady, type Context } from "../pods/podDrill";
+import { hybrid } from "../../../harness/hybrid";
 import { createDatabases } from "./postgres";
 import { clientSecret, issuer } from "./provider";
 
@@ -114,12 +113,10 @@ export async function firstLogin({ stage }: Context, entry: Entry): Promise<Firs
     );
     stage.giveKeys(cwd);
     const command = ["app", "password", textAt(entry, "name") || entry.use, "--json"];
-    const env = { ...process.env, KUBECONFIG: stage.kubeconfigFile };
-    const output = await outputOf(process.execPath, [...program("cli/main.ts"), ...command], {
-      cwd,
-      env,
-    });
-    return JSON.parse(output) as FirstLogin;
+    const variables = { KUBECONFIG: stage.kubeconfigFile };
+    const { code, stdout, stderr } = await hybrid(command, { cwd, variables });
+    if (code !== 0) throw new Error(stderr);
+    return JSON.parse(stdout) as FirstLogin;
   } finally {
     rmSync(cwd, { recursive: true });
   }
