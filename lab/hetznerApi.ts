@@ -2,7 +2,7 @@ import { snapshotLabels } from "../components/schematic";
 import { snapshotWith } from "../simulation/hetzner/catalogue";
 import { HetznerCloud, revokedToken } from "../simulation/hetzner/cloud";
 import type { Request } from "../simulation/http/request";
-import { serveVendors } from "../simulation/http/serveVendors";
+import { serveVendors, type VendorAccounts } from "../simulation/http/serveVendors";
 import type { Lab } from "./lab";
 
 /** Creates the Talos snapshot that a request looks for. */
@@ -13,24 +13,31 @@ function provideSnapshot(cloud: HetznerCloud, { url }: Request): void {
   if (url.pathname === "/v1/images" && isOfTalos) snapshotWith(cloud, labels);
 }
 
-/**
- * Serves the API of the lab's Hetzner while `work` runs. Like the simulated provider, the API has every Talos
- * snapshot, and refuses only `revokedToken`.
- */
+/** Like the simulated providers, these accounts have every token but `revokedToken`. */
+export function openAccounts(beforeReply?: (request: Request) => void): VendorAccounts {
+  const hetznerTokens: Record<string, "read and write"> = {};
+  const proxmoxTokens: string[] = [];
+  return {
+    hetznerTokens,
+    proxmoxTokens,
+    beforeReply: (request) => {
+      const token = request.authorization.replace(/^(Bearer |PVEAPIToken=)/, "");
+      if (token !== revokedToken)
+        [hetznerTokens[token], proxmoxTokens[0]] = ["read and write", token];
+      beforeReply?.(request);
+    },
+  };
+}
+
+/** Serves the API of the lab's Hetzner while `work` runs. Like the simulated provider, it has every Talos snapshot. */
 export async function withHetznerApi<T>(
   lab: Lab,
   work: (endpoint: string) => Promise<T>,
 ): Promise<T> {
-  const hetznerTokens: Record<string, "read and write"> = {};
-  const vendors = await serveVendors(lab.world, {
-    hetznerTokens,
-    proxmoxTokens: [],
-    beforeReply: (request) => {
-      const token = request.authorization.replace(/^Bearer /, "");
-      if (token !== revokedToken) hetznerTokens[token] = "read and write";
-      provideSnapshot(new HetznerCloud(lab.world), request);
-    },
+  const accounts = openAccounts((request) => {
+    provideSnapshot(new HetznerCloud(lab.world), request);
   });
+  const vendors = await serveVendors(lab.world, accounts);
   try {
     return await work(vendors.hetzner);
   } finally {

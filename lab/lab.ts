@@ -59,6 +59,8 @@ export interface LabOptions {
   readonly timingProfile?: TimingProfile;
   /** Shows what a deployment waits for. */
   readonly progress?: Progress;
+  /** A project with a stack of another name, on which the commands skip nothing. */
+  readonly ordinary?: { readonly project: string; readonly stack: string };
 }
 
 export interface Finished {
@@ -72,7 +74,7 @@ interface Command extends PulumiOptions {
   readonly variables?: NodeJS.ProcessEnv;
 }
 
-const stack = "lab";
+const labStack = "lab";
 
 /** Commands that read the stack file, take long and can be interrupted. */
 const isDeployment = (command = ""): boolean =>
@@ -100,16 +102,23 @@ export class Lab {
   public readonly world: Store;
   readonly #options: LabOptions;
   readonly #networks: LabNetworks;
+  readonly #stack: string;
+  /** Contains the stack file. */
+  readonly #stackDirectory: string;
+  readonly #project: string;
   readonly #stateDirectory: string;
   readonly #configFile: string;
   readonly #env: NodeJS.ProcessEnv;
   #adopted: Settings | undefined;
 
   public constructor(options: LabOptions) {
-    const { directory, root, networks = defaultNetworks } = options;
+    const { directory, root, ordinary, networks = defaultNetworks } = options;
     this.#options = options;
     this.#networks = networks;
-    this.#configFile = path.join(directory, `Pulumi.${stack}.yaml`);
+    this.#stack = ordinary?.stack ?? labStack;
+    this.#stackDirectory = ordinary?.project ?? directory;
+    this.#project = ordinary?.project ?? root;
+    this.#configFile = path.join(this.#stackDirectory, `Pulumi.${this.#stack}.yaml`);
     const home = path.join(directory, "home");
     this.#stateDirectory = path.join(directory, "state");
     for (const one of [this.#stateDirectory, path.join(directory, "log")]) {
@@ -165,24 +174,24 @@ export class Lab {
       directory,
       root,
       timingProfile,
-      stackFile = readStackFile(root, stack),
+      stackFile = readStackFile(root, labStack),
     } = this.#options;
     await Promise.all([startSupervisor(directory, timingProfile), this.#createStack()]);
     this.configure(stackFile);
   }
 
   async #createStack(): Promise<void> {
-    const { directory, root } = this.#options;
+    const directory = this.#stackDirectory;
     const pulumi = async (args: readonly string[]): Promise<void> => {
       const { code, output } = await this.#run(args, { cwd: directory });
       if (code !== 0) throw new LabError(`'pulumi ${args.join(" ")}' failed: ${output.trim()}`);
     };
-    await makeStack({ root, directory, stack, pulumi });
+    await makeStack({ root: this.root, directory, stack: this.#stack, pulumi });
   }
 
   /** `pulumi stack init` after the state was lost. */
   public initStack(): Promise<Finished> {
-    return this.#run(initArguments(stack), { cwd: this.directory });
+    return this.#run(initArguments(this.#stack), { cwd: this.#stackDirectory });
   }
 
   /**
@@ -233,13 +242,16 @@ export class Lab {
     args: readonly string[],
     variables: NodeJS.ProcessEnv = {},
   ): Promise<Finished> {
-    const { code, output } = await this.#run(args, { stack, variables });
+    const { code, output } = await this.#run(args, { stack: this.#stack, variables });
     return { code, output };
   }
 
   /** Pulumi for the stack of the lab, as the commands of `hybrid` use it. */
   public get cli(): PulumiCli {
-    return new PulumiCli({ stack, start: (args, options) => this.#run(args, options) });
+    return new PulumiCli({
+      stack: this.#stack,
+      start: (args, options) => this.#run(args, options),
+    });
   }
 
   /** Previews and deploys with `pulumi up`. Rules that compare resources can only reject a preview. */
@@ -264,7 +276,7 @@ export class Lab {
     const rules = ["only-vps-nodes-are-public", "kubeconfig-leads-to-vps"];
     const config = Object.fromEntries(rules.map((rule) => [rule, { privateCidrs }]));
     writeFileSync(settings, JSON.stringify(config));
-    const pack = path.join(this.#options.root, "policies");
+    const pack = path.join(this.#project, "policies");
     return ["--policy-pack", pack, "--policy-pack-config", settings];
   }
 
@@ -297,7 +309,7 @@ export class Lab {
 
   #run(
     args: readonly string[],
-    { cwd = this.#options.root, variables, ...options }: Command,
+    { cwd = this.#project, variables, ...options }: Command,
   ): Promise<PulumiResult> {
     const { logFile } = this;
     const place = { ...options, cwd, env: { ...this.#env, ...variables } };

@@ -17,11 +17,11 @@ export interface Declaration extends Drill {
   readonly programs?: readonly string[];
 }
 
-/** The simulated cluster, and the clients that `hybrid` and the runbooks start. */
-export const ownerTools: readonly string[] = ["cluster", "kubectl", "helm", "talosctl"];
+/** The simulated cluster, a bucket, and the clients that `hybrid` and the runbooks start. */
+export const ownerTools: readonly string[] = ["cluster", "kubectl", "helm", "talosctl", "gofakes3"];
 
-/** The same with a bucket and backups of volumes. */
-export const backupTools: readonly string[] = [...ownerTools, "gofakes3", "restic"];
+/** The same with backups of volumes. */
+export const backupTools: readonly string[] = [...ownerTools, "restic"];
 
 export const programDrill = (
   declared: Omit<Declaration, "run"> & Required<Pick<Declaration, "programs">>,

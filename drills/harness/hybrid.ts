@@ -4,7 +4,6 @@ import { shellWord } from "../../cli/base/terminal/shell";
 import { run, type RunOptions, type RunResult } from "../../config/processes";
 import { root } from "../../config/root";
 import type { Finished } from "../../lab/lab";
-import type { DrillContext } from "./drill";
 
 /* The one way in which a drill starts `hybrid`. */
 
@@ -64,21 +63,29 @@ export const shell = (lines: string, conversation?: Conversation): Promise<RunRe
     conversation,
   );
 
+interface Checks {
+  readonly check: (what: string, seen: unknown, expected: unknown) => void;
+}
+
+/** Stands for each exit code but 0. */
+export const fails = "not 0";
+
 /** Checks the exit code of a command, and texts in its output. */
 export function checkEnd(
-  context: Pick<DrillContext, "check">,
+  context: Checks,
   end: Finished,
-  code: number,
+  code: number | typeof fails,
   ...texts: readonly string[]
 ): void {
-  const isExpected = end.code === code && texts.every((text) => end.output.includes(text));
+  const hasCode = code === fails ? end.code !== 0 : end.code === code;
+  const isExpected = hasCode && texts.every((text) => end.output.includes(text));
   const seen = { code: end.code, output: end.output };
   context.check(`exit code ${code}, "${texts.join('", "')}"`, isExpected || seen, true);
 }
 
 /** The same for a result on which the later steps build. @throws Error for another exit code */
 export function requireEnd(
-  context: Pick<DrillContext, "check">,
+  context: Checks,
   end: Finished,
   code: number,
   ...texts: readonly string[]

@@ -1,13 +1,19 @@
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import { type Document, parseDocument } from "yaml";
 import { shellWord } from "../../cli/base/terminal/shell";
-import { program } from "../../config/root";
+import type { RunResult } from "../../config/processes";
+import { program, root } from "../../config/root";
+import type { Finished, Lab, LabNetworks } from "../../lab/lab";
 import { fillToolCache } from "../../tests/support/toolCache";
-import type { Stage } from "../grounds/cluster/stage";
-import type { Finished } from "../../lab/lab";
-import type { DrillContext } from "./drill";
-import { type Conversation, hybrid, shell } from "./hybrid";
+import { type Conversation, converse, hybridOf, shell } from "./hybrid";
 
 export const stack = "main";
 
@@ -18,18 +24,49 @@ const entryPoints = {
   "policies.js": "policies/start.js",
 };
 
-/** An empty folder in which the package is installed, and a shell without a passphrase or a token. */
+/** In place of `npm install`. @param sources of this checkout or of a release */
+export function installPackage(project: string, sources = root): void {
+  const modules = path.join(project, "node_modules");
+  rmSync(modules, { recursive: true, force: true });
+  mkdirSync(path.join(modules, "hybrid"), { recursive: true });
+  for (const [name, file] of Object.entries(entryPoints)) {
+    const source = JSON.stringify(path.join(sources, file));
+    writeFileSync(path.join(modules, "hybrid", name), `module.exports = require(${source});\n`);
+  }
+  // The language host looks for the SDK in the project.
+  symlinkSync(path.join(root, "node_modules", "@pulumi"), path.join(modules, "@pulumi"));
+  writeFileSync(path.join(project, "package.json"), "{}\n");
+}
+
+/** The vendors' commands, which work on the lab's simulated vendors. */
+const standIns = {
+  "hcloud-upload-image": "drills/grounds/cluster/uploader.ts",
+  hcloud: "drills/harness/runbooks/hcloud.ts",
+  qm: "drills/harness/runbooks/qm.ts",
+};
+
+interface Place {
+  readonly lab: Lab;
+  readonly signal: AbortSignal;
+}
+
+export interface Typed extends Finished {
+  readonly stdout: string;
+}
+
+/** A folder in which the package is installed, and a shell without a passphrase or a token. */
 export class Owner {
   public readonly project: string;
   /** Everything that the commands have printed. */
   public transcript = "";
   /** The variables of the shell. */
   public readonly env: NodeJS.ProcessEnv;
+  #sources = root;
 
-  /** @param endpoints the variables that lead to the simulated vendors */
+  /** @param variables such as those that lead to the simulated vendors */
   public constructor(
-    private readonly stage: Stage,
-    endpoints: NodeJS.ProcessEnv,
+    private readonly stage: Place,
+    variables: NodeJS.ProcessEnv,
     project = "project",
   ) {
     const { directory, forOperators } = stage.lab;
@@ -38,59 +75,60 @@ export class Owner {
       return path.join(directory, name);
     };
     this.project = folder(project);
-    for (const [name, file] of Object.entries(entryPoints)) {
-      const source = JSON.stringify(path.join(stage.options.root, file));
-      const entry = path.join(folder(`${project}/node_modules/hybrid`), name);
-      writeFileSync(entry, `module.exports = require(${source});\n`);
+    installPackage(this.project);
+    for (const [name, file] of Object.entries(standIns)) {
+      const words = [process.execPath, ...program(file), directory].map(shellWord).join(" ");
+      const script = `#!/bin/sh\nexec ${words} "$@"\n`;
+      writeFileSync(path.join(folder("bin"), name), script, { mode: 0o700 });
     }
-    // The language host looks for the SDK in the project.
-    const sdk = path.join("node_modules", "@pulumi");
-    symlinkSync(path.join(stage.options.root, sdk), path.join(this.project, sdk));
-    writeFileSync(path.join(this.project, "package.json"), "{}\n");
-    const uploader = [
-      process.execPath,
-      ...program("drills/grounds/cluster/uploader.ts"),
-      directory,
-    ];
-    const script = `#!/bin/sh\nexec ${uploader.map(shellWord).join(" ")} "$@"\n`;
-    writeFileSync(path.join(folder("bin"), "hcloud-upload-image"), script, { mode: 0o700 });
     fillToolCache(folder("cache"));
     const { PULUMI_CONFIG_PASSPHRASE: _passphrase, ...env } = forOperators.env;
     this.env = {
       ...env,
-      ...endpoints,
+      ...variables,
       HOME: folder("owner"),
       HYBRID_CACHE: folder("cache"),
       PATH: `${folder("bin")}${path.delimiter}${env["PATH"] ?? ""}`,
     };
   }
 
+  /** Installs another release of the package. */
+  public install(sources: string): void {
+    installPackage(this.project, sources);
+    this.#sources = sources;
+  }
+
   /** Runs `hybrid` in the project. */
   public hybrid(
     args: readonly string[],
     conversation: Omit<Conversation, "env"> = {},
-  ): Promise<Finished> {
-    return this.#noted(`hybrid ${args.join(" ")}`, hybrid(args, this.#atDesk(conversation)));
+  ): Promise<Typed> {
+    const end = converse([hybridOf(this.#sources), ...args], this.#inProject(conversation));
+    return this.#noted(`hybrid ${args.join(" ")}`, end);
   }
 
   /** Runs commands of a runbook in the project. */
-  public shell(commands: string, variables: NodeJS.ProcessEnv): Promise<Finished> {
-    const KUBECONFIG = path.join(this.project, "kubeconfig");
-    const conversation = this.#atDesk({ variables: { KUBECONFIG, ...variables } });
-    return this.#noted(commands, shell(commands, conversation));
+  public shell(commands: string, values: NodeJS.ProcessEnv, input?: string): Promise<Typed> {
+    const variables = {
+      KUBECONFIG: path.join(this.project, "kubeconfig"),
+      TALOSCONFIG: path.join(this.project, "talosconfig"),
+      ...values,
+    };
+    return this.#noted(commands, shell(commands, this.#inProject({ variables, input })));
   }
 
-  #atDesk(conversation: Conversation): Conversation {
+  #inProject(conversation: Conversation): Conversation {
     // Without a status line, which would fill the transcript.
     const env = { ...this.env, TERM: "dumb" };
     return { cwd: this.project, env, signal: this.stage.signal, ...conversation };
   }
 
-  async #noted(typed: string, end: Promise<Finished>): Promise<Finished> {
-    const { code, output } = await end;
-    this.transcript += `$ ${typed}\n${output}\n`;
-    writeFileSync(path.join(this.stage.lab.directory, "log", "commands.log"), this.transcript);
-    return { code, output };
+  async #noted(typed: string, end: Promise<RunResult>): Promise<Typed> {
+    const { code, stdout, output } = await end;
+    const text = `$ ${typed}\n${output}\n`;
+    this.transcript += text;
+    appendFileSync(path.join(this.stage.lab.directory, "log", "commands.log"), text);
+    return { code, stdout, output };
   }
 
   /** Edits the section `config` of the stack file. @returns the function that undoes it */
@@ -106,15 +144,20 @@ export class Owner {
   }
 }
 
-export function prepareForLab(context: DrillContext, owner: Owner, name = stack): void {
-  // The simulated public network is on loopback, and simulated nodes do not reboot.
-  const privateCidrs = [`${context.stage.lab.networks.homePrefix}.0/24`];
+/** Tells the policy pack that the simulated public network is on loopback. */
+export function acceptLoopback(file: Document, { homePrefix }: LabNetworks): void {
+  for (const rule of ["only-vps-nodes-are-public", "kubeconfig-leads-to-vps"])
+    file.setIn(["config", "hybrid:policy", "rules", rule, "privateCidrs"], [`${homePrefix}.0/24`]);
+}
+
+export function prepareForLab(
+  context: { readonly stage: Place },
+  owner: Owner,
+  name = stack,
+): void {
   owner.edit((file) => {
-    const rules = {
-      "only-vps-nodes-are-public": { privateCidrs },
-      "kubeconfig-leads-to-vps": { privateCidrs },
-    };
-    file.setIn(["config", "hybrid:policy", "rules"], structuredClone(rules));
+    acceptLoopback(file, context.stage.lab.networks);
+    // Simulated nodes do not reboot.
     file.setIn(["config", "hybrid:cluster", "gate"], { pollSeconds: 0.2, settleSeconds: 0.2 });
   }, name);
 }

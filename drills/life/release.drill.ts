@@ -1,23 +1,24 @@
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { plugins } from "../../catalog/plugins";
 import { dnsNamespace, pdnsLabels } from "../../components/dns/names";
 import { Connection } from "../../components/kubernetes/connection";
 import { backupNamespace } from "../../config/backups/server";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
 import { readStackFile } from "../../config/stackFile";
-import { bridgeWithPartialTimeouts, talosBridgeSetting } from "../../simulation/plugins/bridge";
-import { changeSetting } from "../../simulation/settings";
 import { etcdEvents } from "../../simulation/talos/records";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../lab/kubernetes/apiObject";
-import { checkOutRelease, releaseCommit, releaseCommits } from "../harness/releaseSources";
+import { releaseCommit, releaseCommits } from "../harness/releaseSources";
 import { machinesOf } from "../grounds/cluster/observer";
 import type { Cluster } from "../grounds/cluster/cluster";
-import type { Declaration } from "../harness/declaration";
+import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { readyPodsDuring } from "../grounds/cluster/readyPods";
-import { converge, vendorObjects } from "../grounds/cluster/convergence";
+import { converge, disagreements, vendorObjects } from "../grounds/cluster/convergence";
+import { checkEnd, requireEnd } from "../harness/hybrid";
+import { stack } from "../harness/owner";
+import { withRelease } from "../grounds/cluster/release";
+import { newStateBackups } from "../grounds/cluster/stateBackups";
 
 /** @param api settings of the application `api` */
 function withApps(stackFile: string, api: JsonObject): string {
@@ -38,7 +39,7 @@ function withApps(stackFile: string, api: JsonObject): string {
     config: {
       ...objectAt(parse(stackFile) as JsonObject, "config"),
       "hybrid:apps": apps,
-      "hybrid:appBackups": { bucket: "backups", endpoint: "https://s3.example.net" },
+      "hybrid:appBackups": { bucket: "backups", endpoint: "https://127.20.1.251" },
     },
   });
 }
@@ -116,19 +117,20 @@ async function checkVolumeBackups(
   context.check("applications with the key of the bucket", secrets.filter(hasBucketKey).length, 0);
 }
 
-/** Prepares the deployment by a release. @returns the directory of the release's sources */
-function checkOut({ stage }: DrillContext, commit: string): string {
-  const sources = path.join(stage.lab.directory, "release");
-  checkOutRelease(stage.options.root, sources, commit);
-  changeSetting(stage.lab.world, talosBridgeSetting, bridgeWithPartialTimeouts);
-  return sources;
-}
+/** Deploys a stack file with the program of a release. */
+const deployedBy = (
+  { stage }: DrillContext,
+  commit: string,
+  stackFileOf: (sources: string) => string,
+): Promise<Cluster> =>
+  withRelease(stage, commit, (sources) => stage.cluster(stackFileOf(sources), ["--cwd", sources]));
 
-/** Deploys the current program to the cluster of a release, twice. */
+/** Runs `hybrid up` on the cluster of a release, twice. */
 async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
-  changeSetting(lab.world, talosBridgeSetting, plugins.talos.bridge);
+  const owner = await stage.owner();
+  const stateBackups = newStateBackups(owner);
   const [objects, machines] = [await keptObjects(cluster.client()), vendorObjects(lab)];
   const backups = await volumeBackups(cluster.client());
   const boots = (): unknown => [
@@ -136,11 +138,11 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
     etcdEvents(lab.world),
   ];
   const booted = boots();
-  const preview = await lab.pulumi(["preview", ...lab.forOperators.policies]);
-  context.check("the preview passes", preview.code === 0 ? "" : preview.output, "");
   const api = Connection.fromKubeconfig(cluster.adminKubeconfig());
   const counts = await readyPodsDuring(api, dnsNamespace, pdnsLabels("server"), async () => {
-    await converge(context);
+    const end = await owner.hybrid(["up", "--yes"]);
+    context.measure("its output", `\n${end.output}`);
+    requireEnd(context, end, 0, "Plan guard: accepted", `${stack}: deployed`, ": healthy");
     await stage.cluster();
   }).finally(() => {
     api.close();
@@ -155,20 +157,21 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   context.check("objects that are replaced or deleted", lost, []);
   await checkVolumeBackups(context, cluster.client(), backups);
   context.check("servers, VMs and addresses", vendorObjects(lab), machines);
-  const again = await lab.upAgain("--expect-no-changes");
-  context.check("a second run changes nothing", again.code === 0 ? "" : again.output, "");
+  context.check("the state matches the vendors", await disagreements(lab), []);
+  context.check("state backups", stateBackups().length, 1);
+  checkEnd(context, await owner.hybrid(["up"]), 0, `${stack}: no changes`);
 }
 
 const updateCompleteExample =
   (commit: string, name: string) =>
   async (context: DrillContext): Promise<void> => {
     const { stage } = context;
-    const sources = checkOut(context, commit);
-    const example = readStackFile(path.join(sources, "examples", "complete"), name);
     const cluster = await context.step(`${commit} deploys its complete example '${name}'`, () =>
-      stage.cluster(stage.lab.adopt(example), ["--cwd", sources]),
+      deployedBy(context, commit, (sources) =>
+        stage.lab.adopt(readStackFile(path.join(sources, "examples", "complete"), name)),
+      ),
     );
-    await context.step("the current program updates it", () => update(context, cluster));
+    await context.step("'hybrid up' updates it", () => update(context, cluster));
   };
 
 /** The objects of 0.2.0 have other field managers. */
@@ -177,9 +180,8 @@ async function updateAndChangeApps(context: DrillContext): Promise<void> {
   const { lab, stackFile } = stage;
   const command = ["serve"];
   const commit = releaseCommits["0.2.0"];
-  const sources = checkOut(context, commit);
   const cluster = await context.step(`${commit} deploys the cluster and three applications`, () =>
-    stage.cluster(withApps(stackFile, { command }), ["--cwd", sources]),
+    deployedBy(context, commit, () => withApps(stackFile, { command })),
   );
   const client = cluster.client();
   const api = async (): Promise<JsonObject> => {
@@ -196,7 +198,7 @@ async function updateAndChangeApps(context: DrillContext): Promise<void> {
   context.check("the state is of the release", output.includes("enablePatchForce"), false);
 
   const volumes = { "/data": 1 };
-  await context.step("the current program updates it, and adds a first volume", async () => {
+  await context.step("'hybrid up' updates it, and adds a first volume", async () => {
     lab.configure(withApps(stackFile, { command, volumes }));
     await update(context, cluster);
     context.check("the strategy", valueAt(await api(), "strategy"), { type: "Recreate" });
@@ -218,31 +220,31 @@ export const releases: readonly Declaration[] = [
     name: "release",
     description:
       "a cluster of the last release is updated without a replacement, and always has a ready name server",
-    tools: ["cluster", "kubectl"],
+    tools: ownerTools,
     run: updateCompleteExample(releaseCommit, "hybrid"),
   },
   {
     name: "release-home",
     description: "three VMs of the last release are updated without a replacement or a reboot",
-    tools: ["cluster", "kubectl"],
+    tools: ownerTools,
     run: updateCompleteExample(releaseCommit, "home"),
   },
   {
     name: "release-0-4",
     description: "a cluster of 0.4.0 is updated in the same way",
-    tools: ["cluster", "kubectl"],
+    tools: ownerTools,
     run: updateCompleteExample(releaseCommits["0.4.0"], "hybrid"),
   },
   {
     name: "release-0-3",
     description: "a cluster of 0.3.0 is updated in the same way",
-    tools: ["cluster", "kubectl"],
+    tools: ownerTools,
     run: updateCompleteExample(releaseCommits["0.3.0"], "hybrid"),
   },
   {
     name: "older-release",
     description: "a cluster of 0.2.0 is updated without a replacement, and its applications change",
-    tools: ["cluster", "kubectl"],
+    tools: ownerTools,
     run: updateAndChangeApps,
   },
 ];

@@ -159,7 +159,7 @@ async function otherVlan(operator: Operator): Promise<void> {
     await context.eventually(`${node} is ready`, "Ready", status(node));
   }
   operator.edit({ "sites.home.proxmox.vlanId": 20 });
-  await terminal.run("change-rules#refresh");
+  await terminal.run("change-rules#refresh", {}, "yes\n");
   context.check("no machine is new", operator.machineIds(), before);
 }
 
@@ -198,7 +198,7 @@ async function otherHost(operator: Operator): Promise<void> {
   context.check("it replaces no migrated VM", operator.machineIds(), before);
   operator.edit({ "sites.home.proxmox.node": newHost, "nodes[4].gpu.allowReboot": true });
   await operator.replace("lab-pve-gpu-0");
-  await terminal.run("change-rules#new-host");
+  await terminal.run("change-rules#new-host", {}, "yes\n");
   const hosts = Object.keys(vmIds).map((node) => cluster.machine(node).location);
   context.check("all VMs are on the new host", hosts, [newHost, newHost, newHost]);
 }
@@ -220,7 +220,7 @@ async function remove(
   const { lab } = operator.context.stage;
   operator.edit(values);
   const refusal = await lab.upAgain();
-  operator.expect("the removal is refused", refusal, false, "pulumi state unprotect --stack lab");
+  operator.expect("the removal is refused", refusal, false, "pulumi state unprotect --stack main");
   const urns = [...refusal.output.matchAll(/'(urn:\S+)'/g)].map(([, urn = ""]) => urn);
   await lab.pulumi(["state", "unprotect", "--yes", ...urns]);
   await converge(operator.context);

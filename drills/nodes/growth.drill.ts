@@ -4,10 +4,11 @@ import { networkSettings } from "../../simulation/network/network";
 import { Outages } from "../../simulation/outages";
 import { changeSetting } from "../../simulation/settings";
 import { TalosFaults } from "../../simulation/talos/faults";
+import { homeAddress } from "../grounds/cluster/drillLab";
 import { entryOf } from "./shapes/observation";
 import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
-import { app, type Config, example, nodesOf, Owner } from "./growthOwner";
+import { app, type Config, example, nodesOf, Growth } from "./growth";
 
 const hostKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINdamAGCsQq31Uv+08lkBzoO4XLz2qYjJa8CGmj3B1Ea";
 
@@ -22,13 +23,13 @@ const withApps = (config: Config, ...apps: readonly JsonObject[]): Config => ({
 const marked = (node: JsonObject): JsonObject => ({ ...node, quorumMember: true });
 
 /** Returns a check that the secrets and the volumes of now are still there. */
-async function remember(context: DrillContext, owner: Owner): Promise<() => Promise<void>> {
+async function remember(context: DrillContext, growth: Growth): Promise<() => Promise<void>> {
   const look = async () => ({
-    secret: await owner.secretOf("notes", "program"),
-    volume: await owner.volumeOf("notes", "data"),
-    unsealKey: await owner.secretOf("vault", "vault-start"),
-    vaultVolume: await owner.volumeOf("vault", "data-openbao-0"),
-    vaultNode: (await owner.vaultNodes())[0],
+    secret: await growth.secretOf("notes", "program"),
+    volume: await growth.volumeOf("notes", "data"),
+    unsealKey: await growth.secretOf("vault", "vault-start"),
+    vaultVolume: await growth.volumeOf("vault", "data-openbao-0"),
+    vaultNode: (await growth.vaultNodes())[0],
   });
   const before = await look();
   return async () => {
@@ -36,12 +37,12 @@ async function remember(context: DrillContext, owner: Owner): Promise<() => Prom
   };
 }
 
-async function checkVault(context: DrillContext, owner: Owner, nodes: string): Promise<void> {
-  context.check("the nodes of Vault", (await owner.vaultNodes()).toSorted().join(" "), nodes);
+async function checkVault(context: DrillContext, growth: Growth, nodes: string): Promise<void> {
+  context.check("the nodes of Vault", (await growth.vaultNodes()).toSorted().join(" "), nodes);
 }
 
 /** The step for the second terminal: the run waits for a Galera pod that still names its old node. */
-async function replacePendingGalera(context: DrillContext, owner: Owner): Promise<void> {
+async function replacePendingGalera(context: DrillContext, growth: Growth): Promise<void> {
   const reference = {
     apiVersion: "apps/v1",
     kind: "StatefulSet",
@@ -49,14 +50,14 @@ async function replacePendingGalera(context: DrillContext, owner: Owner): Promis
     name: "galera",
   };
   const revision = async (): Promise<string> =>
-    textAt(await owner.cluster.client().get(reference), "status", "updateRevision");
+    textAt(await growth.cluster.client().get(reference), "status", "updateRevision");
   const old = await revision();
   await context.eventually(
     "Galera has a new template",
     true,
     async () => (await revision()) !== old,
   );
-  await owner.run("shrink#pending-galera");
+  await growth.run("shrink#pending-galera");
 }
 
 const hybrid = (): Config => withApps(example("hybrid"), app("notes", "vps"), app("wiki", "home"));
@@ -66,14 +67,14 @@ export const grow: Declaration = {
   description: "one VPS becomes the hybrid cluster, with the secrets and volumes of its first day",
   tools: ownerTools,
   run: async (context) => {
-    const owner = await Owner.of(context, withApps(example("one-vps"), app("notes", "vps")));
-    const checkData = await remember(context, owner);
+    const growth = await Growth.of(context, withApps(example("one-vps"), app("notes", "vps")));
+    const checkData = await remember(context, growth);
     const [first = {}, second = {}, ...atHome] = nodesOf(hybrid());
     await context.step("unsafe ways are refused", async () => {
       const third = { ...second, name: "vps-2", localPathGiB: 0 };
       const vps = withApps(example("one-vps"), app("notes", "vps"));
-      owner.edit(withNodes(vps, marked(second), first, third));
-      await owner.isRefused(
+      growth.edit(withNodes(vps, marked(second), first, third));
+      await growth.isRefused(
         "a new node as the API endpoint, and as the only node of Vault",
         "got the new vps-1 as the API endpoint",
         "the data of Vault is on vps-0",
@@ -88,29 +89,29 @@ export const grow: Declaration = {
         ...hybrid(),
         "hybrid:gitops": { url: "ssh://git@127.0.0.1/cluster.git", hostKey },
       };
-      owner.edit(withNodes(config, first, ...atHome, second));
-      await owner.fails(["home-0", "vps-0"]);
+      growth.edit(withNodes(config, first, ...atHome, second));
+      await growth.fails(["home-0", "vps-0"]);
       faults.remove(fault);
       const outputs = (await context.stage.lab.outputs()) as JsonObject;
       context.check("the output lacks the new nodes", objectsAt(outputs, "nodes").length, 1);
     });
     await context.step("the old stack file is refused", async () => {
-      owner.edit(withApps(example("one-vps"), app("notes", "vps")));
-      await owner.unprotect(await owner.isRefused("one VPS again", "restore the nodes at home"));
-      await owner.isRefused("also without the protections", "home-0 is an etcd member");
+      growth.edit(withApps(example("one-vps"), app("notes", "vps")));
+      await growth.unprotect(await growth.isRefused("one VPS again", "restore the nodes at home"));
+      await growth.isRefused("also without the protections", "home-0 is an etcd member");
     });
     await context.step("one node becomes four", async () => {
-      owner.edit(withNodes(hybrid(), first, second, ...atHome));
-      await owner.update();
-      await checkVault(context, owner, "home-1 vps-0 vps-1");
+      growth.edit(withNodes(hybrid(), first, second, ...atHome));
+      await growth.update();
+      await checkVault(context, growth, "home-1 vps-0 vps-1");
       await checkData();
     });
     await context.step("the way back is refused", async () => {
-      owner.edit(withApps(example("one-vps"), app("notes", "vps")));
-      await owner.isRefused("one node again", "Vault cannot go back to one node");
-      owner.edit(hybrid());
+      growth.edit(withApps(example("one-vps"), app("notes", "vps")));
+      await growth.isRefused("one node again", "Vault cannot go back to one node");
+      growth.edit(hybrid());
     });
-    await owner.finish();
+    await growth.finish();
   },
 };
 
@@ -120,39 +121,39 @@ export const shrink: Declaration = {
   tools: ownerTools,
   follows: "grow",
   run: async (context) => {
-    const owner = await Owner.of(context, hybrid());
-    const checkData = await remember(context, owner);
-    const oldVolume = await owner.volumeOf("wiki", "data");
-    const values = { OTHER_ADDRESS: owner.cluster.addressOf("vps-0"), APP: "wiki" };
+    const growth = await Growth.of(context, hybrid());
+    const checkData = await remember(context, growth);
+    const oldVolume = await growth.volumeOf("wiki", "data");
+    const values = { OTHER_ADDRESS: growth.cluster.addressOf("vps-0"), APP: "wiki" };
     const { world } = context.stage.lab;
     // The examples allow only this address.
-    changeSetting(world, networkSettings.operatorAddress, "203.0.113.7");
+    changeSetting(world, networkSettings.operatorAddress, homeAddress);
     new Outages(world).begin({ kind: "siteCutOff", site: "home" });
-    owner.edit(withApps(example("vps"), app("notes", "vps"), app("wiki", "vps")));
+    growth.edit(withApps(example("vps"), app("notes", "vps"), app("wiki", "vps")));
     await context.step("the run names the runbook", async () => {
-      await owner.run("shrink#forget");
-      await owner.unprotect(await owner.isRefused("no home", "shrink.md#continue-without-home"));
+      await growth.run("shrink#forget");
+      await growth.unprotect(await growth.isRefused("no home", "shrink.md#continue-without-home"));
     });
     await context.step("home is taken out of the cluster", async () => {
-      await owner.vacate("home-1", { responds: false });
-      await owner.run("shrink#delete-nodes", { NODES: "home-0 home-1" });
-      await owner.run("shrink#delete-claims", values);
-      const refusal = await owner.isRefused("an etcd member", "home-0 is an etcd member");
+      await growth.vacate("home-1", { responds: false });
+      await growth.run("shrink#delete-nodes", { NODES: "home-0 home-1" });
+      await growth.run("shrink#delete-claims", values);
+      const refusal = await growth.isRefused("an etcd member", "home-0 is an etcd member");
       const [, MEMBER = "none"] = /remove-member (\w+)/.exec(refusal) ?? [];
-      const members = await owner.run("shrink#members", values);
+      const members = await growth.run("shrink#members", values);
       context.check("the refusal names its ID", RegExp(`${MEMBER} +home-0`).test(members), true);
-      await owner.run("shrink#remove-member", { ...values, MEMBER });
+      await growth.run("shrink#remove-member", { ...values, MEMBER });
     });
     await context.step("a third VPS takes its place", async () => {
-      await Promise.all([owner.update(), replacePendingGalera(context, owner)]);
-      await checkVault(context, owner, "vps-0 vps-1 vps-2");
+      await Promise.all([growth.update(), replacePendingGalera(context, growth)]);
+      await checkVault(context, growth, "vps-0 vps-1 vps-2");
       await checkData();
       context.check(
         "the VM at home is untouched",
-        owner.cluster.machine("home-0").isPoweredOn,
+        growth.cluster.machine("home-0").isPoweredOn,
         true,
       );
-      const volumes = await owner.cluster.client().list("v1", "PersistentVolume");
+      const volumes = await growth.cluster.client().list("v1", "PersistentVolume");
       const phaseOf = (name: string): string =>
         textAt(
           volumes.find(({ metadata }) => metadata.name === name),
@@ -160,9 +161,9 @@ export const shrink: Declaration = {
           "phase",
         );
       context.check("the volume at home is kept", phaseOf(oldVolume), "Released");
-      context.check("its successor", phaseOf(await owner.volumeOf("wiki", "data")), "Bound");
+      context.check("its successor", phaseOf(await growth.volumeOf("wiki", "data")), "Bound");
     });
-    await owner.finish();
+    await growth.finish();
   },
 };
 
@@ -177,14 +178,14 @@ export const growHome: Declaration = {
     const vms = nodesOf(withEntry).filter(({ site }) => site === "home");
     const gateway = { ...objectAt(oneVm, "hybrid:gateway"), address: "192.168.1.19" };
     const threeVms = withNodes({ ...oneVm, "hybrid:gateway": gateway }, ...vms);
-    const owner = await Owner.of(context, oneVm);
-    const checkData = await remember(context, owner);
+    const growth = await Growth.of(context, oneVm);
+    const checkData = await remember(context, growth);
     const update = async (config: Config, entryNodes: readonly string[]): Promise<void> => {
-      owner.edit(config);
-      await owner.update();
-      await checkVault(context, owner, "home-0 home-1 home-2");
+      growth.edit(config);
+      await growth.update();
+      await checkVault(context, growth, "home-0 home-1 home-2");
       await checkData();
-      const { nodes } = await entryOf(owner.cluster.client());
+      const { nodes } = await entryOf(growth.cluster.client());
       context.check("the nodes of the Gateway", nodes, entryNodes);
     };
     const faults = new TalosFaults(lab.world);
@@ -194,14 +195,14 @@ export const growHome: Declaration = {
     );
     await context.step("the growth fails between the two joins", async () => {
       const fault = faults.inject({ kind: "maintenanceRefused", machine: "home-2", times });
-      owner.edit(threeVms);
-      await owner.fails(["home-0", "home-1"]);
+      growth.edit(threeVms);
+      await growth.fails(["home-0", "home-1"]);
       faults.remove(fault);
     });
     await context.step("the old stack file is refused", async () => {
-      owner.edit(oneVm);
-      await owner.unprotect(await owner.isRefused("one VM again", "restore the entry of home-1"));
-      await owner.isRefused("also without the protections", "home-1 is an etcd member");
+      growth.edit(oneVm);
+      await growth.unprotect(await growth.isRefused("one VM again", "restore the entry of home-1"));
+      await growth.isRefused("also without the protections", "home-1 is an etcd member");
     });
     await context.step("one VM becomes three, without the discovery service", () =>
       update(threeVms, ["home-0", "home-1", "home-2"]),
@@ -209,10 +210,10 @@ export const growHome: Declaration = {
     for (const fault of withoutDiscovery) faults.remove(fault);
     await context.step("a VPS becomes the entry", () => update(withEntry, ["vps-0"]));
     await context.step("the way back is refused", async () => {
-      owner.edit(threeVms);
-      await owner.isRefused("no VPS", "cannot lose its last VPS");
-      owner.edit(withEntry);
+      growth.edit(threeVms);
+      await growth.isRefused("no VPS", "cannot lose its last VPS");
+      growth.edit(withEntry);
     });
-    await owner.finish();
+    await growth.finish();
   },
 };

@@ -11,7 +11,7 @@ import { MachineApi } from "../../simulation/talos/machineApi";
 import { generateConfiguration, generateSecrets } from "../../simulation/talos/talosctl";
 import { recoverLab } from "../../lab/recover/recoverLab";
 import type { Cluster } from "../grounds/cluster/cluster";
-import type { Declaration } from "../harness/declaration";
+import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { Terminal } from "../grounds/cluster/terminal";
 import { checkNothingLeft, replaceNode } from "./replacements.drill";
@@ -67,7 +67,7 @@ async function bootstrapAgain(
   const { output } = await lab.upAgain("--replace", urn);
   context.check(
     "the program does not bootstrap again",
-    missingIn(output, "this cluster was bootstrapped before", "'hybrid recover --stack lab'"),
+    missingIn(output, "this cluster was bootstrapped before", "'hybrid recover --stack main'"),
     [],
   );
 }
@@ -148,7 +148,7 @@ async function restore(context: DrillContext, exported: string): Promise<void> {
     [],
   );
   context.check("'hybrid replace-node' replaces it", await replaceNode(terminal), "");
-  await terminal.run("lost-state#up");
+  await terminal.run("lost-state#up", {}, "yes\n");
   context.check("the imported server keeps its power", powerOfServer(), power);
   await checkNothingLeft(context, terminal);
 }
@@ -157,7 +157,7 @@ export const identity: Declaration = {
   name: "identity",
   aliases: ["bootstrap-twice", "lost-state", "old-data"],
   description: "second bootstrap, state lost, VM of another cluster: it stays the same cluster",
-  tools: ["cluster", "kubectl"],
+  tools: ownerTools,
   follows: "faults",
   run: async (context) => {
     const { lab } = context.stage;

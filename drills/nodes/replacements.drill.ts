@@ -4,17 +4,17 @@ import { HetznerCloud, revokedToken } from "../../simulation/hetzner/cloud";
 import { deleteServer, protectServer } from "../../simulation/hetzner/servers";
 import { Outages } from "../../simulation/outages";
 import { etcdEvents } from "../../simulation/talos/records";
-import { runReplaceNode } from "./replaceNode/command";
 import type { Variables } from "../harness/runbooks/runCommands";
 import type { Cluster } from "../grounds/cluster/cluster";
 import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { withStateBackups } from "../grounds/cluster/stateBackups";
 import { Terminal } from "../grounds/cluster/terminal";
+import { runReplaceNode } from "./upgrade/command";
 
 export interface Replacement {
   readonly node: string;
-  /** Switches of the command that succeeds, such as `LOST=1`. */
+  /** Options of the command that succeeds, such as `--lost`. */
   readonly switches?: readonly string[];
   /** What happens before the command that succeeds. */
   readonly prepare?: (context: DrillContext, terminal: Terminal, cluster: Cluster) => Promise<void>;
@@ -149,9 +149,9 @@ export async function replace(
   await prepare?.(context, terminal, cluster);
   const failure = await (switches === undefined
     ? replaceNode(terminal)
-    : withStateBackups(context, lab.directory, () =>
-        runReplaceNode(context.stage, node, switches),
-      ).then(({ code, output }) => (code === 0 ? "" : output)));
+    : withStateBackups(context, () => runReplaceNode(context.stage, node, switches)).then(
+        ({ code, output }) => (code === 0 ? "" : output),
+      ));
   if (failure !== "") throw new Error(failure);
   await context.stage.cluster();
   await verify?.(context, cluster);

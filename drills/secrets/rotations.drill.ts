@@ -2,7 +2,7 @@ import { objectsAt, textAt } from "../../config/json";
 import { uidOf } from "../../lab/kubernetes/apiObject";
 import type { ApiObject } from "../../lab/kubernetes/apiObject";
 import type { Cluster } from "../grounds/cluster/cluster";
-import type { Declaration } from "../harness/declaration";
+import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { Terminal } from "../grounds/cluster/terminal";
 
@@ -108,7 +108,7 @@ async function changePassphrase(context: DrillContext, terminal: Terminal): Prom
 export const rotateSecrets: Declaration = {
   name: "rotate-secrets",
   description: "tokens, keys, passwords and the passphrase are rotated: only their users restart",
-  tools: ["cluster", "kubectl"],
+  tools: ownerTools,
   run: async (context) => {
     await context.step("every pod is ready", () => context.stage.cluster());
     const terminal = await Terminal.open(context);

@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import path from "node:path";
 import { parse } from "yaml";
 import { Inventory } from "../../simulation/plugins/inventory";
 import { providers } from "../../simulation/plugins/providers";
@@ -65,7 +64,7 @@ export const secrets: Declaration = {
     context.check("no other file contains one", search.inFiles(lab.directory, isExempt), []);
     const { output } = await lab.pulumi(["stack", "output", "--json"]);
     context.check("no output shows one", search.namesIn(Buffer.from(output)), []);
-    const stackFile = readFileSync(path.join(lab.directory, "Pulumi.lab.yaml"), "utf8");
+    const stackFile = readFileSync(lab.forOperators.configFile, "utf8");
     const { config } = parse(stackFile) as { readonly config: Readonly<Record<string, unknown>> };
     const encrypted = Object.keys(config).filter((key) =>
       JSON.stringify(config[key]).startsWith('{"secure":"v1:'),

@@ -15,4 +15,11 @@ export default [
     tools: backupTools,
     programs: ["drills/backups/restoreWhole/main.ts --machine"],
   }),
+  programDrill({
+    name: "release-data",
+    description:
+      "the last release deploys and backs up; 'hybrid up' keeps its files, and its backups and its sheet restore them",
+    tools: backupTools,
+    programs: ["drills/backups/restoreWhole/main.ts --update"],
+  }),
 ];

@@ -56,9 +56,8 @@ const podsOf = async (node: HomeNode, name: string): Promise<readonly ApiObject[
   (await node.list("Pod", name)).filter((pod) => !isRealPod(pod));
 
 /** Runs `hybrid init`, `hybrid up` and `hybrid backup` for one VM, whose applications write their files. */
-export async function deployAndBackUp(ground: Ground): Promise<Saved> {
+export async function deployAndBackUp(ground: Ground, owner = ground.newLaptop()): Promise<Saved> {
   const { context, node, line, bucket } = ground;
-  const owner = ground.newLaptop();
   await context.step("'hybrid up' on one VM", async () => {
     const sections = { apps: Object.entries(entries).map(([name, more]) => app(name, more)) };
     await initStack(ground, owner, { shape: "one-vm", sections, endpoint: line.endpoint });

@@ -9,10 +9,11 @@ import { drillsOn, missingForRestore } from "./drills";
 import { Line } from "./line";
 import { machineDrills } from "./machine";
 import { HomeNode } from "./node";
+import { updateDrills } from "./update";
 
 /*
- * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine] [--only <part of a name>] [--logs <directory>]`: the drill of
- * `hybrid restore` with data, on one VM or on one existing machine.
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --update] [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `hybrid restore` with data, on one VM, on one existing machine, or after the update from the last release.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
@@ -27,7 +28,8 @@ runInside(
     let code = 1;
     await withEstate(context, async (estate) => {
       const line = new Line(`${stage.lab.networks.homePrefix}.251`, estate.bucket.endpoint);
-      const drills = process.argv.includes("--machine") ? machineDrills : drillsOn;
+      const has = (option: string): boolean => process.argv.includes(option);
+      const drills = has("--machine") ? machineDrills : has("--update") ? updateDrills : drillsOn;
       code = await runDrills(stage, drills({ ...estate, node, line }));
       keepLogs("/run");
     });

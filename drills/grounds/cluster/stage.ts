@@ -6,9 +6,13 @@ import { readStackFile } from "../../../config/stackFile";
 import { givenSecrets } from "../../../tests/support/givenSecrets";
 import type { TimingProfile } from "../../../lab/controlPlane/timing";
 import { claimDrillDirectory, digestOf } from "../../../lab/drillLabs";
-import { Lab, LabError } from "../../../lab/lab";
+import { LabError } from "../../../lab/lab";
 import { clusterView, isSettled } from "../../../lab/summary/clusterView";
+import { Owner } from "../../harness/owner";
+import { writeBackupSettings } from "../../../cli/deploy/interview/project";
 import { Cluster } from "./cluster";
+import { DrillBucket } from "./bucket";
+import { DrillLab } from "./drillLab";
 
 export interface StageOptions {
   /** Directory of the project. */
@@ -51,10 +55,12 @@ export function drillStackFile(root: string): string {
 /** A lab on which one or more drills run in sequence. */
 export class Stage {
   #cluster: Cluster | undefined;
+  #owner: Promise<Owner> | undefined;
+  #bucket: DrillBucket | undefined;
 
   private constructor(
     public readonly options: StageOptions,
-    public readonly lab: Lab,
+    public readonly lab: DrillLab,
     public readonly stackFile: string,
     public readonly signal: AbortSignal,
     private readonly release: () => void,
@@ -76,7 +82,7 @@ export class Stage {
     };
     const stackFile = options.stackFile ?? drillStackFile(root);
     const secrets = givenSecrets();
-    const lab = new Lab({ root, directory, networks, timingProfile, stackFile, secrets });
+    const lab = new DrillLab({ root, directory, networks, timingProfile, stackFile, secrets });
     const signal = options.signal ?? new AbortController().signal;
     return new Stage(options, lab, stackFile, signal, release);
   }
@@ -100,6 +106,19 @@ export class Stage {
     return this.#cluster;
   }
 
+  /** The owner of that cluster, with its passphrase, a bucket, and what `hybrid init` writes for backups. */
+  public owner(): Promise<Owner> {
+    return (this.#owner ??= this.#openOwner());
+  }
+
+  async #openOwner(): Promise<Owner> {
+    const { lab } = this;
+    this.#bucket = new DrillBucket(lab.bucketHost);
+    await Promise.all([this.#bucket.started(), writeBackupSettings(lab.project)]);
+    const { PULUMI_CONFIG_PASSPHRASE } = lab.forOperators.env;
+    return new Owner(this, { ...lab.vendors.variables, PULUMI_CONFIG_PASSPHRASE });
+  }
+
   async #settled(cluster: Cluster): Promise<void> {
     const deadline = performance.now() + timeoutSeconds * 1_000;
     const isReady = async () => isSettled(await clusterView(cluster.client()));
@@ -116,6 +135,7 @@ export class Stage {
   /** Ends every process of the lab and removes its directory. */
   public async close(): Promise<void> {
     this.#cluster?.close();
+    this.#bucket?.close();
     await this.lab.remove();
     this.release();
   }

@@ -1,28 +1,27 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { runSync } from "../../../config/processes";
-import { CannotRunError, type DrillContext } from "../../harness/drill";
+import { localRemote } from "../../../cli/backups/state/settings";
+import type { DrillContext } from "../../harness/drill";
+import type { Owner } from "../../harness/owner";
 
-/** Gives the commands in a directory a remote while `work` runs, and checks for a backup before and after the change. */
+/** @returns a function that lists the files of the state backups that the owner's machine gets from now on */
+export function newStateBackups({ project }: Owner): () => readonly string[] {
+  const folder = localRemote(project);
+  const list = (): readonly string[] =>
+    (existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: "utf8" }) : [])
+      .filter((file) => file.endsWith(".age"))
+      .map((file) => path.join(folder, file));
+  const earlier = list();
+  return () => list().filter((file) => !earlier.includes(file));
+}
+
+/** Checks that a command backs up the state before and after its change. */
 export async function withStateBackups<T>(
   context: DrillContext,
-  directory: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  if (runSync("sh", ["-c", "command -v rclone"]).code !== 0) {
-    throw new CannotRunError("rclone: not installed. Fix: apt-get install rclone");
-  }
-  const [file, remote] = [path.join(directory, "backup.yaml"), path.join(directory, "backups")];
-  const recipients = [await identityToRecipient(await generateX25519Identity())];
-  mkdirSync(remote);
-  writeFileSync(file, JSON.stringify({ remote, recipients }));
-  try {
-    const result = await work();
-    const files = readdirSync(remote, { recursive: true, encoding: "utf8" });
-    context.check("state backups", files.filter((one) => one.endsWith(".age")).length, 2);
-    return result;
-  } finally {
-    for (const one of [file, remote]) rmSync(one, { recursive: true });
-  }
+  const backups = newStateBackups(await context.stage.owner());
+  const result = await work();
+  context.check("state backups", backups().length, 2);
+  return result;
 }

@@ -1,59 +1,38 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "../../../cli/base/terminal/shell";
 import { messageOf } from "../../../config/messageOf";
-import { program } from "../../../config/root";
-import { hybridProgram, inLabProject, labUpOptions } from "../../../lab/operatorShell";
-import { withHetznerApi } from "../../../lab/hetznerApi";
-import { stepOf } from "../../harness/runbooks/page";
-import { runCommands, type Variables } from "../../harness/runbooks/runCommands";
 import type { DrillContext } from "../../harness/drill";
-
-const node = (...args: readonly string[]): string =>
-  `exec ${[process.execPath, ...args].map(shellWord).join(" ")} "$@"`;
+import { type Owner, stack } from "../../harness/owner";
+import { stepOf } from "../../harness/runbooks/page";
+import { StepError, type Variables } from "../../harness/runbooks/runCommands";
 
 /** The overrides that a refusal of the plan guard prints. */
 const printedOverrides = /^ {2}- resource[^]*expires: .*/m;
 
-/**
- * Runs the commands of the runbooks in a directory of its own, with the real `hybrid`, `kubectl`, `talosctl` and
- * `pulumi`, and stubs for `hcloud` and `qm`.
- */
+/** Types the steps of runbooks in the shell of the cluster's owner. */
 export class Terminal {
   private constructor(
     private readonly context: DrillContext,
-    public readonly directory: string,
+    private readonly owner: Owner,
     private readonly variables: Variables,
   ) {}
 
   /** Opens a terminal with the kubeconfig and the talosconfig from the stack's outputs. */
   public static async open(context: DrillContext, values: Variables = {}): Promise<Terminal> {
     const { lab } = context.stage;
-    const { cwd, env } = inLabProject(lab, "terminal");
-    const bin = path.join(cwd, "bin");
-    mkdirSync(bin, { recursive: true, mode: 0o700 });
-    const scripts = {
-      hcloud: node(...program("drills/harness/runbooks/hcloud.ts"), lab.directory),
-      qm: node(...program("drills/harness/runbooks/qm.ts"), lab.directory),
-      hybrid: `[ "$1" != up ] || set -- "$@" ${labUpOptions.join(" ")}\n${node(...hybridProgram)}`,
-    };
-    for (const [name, script] of Object.entries(scripts)) {
-      writeFileSync(path.join(bin, name), `#!/bin/sh -eu\n${script}\n`, { mode: 0o700 });
-    }
-    const outputs = await lab.outputs();
-    const access = ["kubeconfig", "talosconfig"].map((name) => {
-      writeFileSync(path.join(cwd, name), String(outputs[name]), { mode: 0o600 });
-      return [name.toUpperCase(), path.join(cwd, name)];
-    });
-    return new Terminal(context, cwd, {
-      ...(env as Variables),
-      PATH: `${bin}:${env["PATH"] ?? ""}`,
+    const [owner, outputs] = await Promise.all([context.stage.owner(), lab.outputs()]);
+    for (const name of ["kubeconfig", "talosconfig"].filter((one) => one in outputs))
+      writeFileSync(path.join(owner.project, name), String(outputs[name]), { mode: 0o600 });
+    return new Terminal(context, owner, {
       PULUMI_SKIP_CONFIRMATIONS: "true",
-      ...(Object.fromEntries(access) as Variables),
-      STACK: "lab",
-      CLUSTER: "lab",
+      STACK: stack,
+      CLUSTER: lab.adopted?.cluster.name ?? "lab",
       ...values,
     });
+  }
+
+  public get directory(): string {
+    return this.owner.project;
   }
 
   /**
@@ -74,8 +53,8 @@ export class Terminal {
    *
    * @param overridesGuard after a refusal of the plan guard, runs it again with the overrides that it has printed
    */
-  public async deploy({ overridesGuard = false } = {}): Promise<string> {
-    const up = (): Promise<string> => this.#type('hybrid up --stack "$STACK"');
+  public async deploy({ overridesGuard = false, options = "" } = {}): Promise<string> {
+    const up = (): Promise<string> => this.#type(`hybrid up --stack "$STACK" --yes ${options}`);
     const file = path.join(this.directory, "plan-guard.yaml");
     return up().catch((error: unknown) => {
       const [overrides] = printedOverrides.exec(messageOf(error)) ?? [];
@@ -89,14 +68,10 @@ export class Terminal {
     });
   }
 
-  #type(commands: string, values: Variables = {}, input?: string): Promise<string> {
-    const { lab, signal } = this.context.stage;
-    signal.throwIfAborted();
-    return withHetznerApi(lab, (HCLOUD_ENDPOINT) =>
-      runCommands(commands, { HCLOUD_ENDPOINT, ...this.variables, ...values }, undefined, {
-        directory: this.directory,
-        ...(input !== undefined && { input }),
-      }),
-    );
+  async #type(commands: string, values: Variables = {}, input?: string): Promise<string> {
+    const variables = { ...this.variables, ...values };
+    const { code, stdout, output } = await this.owner.shell(commands, variables, input);
+    if (code !== 0) throw new StepError(`${commands}\nexit code ${code}\n${output}`);
+    return stdout.trimEnd();
   }
 }

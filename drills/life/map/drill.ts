@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Browser } from "playwright-core";
 import type { ClusterMap } from "../../../cli/commands/map/model";
@@ -9,9 +9,9 @@ import { Connection } from "../../../components/kubernetes/connection";
 import { Outages } from "../../../simulation/outages";
 import { exampleNames, exampleText } from "../../../tests/support/examples";
 import { withBrowser } from "../../harness/browser";
-import type { Declaration } from "../../harness/declaration";
+import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
-import { hybrid } from "../../harness/hybrid";
+import { stack } from "../../harness/owner";
 import { checkClicks, checkKeyboard, checkLooks, checkPrint, onPage } from "./pageChecks";
 import { settingsOfText, showcaseText } from "./showcase";
 
@@ -61,26 +61,14 @@ const servicesOf = (scenario: Scenario | undefined): readonly string[] =>
     .filter(({ name }) => name !== "Applications")
     .map(({ name, state }) => `${name} ${state}`) ?? [];
 
-/** Runs `hybrid map` in a project with the stack of the lab, and returns the page. */
-function commandOn(context: DrillContext): () => Promise<string> {
-  const { lab, signal, options } = context.stage;
-  const { env, configFile } = lab.forOperators;
-  const cwd = path.join(lab.directory, "project");
-  mkdirSync(cwd);
-  writeFileSync(path.join(cwd, "package.json"), "{}\n");
-  for (const file of [
-    configFile,
-    path.join(lab.directory, "Pulumi.yaml"),
-    path.join(options.root, ".tools"),
-  ])
-    symlinkSync(file, path.join(cwd, path.basename(file)));
-  return async () => {
-    const { stdout, stderr } = await hybrid(["map", "--stack", "lab"], { cwd, env, signal });
-    const file = path.join(cwd, "dist/map/lab.html");
-    context.check("'hybrid map' prints the path", stdout.trim() || stderr, file);
-    context.check("its warnings", stderr.match(/^warning: the map.*/gm) ?? [], []);
-    return readFileSync(file, "utf8");
-  };
+/** Runs `hybrid map`. @returns the page */
+async function runMap(context: DrillContext): Promise<string> {
+  const owner = await context.stage.owner();
+  const { stdout, output } = await owner.hybrid(["map"]);
+  const file = path.join(owner.project, `dist/map/${stack}.html`);
+  context.check("'hybrid map' prints the path", stdout.trim() || output, file);
+  context.check("its warnings", output.match(/^warning: the map.*/gm) ?? [], []);
+  return readFileSync(file, "utf8");
 }
 
 async function checkCluster(context: DrillContext): Promise<void> {
@@ -96,7 +84,6 @@ async function checkCluster(context: DrillContext): Promise<void> {
     });
     return clusterMap(settings, objects);
   };
-  const command = commandOn(context);
   const before = await read();
   const [live, planned] = [scenariosOf(before), scenariosOf(clusterMap(settings))];
   await context.step("the estimate beside the cluster", async () => {
@@ -108,7 +95,11 @@ async function checkCluster(context: DrillContext): Promise<void> {
       names.filter((name) => !inState(before, live[0], "up").includes(name)),
       [],
     );
-    context.check("the page is from the cluster", (await command()).includes("<h2>Now</h2>"), true);
+    context.check(
+      "the page is from the cluster",
+      (await runMap(context)).includes("<h2>Now</h2>"),
+      true,
+    );
   });
   // The first is the node of the kubeconfig's current context.
   const victims = [
@@ -149,7 +140,11 @@ async function checkCluster(context: DrillContext): Promise<void> {
         },
         120,
       );
-      context.check("the page shows the node", (await command()).includes(">not ready<"), true);
+      context.check(
+        "the page shows the node",
+        (await runMap(context)).includes(">not ready<"),
+        true,
+      );
       outages.endAll();
     });
   }
@@ -158,7 +153,7 @@ async function checkCluster(context: DrillContext): Promise<void> {
 export const mapDrill: Declaration = {
   name: "map",
   description: "the map of each shape in a browser; a cluster loses nodes as its map forecasts",
-  tools: ["cluster", "npm"],
+  tools: [...ownerTools, "npm"],
   run: async (context) => {
     const { options, signal } = context.stage;
     mkdirSync(options.directory, { recursive: true });

@@ -6,7 +6,7 @@ import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { isUnchanged } from "../../../lab/lab";
 import { takeDown } from "../../../lab/takeDown";
-import { copyCheckout, documentedProgram, Owner, writeFiles } from "./owner";
+import { copyCheckout, documentedProgram, NpmUser, writeFiles } from "./npmUser";
 
 const hybrid = "node_modules/.bin/hybrid";
 
@@ -62,20 +62,20 @@ const listing = (directory: string): readonly string[] =>
     (name) => `${name} ${statSync(path.join(directory, name)).mtimeMs}`,
   );
 
-async function pack(context: DrillContext, owner: Owner, clone: string): Promise<string> {
-  await owner.outputOf(clone, "npm", "pack", "--pack-destination", "..");
+async function pack(context: DrillContext, user: NpmUser, clone: string): Promise<string> {
+  await user.outputOf(clone, "npm", "pack", "--pack-destination", "..");
   const name = readdirSync(path.dirname(clone)).find((one) => one.endsWith(".tgz"));
   const tarball = path.join(path.dirname(clone), name ?? "");
-  const files = (await owner.outputOf(clone, "tar", "-tzf", tarball)).split("\n");
+  const files = (await user.outputOf(clone, "tar", "-tzf", tarball)).split("\n");
   // The tests of an example are for the owner.
   const ofTests = files
     .filter((file) => !file.startsWith("package/examples/"))
     .filter((file) => /\/(tests|drills?)(\/|\.js)|_test\.go|\.test\./.test(file));
   context.check("tests and drills in it", ofTests, []);
   const publint = path.join(root, "node_modules", ".bin", "publint");
-  const { code, output } = await owner.run(clone, publint, "run", tarball, "--strict");
+  const { code, output } = await user.run(clone, publint, "run", tarball, "--strict");
   context.check("publint passes", code === 0 || output, true);
-  const compiled = await owner.outputOf(clone, "tar", "-xzOf", tarball, "package/lib");
+  const compiled = await user.outputOf(clone, "tar", "-xzOf", tarball, "package/lib");
   const forClones = /Fix: (run ')?make (setup|build|lab)\b.*|[uU]pdate config\/.*/g;
   context.check("fixes that need a clone", compiled.match(forClones) ?? [], []);
   return tarball;
@@ -84,25 +84,25 @@ async function pack(context: DrillContext, owner: Owner, clone: string): Promise
 /** From an empty folder to a cluster in the lab. */
 async function begin(
   context: DrillContext,
-  owner: Owner,
+  user: NpmUser,
   project: string,
   source: string,
 ): Promise<void> {
   mkdirSync(project);
-  context.measure("Node on PATH", (await owner.outputOf(project, "node", "--version")).trim());
-  await owner.outputOf(project, "npm", "install", "--prefix", ".", source);
+  context.measure("Node on PATH", (await user.outputOf(project, "node", "--version")).trim());
+  await user.outputOf(project, "npm", "install", "--prefix", ".", source);
   const installed = path.join(project, "node_modules", "hybrid");
   const before = listing(installed);
-  await owner.outputOf(project, hybrid, "init", "--trial", "--shape", "one-vps");
-  const preview = await owner.outputOf(project, hybrid, "preview", "--diff");
+  await user.outputOf(project, hybrid, "init", "--trial", "--shape", "one-vps");
+  const preview = await user.outputOf(project, hybrid, "preview", "--diff");
   context.check("the preview runs the pack", preview.includes("hybrid-cluster@") || preview, true);
-  await owner.outputOf(project, hybrid, "lab");
+  await user.outputOf(project, hybrid, "lab");
   context.check(
     "the lab has a cluster",
     existsSync(path.join(project, ".lab/lab/kubeconfig")),
     true,
   );
-  await owner.outputOf(project, hybrid, "lab", "down");
+  await user.outputOf(project, hybrid, "lab", "down");
   const changed = listing(installed).filter((file) => !before.includes(file));
   context.check("files written into the package", changed, []);
 }
@@ -112,32 +112,31 @@ async function drill(context: DrillContext, directory: string): Promise<void> {
   const { lab } = stage;
   const at = (name: string): string => path.join(directory, name);
   const [clone, packed, fromGit] = [at("clone"), at("my cluster"), at("from-git")];
-  const owner = new Owner(at("home"), stage.signal);
-  const [, , ...packSettings] = lab.forOperators.policies;
+  const user = new NpmUser(at("home"), stage.signal);
   const preview = (project: string): ReturnType<typeof lab.pulumi> =>
-    lab.pulumi(["preview", "--cwd", project, "--policy-pack", "policies", ...packSettings]);
+    lab.pulumi(["preview", "--cwd", project, "--policy-pack", "policies"]);
 
   await copyCheckout(clone);
-  const tarball = await context.step("npm pack", () => pack(context, owner, clone));
+  const tarball = await context.step("npm pack", () => pack(context, user, clone));
   await context.step("install the tarball; init, preview, lab", () =>
-    begin(context, owner, packed, tarball),
+    begin(context, user, packed, tarball),
   );
   await context.step("the owner writes a Secret in clear", async () => {
     writeFiles(packed, { "custom/index.ts": secretInClear });
-    const { code, output } = await owner.run(packed, hybrid, "preview");
+    const { code, output } = await user.run(packed, hybrid, "preview");
     const isRefused = code === 1 && /in\s+clear\s+in\s+custom\/index\.ts/.test(output);
     context.check("the pack refuses it", isRefused || output, true);
   });
 
   await context.step("install a Git URL; init, preview, lab", () =>
-    begin(context, owner, fromGit, `git+file://${clone}`),
+    begin(context, user, fromGit, `git+file://${clone}`),
   );
   await context.step("the owner installs the compiler", async () => {
-    await owner.outputOf(fromGit, "npm", "install", "--save-dev", "typescript@5");
+    await user.outputOf(fromGit, "npm", "install", "--save-dev", "typescript@5");
     const wrong =
       'import type { Settings } from "hybrid";\nexport const wrong = (all: Settings): number => all.cluster.name;';
     writeFiles(fromGit, { "custom/index.ts": `${dynamicProvider}${wrong}` });
-    const { output } = await owner.run(fromGit, "node_modules/.bin/tsc");
+    const { output } = await user.run(fromGit, "node_modules/.bin/tsc");
     context.check("it finds his one error", output.match(/error TS.*/g), [
       "error TS2322: Type 'string' is not assignable to type 'number'.",
     ]);
@@ -160,7 +159,7 @@ async function drill(context: DrillContext, directory: string): Promise<void> {
     writeFiles(packed, { "custom/index.ts": dynamicProvider });
     const { code, output } = await preview(packed);
     context.check("nothing changes", (code === 0 && isUnchanged(output)) || output, true);
-    const urn = "urn:pulumi:lab::hybrid::pulumi-nodejs:dynamic:Resource::note";
+    const urn = "urn:pulumi:main::hybrid::pulumi-nodejs:dynamic:Resource::note";
     const deletion = await lab.pulumi([
       "destroy",
       "--cwd",

@@ -11,7 +11,7 @@ import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import type { Finished } from "../../../lab/lab";
-import { writeFiles } from "../package/owner";
+import { writeFiles } from "../package/npmUser";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
 import { Runner } from "./runner";
 

@@ -4,7 +4,8 @@ import { shellWord } from "../../../cli/base/terminal/shell";
 import { outputOf, run } from "../../../config/processes";
 import { root } from "../../../config/root";
 import type { Finished, Lab } from "../../../lab/lab";
-import { copyCheckout, writeFiles } from "../package/owner";
+import { copyCheckout, writeFiles } from "../package/npmUser";
+import { stack } from "../../harness/owner";
 import type { Step, Variables } from "./jobs";
 
 /** A job gets these only if its file passes them on. */
@@ -29,9 +30,10 @@ export class Runner {
 
   /** Commits the lab's stack file, and other files. */
   public async commit(files: Variables = {}): Promise<void> {
-    cpSync(this.lab.forOperators.configFile, this.at("origin", "Pulumi.lab.yaml"));
+    cpSync(this.lab.forOperators.configFile, this.at("origin", `Pulumi.${stack}.yaml`));
     writeFiles(this.at("origin"), files);
     const author = ["-c", "user.name=drill", "-c", "user.email=drill@example.org"];
+    await this.#git("add", `Pulumi.${stack}.yaml`);
     await this.#git(...author, "-c", "commit.gpgsign=false", "commit", "-qanm", "change");
   }
 
@@ -53,12 +55,10 @@ export class Runner {
     return result;
   }
 
-  /** The drill `package` installs the real package. The pack needs the lab's networks. */
+  /** The drill `package` installs the real package. */
   #prelude(): string {
-    const [, , ...packSettings] = this.lab.forOperators.policies;
     return [
       `npm() { test "$*" = ci && ln -s ${shellWord(path.join(root, "node_modules"))} .; }`,
-      `pulumi() { command pulumi "$@" ${packSettings.map(shellWord).join(" ")}; }`,
       'gh() { echo "gh $*" && cat "${@: -1}"; }',
     ].join("\n");
   }
@@ -78,7 +78,7 @@ export class Runner {
       GITHUB_PATH: this.at("temp", "path"),
       GITHUB_ENV: this.at("temp", "env"),
       RUNNER_TEMP: this.at("temp"),
-      STACK: "lab",
+      STACK: stack,
       RELEASES: "off",
       // It has the simulated providers.
       PULUMI_HOME: env["PULUMI_HOME"],

@@ -1,16 +1,11 @@
 import type { ChildProcess } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import path from "node:path";
-import { generateX25519Identity, identityToRecipient } from "age-encryption";
-import { parseDocument } from "yaml";
-import { decrypt } from "../../../cli/backups/state/encryption";
+import { readFileSync } from "node:fs";
+import { decrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { isOwnMachine } from "../../../config/planning/topology";
-import { run } from "../../../config/processes";
 import { root } from "../../../config/root";
 import { readStackFile } from "../../../config/stackFile";
 import { Faults } from "../../../simulation/faults";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
-import { type ServedVendors, serveVendors } from "../../../simulation/http/serveVendors";
 import { Outages } from "../../../simulation/outages";
 import {
   completeNames,
@@ -18,56 +13,43 @@ import {
   exampleNames,
   exampleText,
 } from "../../../tests/support/examples";
-import type { Declaration } from "../../harness/declaration";
+import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { Terminal } from "../../grounds/cluster/terminal";
 import type { Finished, Lab } from "../../../lab/lab";
 import { leftovers } from "../../grounds/cluster/leftovers";
-import { hybridProgram, inLab } from "../../../lab/operatorShell";
-import { DrillBucket } from "../../grounds/cluster/bucket";
 import { withApps } from "../shapes/drill";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
 import { addDisks } from "../../grounds/cluster/disks";
+import type { Stage } from "../../grounds/cluster/stage";
+import type { Owner } from "../../harness/owner";
+import { newStateBackups } from "../../grounds/cluster/stateBackups";
+import { identityFile } from "../../../cli/stack/passphrase";
 
 /** The Kubernetes API of this example does not respond. It has an application, whose claims are in the state. */
 const unreachableExample = "hybrid";
 
 /** Runs the command. With `killAt`, it and its engine are killed at this output. */
-async function destroy(
-  lab: Lab,
-  vendors: ServedVendors,
-  args: readonly string[],
-  killAt?: RegExp,
-): Promise<Finished> {
-  const { cwd, env } = inLab(lab);
+async function destroy(stage: Stage, args: readonly string[], killAt?: RegExp): Promise<Finished> {
   let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
-  const words = [...hybridProgram, "destroy", "--stack", "lab", ...args];
-  const { code, output } = await run(process.execPath, words, {
-    cwd,
-    env: { ...env, HCLOUD_ENDPOINT: vendors.hetzner },
+  return (await stage.owner()).hybrid(["destroy", ...args], {
     onStart: (child) => (command = child),
     onOutput: (text) => {
       printed += text;
       if (killAt?.test(printed) !== true || command?.killed !== false) return;
       command.kill("SIGKILL");
-      for (const { pid } of enginesOf(lab.directory)) process.kill(pid, "SIGKILL");
+      for (const { pid } of enginesOf(stage.lab.directory)) process.kill(pid, "SIGKILL");
     },
   });
-  return { code, output };
 }
 
-/** @returns the function that reads the backups */
-async function addRemote({ directory }: Lab): Promise<() => Promise<readonly string[]>> {
-  const [identity, remote] = [await generateX25519Identity(), path.join(directory, "backups")];
-  mkdirSync(remote);
-  const recipients = [await identityToRecipient(identity)];
-  writeFileSync(path.join(directory, "backup.yaml"), JSON.stringify({ remote, recipients }));
-  return () =>
-    Promise.all(
-      readdirSync(remote, { recursive: true, encoding: "utf8" })
-        .filter((file) => file.endsWith(".age"))
-        .map((file) => decrypt(readFileSync(path.join(remote, file)), [identity])),
-    );
+/** @returns the function that reads the state backups from now on */
+function watchBackups(owner: Owner): () => Promise<readonly string[]> {
+  const files = newStateBackups(owner);
+  return async () => {
+    const identities = await readIdentities(readFileSync(identityFile(owner.project), "utf8"));
+    return Promise.all(files().map((file) => decrypt(readFileSync(file), identities)));
+  };
 }
 
 /** The resources that are neither components nor providers, with their secrets. */
@@ -79,28 +61,19 @@ async function resourcesOf(lab: Lab): Promise<readonly (readonly [string, unknow
     .toSorted(([one], [other]) => one.localeCompare(other));
 }
 
-async function runExample(
-  context: DrillContext,
-  name: string,
-  text: string,
-  vendors: ServedVendors,
-  bucket: DrillBucket,
-): Promise<void> {
+async function runExample(context: DrillContext, name: string, text: string): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
-  const file = parseDocument(lab.adopt(withApps(text)));
-  const proxmox = ["config", "hybrid:sites", "home", "proxmox"];
-  if (file.hasIn(proxmox)) {
-    file.setIn([...proxmox, "endpoint"], vendors.proxmox);
-    file.setIn([...proxmox, "insecure"], true);
-  }
-  const backup = ["config", "hybrid:backup"];
-  if (file.hasIn(backup)) file.setIn(backup, { bucket: "drill", endpoint: bucket.endpoint });
-  const cluster = await context.step("deployment", () => stage.cluster(file.toString(), []));
+  const cluster = await context.step("deployment", () =>
+    stage.cluster(lab.adopt(withApps(text)), []),
+  );
   const cloud = new HetznerCloud(lab.world);
   const clusterName = lab.adopted?.cluster.name ?? "";
-  const [{ claimed, foreign }, backups] = [await addDisks(lab, cluster), await addRemote(lab)];
-  const terminal = await Terminal.open(context, { HCLOUD_ENDPOINT: vendors.hetzner });
+  const [{ claimed, foreign }, backups] = [
+    await addDisks(lab, cluster),
+    watchBackups(await stage.owner()),
+  ];
+  const terminal = await Terminal.open(context);
   const [resources, objects] = [await resourcesOf(lab), leftovers(lab.world)];
   const inState = (claim: string): boolean =>
     resources.some(([, outputs]) =>
@@ -119,7 +92,7 @@ async function runExample(
   }
 
   await context.step("--yes does not replace the name", async () => {
-    const { code, output } = await destroy(lab, vendors, ["--yes"]);
+    const { code, output } = await destroy(stage, ["--yes"]);
     context.measure("its output", `\n${output}`);
     context.check("it is refused", [code, output.includes("Nothing was deleted")], [1, true]);
     const [deleted = ""] = output.split("This is kept");
@@ -141,7 +114,7 @@ async function runExample(
     // Existing machines are reset before the protections are removed.
     const hasVendor = !cluster.nodes.every(isOwnMachine);
     const killAt = hasVendor ? /:(Server|VmLegacy) \S+ deleted/ : /removing the protections/;
-    const end = await destroy(lab, vendors, args, killAt);
+    const end = await destroy(stage, args, killAt);
     context.check("it was killed", end.code === 137 || end, true);
     await context.eventually("engines", [], () => enginesOf(lab.directory));
     context.check(
@@ -156,7 +129,7 @@ async function runExample(
       const atHome = (): unknown =>
         leftovers(lab.world).filter(({ what }) => what.endsWith("at home"));
       const before = atHome();
-      const end = await destroy(lab, vendors, ["--confirm", clusterName, "--skip-site", "home"]);
+      const end = await destroy(stage, ["--confirm", clusterName, "--skip-site", "home"]);
       context.check(
         "it is incomplete",
         (end.code === 3 && end.output.includes("home is not destroyed")) || end,
@@ -218,7 +191,7 @@ async function runExample(
 
   await context.step("a further run has nothing to do", async () => {
     const before = leftovers(lab.world);
-    const { code, output } = await destroy(lab, vendors, []);
+    const { code, output } = await destroy(stage, []);
     context.check(
       "it asks nothing",
       (code === 0 && output.includes("nothing to delete")) || output,
@@ -229,29 +202,26 @@ async function runExample(
   });
 }
 
-const texts: Readonly<Record<string, () => string>> = {
-  ...Object.fromEntries(exampleNames.map((name) => [name, () => exampleText(name)])),
-  ...Object.fromEntries(
-    completeNames.map((name) => [`complete-${name}`, () => completeText(name)]),
-  ),
-  prod: () => readStackFile(root, "prod"),
-};
+const examples = [
+  ...exampleNames.map((name) => ({
+    name,
+    text: () => exampleText(name),
+    follows: `shape-${name}`,
+  })),
+  ...completeNames.map((name) => ({
+    name: `complete-${name}`,
+    text: () => completeText(name),
+    follows: `complete-${name}`,
+  })),
+  { name: "prod", text: () => readStackFile(root, "prod"), follows: undefined },
+];
 
 /** A drill for each stack file in `examples/`, and for `Pulumi.prod.yaml`. */
-export const destroyDrills: readonly Declaration[] = Object.entries(texts).map(([name, text]) => ({
+export const destroyDrills: readonly Declaration[] = examples.map(({ name, text, follows }) => ({
   name: `destroy-${name}`,
   description: `'hybrid destroy' of the example '${name}' is killed, continues, and leaves only what is not the cluster's`,
-  tools: ["cluster", "gofakes3", "talosctl"],
+  tools: ownerTools,
   group: "destroy",
-  run: async (context) => {
-    const { world, secrets } = context.stage.lab;
-    const vendors = await serveVendors(world, {
-      hetznerTokens: { [secrets["hybrid:hcloudToken"] ?? ""]: "read and write" },
-      proxmoxTokens: [secrets["hybrid:proxmoxApiToken"] ?? ""],
-    });
-    const bucket = new DrillBucket(`${context.stage.lab.networks.publicPrefix}.250:9440`);
-    await runExample(context, name, text(), vendors, bucket).finally(() => {
-      for (const server of [vendors, bucket]) server.close();
-    });
-  },
+  follows,
+  run: (context) => runExample(context, name, text()),
 }));

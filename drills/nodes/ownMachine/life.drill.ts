@@ -1,7 +1,5 @@
 import { parseDocument } from "yaml";
 import { textAt } from "../../../config/json";
-import { run } from "../../../config/processes";
-import { serveVendors } from "../../../simulation/http/serveVendors";
 import { volumesLabel } from "../../../simulation/own/disks";
 import { labelled, newPartition, putOwnMachine } from "../../../simulation/own/machines";
 import { recordsOf } from "../../../simulation/talos/records";
@@ -9,11 +7,9 @@ import { exampleText } from "../../../tests/support/examples";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { app } from "../../grounds/cluster/home";
-import type { Finished } from "../../../lab/lab";
-import { hybridProgram, inLab } from "../../../lab/operatorShell";
-import { runReplaceNode } from "../replaceNode/command";
 import { onlyMachine } from "../../grounds/cluster/onlyMachine";
 import { checkEnd, requireEnd } from "../../harness/hybrid";
+import { runReplaceNode } from "../upgrade/command";
 
 /** The example `hybrid` with the node of the example `machine` in place of its VMs. */
 function stackText(sizeGiB: number): string {
@@ -37,30 +33,6 @@ async function refuseData(context: DrillContext, text: string): Promise<void> {
   checkEnd(context, await lab.up(), 1, "ntfs 'Photos' 400 GiB", "got no machine config");
   context.check("its disks", onlyMachine(lab.world).disks, disks);
   putOwnMachine(lab.world, empty);
-}
-
-async function destroy({ stage: { lab, signal } }: DrillContext): Promise<Finished> {
-  const vendors = await serveVendors(lab.world, {
-    hetznerTokens: { [lab.secrets["hybrid:hcloudToken"] ?? ""]: "read and write" },
-    proxmoxTokens: [],
-  });
-  const { cwd, env } = inLab(lab);
-  const words = [
-    ...hybridProgram,
-    "destroy",
-    "--stack",
-    "lab",
-    "--confirm",
-    "hybrid",
-    "--skip-backup",
-  ];
-  return run(process.execPath, words, {
-    cwd,
-    env: { ...env, HCLOUD_ENDPOINT: vendors.hetzner },
-    signal,
-  }).finally(() => {
-    vendors.close();
-  });
 }
 
 export const machineLife: Declaration = {
@@ -113,7 +85,7 @@ export const machineLife: Declaration = {
       );
     });
     await context.step("'hybrid destroy'", async () => {
-      const end = await destroy(context);
+      const end = await (await stage.owner()).hybrid(["destroy", "--confirm", "hybrid"]);
       context.measure("its output", `\n${end.output}`);
       requireEnd(context, end, 0);
       context.check(

@@ -4,8 +4,8 @@ import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { replace, type Replacement } from "../replacements.drill";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
-import { checkEnd, edited, runUpgrade, type Sections, withValues } from "../upgrade/command";
-import { runReplaceNode } from "./command";
+import { edited, runReplaceNode, runUpgrade, type Sections, withValues } from "../upgrade/command";
+import { checkEnd, fails } from "../../harness/hybrid";
 
 const [vps, worker, gpuNode] = ["lab-vps-cp-0", "lab-pve-worker-0", "lab-pve-gpu-0"] as const;
 const ownership = { manager: "drill", takesOver: true } as const;
@@ -14,7 +14,7 @@ const containers = [{ name: "main", image: "ghcr.io/me/app:1.0.0" }];
 
 /** An application with backups and a secret of the stack file. */
 function addApp(sections: Sections): void {
-  sections["hybrid:appBackups"] = { bucket: "backups", endpoint: "https://s3.example.org" };
+  sections["hybrid:appBackups"] = { bucket: "backups", endpoint: "https://127.20.1.251" };
   sections["hybrid:apps"] = [
     {
       name: "wiki",
@@ -44,12 +44,17 @@ const undrainable = (node: string): Replacement => {
   const pod = { apiVersion: "v1", kind: "Pod" };
   return {
     node,
-    switches: ["LOST=1"],
+    switches: ["--lost"],
     prepare: async (context, _, cluster) => {
       await cluster
         .client()
         .apply({ ...pod, metadata, spec: { nodeName: node, containers } }, ownership);
-      checkEnd(context, await runReplaceNode(context.stage, node), "add --lost to the command");
+      checkEnd(
+        context,
+        await runReplaceNode(context.stage, node),
+        fails,
+        "add --lost to the command",
+      );
     },
     verify: async (context, cluster) => {
       const left = await cluster.client().get({ ...pod, ...metadata });
@@ -97,7 +102,7 @@ function unreplicatedData(): Replacement {
   let [local, ofProxmox] = ["", ""];
   return {
     node: worker,
-    switches: ["DELETE_DATA=1"],
+    switches: ["--delete-data"],
     prepare: async (context, _, cluster) => {
       await cluster.client().apply(statefulSet, ownership);
       await context.eventually(
@@ -108,7 +113,7 @@ function unreplicatedData(): Replacement {
       await context.stage.cluster();
       ofProxmox = await volumesIn(cluster, "wiki");
       const refusal = "data would be lost: default/data-drill-0 (not replicated)";
-      checkEnd(context, await runReplaceNode(context.stage, worker, ["DELETE_DATA=0"]), refusal);
+      checkEnd(context, await runReplaceNode(context.stage, worker), fails, refusal);
       context.check("the refusal keeps the volume", await volumesIn(cluster, "default"), local);
     },
     verify: async (context, cluster) => {
@@ -142,9 +147,14 @@ function unreplicatedData(): Replacement {
 
 const withGpu: Replacement = {
   node: gpuNode,
-  switches: ["GPU=1"],
+  switches: ["--gpu"],
   prepare: async (context) => {
-    checkEnd(context, await runReplaceNode(context.stage, gpuNode), "GPU: it may not work again");
+    checkEnd(
+      context,
+      await runReplaceNode(context.stage, gpuNode),
+      fails,
+      "GPU: it may not work again",
+    );
   },
   verify: async (context, cluster) => {
     const node = await cluster.client().get({ apiVersion: "v1", kind: "Node", name: gpuNode });
@@ -162,7 +172,7 @@ async function run(context: DrillContext): Promise<void> {
   const withApp = edited(stage.stackFile, addApp);
   const deploy = async (stackFile: string): Promise<Cluster> => {
     lab.configure(stackFile);
-    checkEnd(context, await lab.up(), "Resources:", true);
+    checkEnd(context, await lab.up(), 0, "Resources:");
     return stage.cluster();
   };
   const cluster = await context.step("an application with backups runs", async () => {
@@ -174,25 +184,32 @@ async function run(context: DrillContext): Promise<void> {
     const machine = cluster.machine(worker).id;
     lab.configure(stage.stackFile);
     const refused = await runReplaceNode(stage, worker);
-    checkEnd(context, refused, "Pulumi.lab.yaml removes App lab-app-wiki,");
+    checkEnd(context, refused, fails, "Pulumi.main.yaml removes App lab-app-wiki,");
     context.check("no error of the engine is printed", refused.output.includes("--target"), false);
     lab.configure(withValues(stage.stackFile, { kubernetesVersion: "v1.36.99" }));
     checkEnd(
       context,
       await runUpgrade(stage),
-      "is refused:\n  Pulumi.lab.yaml removes App lab-app-wiki,",
+      fails,
+      "is refused:\n  Pulumi.main.yaml removes App lab-app-wiki,",
     );
     lab.configure(edited(withApp, addControlPlanes));
     checkEnd(
       context,
-      await runReplaceNode(stage, worker, ["LOST=1"]),
-      "Pulumi.lab.yaml adds ConfigurationApply lab-",
+      await runReplaceNode(stage, worker, ["--lost"]),
+      fails,
+      "Pulumi.main.yaml adds ConfigurationApply lab-",
     );
     lab.configure(edited(withApp, addExtension));
-    checkEnd(context, await runReplaceNode(stage, worker), "the other nodes have the schematic");
+    checkEnd(
+      context,
+      await runReplaceNode(stage, worker),
+      fails,
+      "the other nodes have the schematic",
+    );
     context.check("the VM is kept", cluster.machine(worker).id, machine);
     lab.configure(withApp);
-    checkEnd(context, await runUpgrade(stage), "Nothing to upgrade", true);
+    checkEnd(context, await runUpgrade(stage), 0, "Nothing to upgrade");
   });
 
   for (const one of [undrainable(vps), undrainable(worker), unreplicatedData(), withGpu]) {
@@ -206,7 +223,7 @@ async function run(context: DrillContext): Promise<void> {
 export const replaceSwitches: Declaration = {
   name: "replace-switches",
   description:
-    "replace-node refuses pending changes, and needs LOST, DELETE_DATA or GPU for some nodes",
+    "replace-node refuses pending changes, and needs --lost, --delete-data or --gpu for some nodes",
   tools: [...ownerTools, "etcdctl"],
   follows: "upgrade-extensions",
   run,

@@ -18,7 +18,8 @@ import { withStateBackups } from "../../grounds/cluster/stateBackups";
 import { Terminal } from "../../grounds/cluster/terminal";
 import { uidOf } from "../../../lab/kubernetes/apiObject";
 import type { Lab } from "../../../lab/lab";
-import { checkEnd, runUpgrade } from "../upgrade/command";
+import { runUpgrade } from "../upgrade/command";
+import { checkEnd } from "../../harness/hybrid";
 import { surviveLosses } from "./drill";
 
 const oldTalos = "v1.13.0";
@@ -33,8 +34,8 @@ function withTalos(text: string, version: string): string {
 async function upgrade(context: DrillContext, cluster: Cluster, text: string): Promise<void> {
   const { stage } = context;
   stage.lab.configure(stage.lab.adopt(withTalos(text, defaultVersions.talos)));
-  const end = await withStateBackups(context, stage.lab.directory, () => runUpgrade(stage));
-  checkEnd(context, end, defaultVersions.talos, true);
+  const end = await withStateBackups(context, () => runUpgrade(stage));
+  checkEnd(context, end, 0, defaultVersions.talos);
   const nodes = await cluster.client().list("v1", "Node");
   const images = nodes.map((node) => textAt(node, "status", "nodeInfo", "osImage"));
   context.check("Talos of the nodes", [...new Set(images)], [`Talos (${defaultVersions.talos})`]);

@@ -5,13 +5,14 @@ import type { Cluster } from "../../grounds/cluster/cluster";
 import type { DrillContext } from "../../harness/drill";
 import { LabError } from "../../../lab/labError";
 import type { ClusterView } from "../../../lab/summary/clusterView";
+import { stack } from "../../harness/owner";
 
 async function reportOf({ stage }: DrillContext, cluster: Cluster): Promise<Report> {
   const settings = stage.lab.adopted;
   if (settings === undefined) throw new LabError("the lab has adopted no stack file");
   const connection = Connection.fromKubeconfig(cluster.adminKubeconfig());
   try {
-    return (await statusThrough(connection, { stack: "lab", settings })).report;
+    return (await statusThrough(connection, { stack, settings })).report;
   } finally {
     connection.close();
   }

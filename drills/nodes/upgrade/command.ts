@@ -1,14 +1,8 @@
 import type { ChildProcess } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import path from "node:path";
 import { createInterface } from "node:readline";
 import { parse, stringify } from "yaml";
-import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
-import type { DrillContext } from "../../harness/drill";
 import type { Stage } from "../../grounds/cluster/stage";
 import type { Finished } from "../../../lab/lab";
-import { inLab } from "../../../lab/operatorShell";
 
 interface CommandRun {
   readonly options?: readonly string[];
@@ -17,50 +11,34 @@ interface CommandRun {
   readonly onLine?: (line: string, command: ChildProcess) => void;
 }
 
-/** Runs the file of an operator's command in a drill. */
-export async function runCommand(
-  { lab, signal }: Stage,
-  file: string,
-  { options = [], answer = "yes", onLine }: CommandRun,
-  variables: NodeJS.ProcessEnv = {},
+/** Runs a command of the cluster's owner, and answers its question. */
+async function answered(
+  stage: Stage,
+  args: readonly string[],
+  { answer = "yes", onLine }: CommandRun = {},
 ): Promise<Finished> {
-  const { cwd, env } = inLab(lab);
-  const { code, output } = await run(process.execPath, [...program(file), ...options], {
-    cwd,
-    env: { ...env, ...variables },
+  const end = await (
+    await stage.owner()
+  ).hybrid(args, {
     input: `${answer}\n`,
-    signal,
     onStart: (child) => {
       for (const stream of [child.stdout, child.stderr]) {
         if (stream) createInterface(stream).on("line", (line) => onLine?.(line, child));
       }
     },
   });
-  signal.throwIfAborted();
-  writeFileSync(path.join(lab.directory, "log", "commands.log"), output, { flag: "a" });
-  return { code, output };
+  stage.signal.throwIfAborted();
+  return end;
 }
 
-/** Runs the command of `hybrid upgrade` in a drill. */
-export const runUpgrade = (
+export const runUpgrade = (stage: Stage, run: CommandRun = {}): Promise<Finished> =>
+  answered(stage, ["upgrade", ...(run.options ?? ["--gpu"])], run);
+
+export const runReplaceNode = (
   stage: Stage,
-  { options = ["--gpu"], ...rest }: CommandRun = {},
-): Promise<Finished> =>
-  runCommand(stage, "cli/upgrade/main.ts", { ...rest, options: ["lab", ...options] });
-
-/** Checks the exit code of a command and a text in its output. */
-export function checkEnd(
-  context: DrillContext,
-  { code, output }: Finished,
-  text: string,
-  succeeds = false,
-): void {
-  context.check(
-    `prints "${text}"`,
-    ((code === 0) === succeeds && output.includes(text)) || output,
-    true,
-  );
-}
+  node: string,
+  options: readonly string[] = [],
+): Promise<Finished> => answered(stage, ["replace-node", node, ...options]);
 
 /** The sections of a stack file that drills edit. */
 export interface Sections {

@@ -128,7 +128,7 @@ async function run(context: DrillContext): Promise<void> {
       new Set(output.match(/installing \S+/g)).size,
       3,
     );
-    const directory = path.join(lab.directory, "etcd-snapshots");
+    const directory = path.join(lab.project, "etcd-snapshots");
     const snapshots = readdirSync(directory).map((file) =>
       readFileSync(path.join(directory, file)),
     );

@@ -9,7 +9,8 @@ import type { Cluster } from "../../grounds/cluster/cluster";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import type { Finished } from "../../../lab/lab";
-import { checkEnd, edited, runUpgrade, withValues } from "./command";
+import { checkEnd, fails } from "../../harness/hybrid";
+import { edited, runUpgrade, withValues } from "./command";
 import { machinesOf, observe } from "../../grounds/cluster/observer";
 
 const worker = "lab-pve-worker-0";
@@ -24,7 +25,7 @@ async function install(context: DrillContext, cluster: Cluster, stackFile: strin
   const { stage } = context;
   const before = machinesOf(stage);
   stage.lab.configure(stackFile);
-  checkEnd(context, await runUpgrade(stage), "the new extensions.", true);
+  checkEnd(context, await runUpgrade(stage), 0, "the new extensions.");
   const settings = parseSettings(stackFile, "lab", undefined, undefined, features);
   for (const node of settings.nodes) {
     const { name, site } = node;
@@ -42,7 +43,7 @@ async function install(context: DrillContext, cluster: Cluster, stackFile: strin
   }
   const preview = await stage.lab.pulumi(["preview", "--expect-no-changes"]);
   context.check("a preview shows no change and nothing pending", pendingIn(preview), []);
-  checkEnd(context, await runUpgrade(stage), "Nothing to upgrade", true);
+  checkEnd(context, await runUpgrade(stage), 0, "Nothing to upgrade");
 }
 
 async function run(context: DrillContext): Promise<void> {
@@ -61,10 +62,10 @@ async function run(context: DrillContext): Promise<void> {
 
   await context.step("an added extension is pending", async () => {
     lab.configure(added);
-    checkEnd(context, await lab.pulumi(["preview"]), pending, true);
+    checkEnd(context, await lab.pulumi(["preview"]), 0, pending);
     context.check("'pulumi up' names the nodes", pendingIn(await lab.up()), atHome);
     context.check("so does the next preview", pendingIn(await lab.pulumi(["preview"])), atHome);
-    checkEnd(context, await runUpgrade(stage, { options: [] }), "its GPU may hang");
+    checkEnd(context, await runUpgrade(stage, { options: [] }), fails, "its GPU may hang");
   });
 
   await context.step("a worker does not boot it", async () => {
@@ -74,10 +75,10 @@ async function run(context: DrillContext): Promise<void> {
       // The operator resets the VM, and it boots the previous image.
       if (line.includes(`${worker} reboots`)) new Outages(lab.world).endAll();
     };
-    checkEnd(context, await runUpgrade(stage, { onLine }), "again, and needs no rollback");
+    checkEnd(context, await runUpgrade(stage, { onLine }), fails, "again, and needs no rollback");
     context.check("it is still pending", pendingIn(await lab.pulumi(["preview"])), atHome);
     lab.configure(original);
-    checkEnd(context, await runUpgrade(stage), "the stack file has another schematic");
+    checkEnd(context, await runUpgrade(stage), fails, "the stack file has another schematic");
   });
 
   await context.step("the upgrade continues and installs it", () =>

@@ -1,6 +1,5 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { outputOf } from "../../../config/processes";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { Outages } from "../../../simulation/outages";
@@ -11,8 +10,8 @@ import type { Cluster } from "../../grounds/cluster/cluster";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import type { Finished } from "../../../lab/lab";
-import { inLab } from "../../../lab/operatorShell";
-import { checkEnd, runUpgrade, withValues } from "./command";
+import { checkEnd, fails, requireEnd } from "../../harness/hybrid";
+import { runUpgrade, withValues } from "./command";
 import { machinesOf } from "../../grounds/cluster/observer";
 
 const next = "v1.13.99";
@@ -31,22 +30,23 @@ async function refusals(context: DrillContext, cluster: Cluster): Promise<void> 
   const { stage } = context;
   const faults = new TalosFaults(stage.lab.world);
   configure(context);
-  checkEnd(context, await stage.lab.pulumi(["preview"]), "Fix: hybrid upgrade --stack lab");
-  checkEnd(context, await runUpgrade(stage, { options: [] }), "its GPU may hang");
-  checkEnd(context, await runUpgrade(stage, { answer: "no" }), "Not confirmed");
+  checkEnd(context, await stage.lab.pulumi(["preview"]), fails, "Fix: hybrid upgrade --stack main");
+  checkEnd(context, await runUpgrade(stage, { options: [] }), fails, "its GPU may hang");
+  checkEnd(context, await runUpgrade(stage, { answer: "no" }), fails, "Not confirmed");
   const fault = faults.inject({ kind: "etcdUnhealthy", machine: controlPlane, times: 1 });
   await context.eventually(
     "one control plane is down",
     2,
     async () => (await cluster.writableOn()).length,
   );
-  checkEnd(context, await runUpgrade(stage), `not healthy: control plane ${controlPlane}`);
+  checkEnd(context, await runUpgrade(stage), fails, `not healthy: control plane ${controlPlane}`);
   faults.remove(fault);
   await context.eventually("it is back", 3, async () => (await cluster.writableOn()).length);
   faults.inject({ kind: "imageMissing", machine: controlPlane, times: 1 });
   checkEnd(
     context,
     await runUpgrade(stage),
+    fails,
     `${controlPlane}: cannot pull factory.talos.dev/hcloud-installer/`,
   );
   context.check("no node has changed", upgraded(context), []);
@@ -81,10 +81,10 @@ async function run(context: DrillContext): Promise<void> {
   await context.step("refusals", () => refusals(context, cluster));
 
   await context.step("a worker does not boot", async () => {
-    checkEnd(context, await runInto(context, "noBoot", worker), "qm reset 2201");
+    checkEnd(context, await runInto(context, "noBoot", worker), fails, "qm reset 2201");
     context.check("no other node has changed", upgraded(context), []);
     configure(context, { talosVersion: "v1.13.98" });
-    checkEnd(context, await runUpgrade(stage), "is unfinished, and the stack file names");
+    checkEnd(context, await runUpgrade(stage), fails, "is unfinished, and the stack file names");
     new Outages(lab.world).endAll();
   });
 
@@ -94,19 +94,20 @@ async function run(context: DrillContext): Promise<void> {
       upgraded(context),
     );
     const talosconfig = String((await lab.outputs())["talosconfig"]);
-    writeFileSync(path.join(lab.directory, "talosconfig"), talosconfig, { mode: 0o600 });
-    await outputOf("sh", ["-c", /talosctl .* rollback/.exec(output)?.[0] ?? "false"], inLab(lab));
+    writeFileSync(path.join(lab.project, "talosconfig"), talosconfig, { mode: 0o600 });
+    const rollback = /talosctl .* rollback/.exec(output)?.[0] ?? "false";
+    requireEnd(context, await (await stage.owner()).shell(rollback, {}), 0);
     await context.eventually("the printed command rolls it back", [[worker], 1], () => [
       upgraded(context),
       cluster.etcd().margin,
     ]);
-    checkEnd(context, await runUpgrade(stage, { options: ["--abandon"] }), "is abandoned", true);
+    checkEnd(context, await runUpgrade(stage, { options: ["--abandon"] }), 0, "is abandoned");
     await stage.cluster();
   });
 
   await context.step("another attempt", async () => {
     configure(context);
-    checkEnd(context, await runUpgrade(stage), `The cluster runs Talos ${next}`, true);
+    checkEnd(context, await runUpgrade(stage), 0, `The cluster runs Talos ${next}`);
     const { talosVersion } = parseSettings(
       stage.stackFile,
       "lab",
@@ -125,8 +126,8 @@ async function run(context: DrillContext): Promise<void> {
 
   await context.step("a stack file without versions", async () => {
     configure(context, { talosVersion: undefined, kubernetesVersion: undefined });
-    checkEnd(context, await runUpgrade(stage), "Nothing to upgrade", true);
-    checkEnd(context, await lab.pulumi(["preview", "--expect-no-changes"]), "unchanged", true);
+    checkEnd(context, await runUpgrade(stage), 0, "Nothing to upgrade");
+    checkEnd(context, await lab.pulumi(["preview", "--expect-no-changes"]), 0, "unchanged");
   });
 }
 

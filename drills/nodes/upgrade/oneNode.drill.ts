@@ -6,8 +6,8 @@ import { root } from "../../../config/root";
 import { newestTalos } from "../../../config/versions";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
-import { runReplaceNode } from "../replaceNode/command";
-import { checkEnd, runUpgrade } from "./command";
+import { checkEnd, fails } from "../../harness/hybrid";
+import { runReplaceNode, runUpgrade } from "./command";
 
 const oldTalos = "v1.13.0";
 
@@ -27,13 +27,13 @@ async function run(context: DrillContext): Promise<void> {
 
   await context.step("the node cannot be replaced", async () => {
     const refused = await runReplaceNode(stage, name);
-    checkEnd(context, refused, "is the only control plane");
+    checkEnd(context, refused, fails, "is the only control plane");
   });
 
   await context.step("the upgrade announces the downtime, and reboots the node", async () => {
     lab.configure(lab.adopt(exampleWith(newestTalos)));
     const finished = await runUpgrade(stage, { options: [] });
-    checkEnd(context, finished, "the only node reboots", true);
+    checkEnd(context, finished, 0, "the only node reboots");
     const order = /only way back[^]*saving an etcd snapshot[^]*installing /;
     context.check("announces and saves the etcd snapshot first", order.test(finished.output), true);
     context.check("prints a drain", finished.output.includes("draining"), false);

@@ -37,7 +37,7 @@ const reachesRegistry = (name: string): boolean =>
   /^(npm_config_registry|(https?|no)_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_(FILE|DIR))$/i.test(name);
 
 /** A user who has npm with its settings, and the tool cache, but nothing of this checkout on his PATH. */
-export class Owner {
+export class NpmUser {
   readonly #env: NodeJS.ProcessEnv;
 
   public constructor(

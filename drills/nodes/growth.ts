@@ -34,7 +34,7 @@ export const app = (name: string, site: string): JsonObject => ({
 });
 
 /** Edits the stack file of a lab, and follows the runbooks and the refusals. */
-export class Owner {
+export class Growth {
   #cluster: Cluster;
   readonly #firstEvent: number;
 
@@ -47,12 +47,12 @@ export class Owner {
   }
 
   /** Deploys the stack file, unless an earlier drill has left a cluster. */
-  public static async of(context: DrillContext, config: Config): Promise<Owner> {
+  public static async of(context: DrillContext, config: Config): Promise<Growth> {
     const { stage } = context;
-    const deploy = () => stage.cluster(stage.lab.adopt(Owner.#text(config)));
-    const owner = new Owner(context, await context.step("the first day", deploy));
-    await owner.#reconnect();
-    return owner;
+    const deploy = () => stage.cluster(stage.lab.adopt(Growth.#text(config)));
+    const growth = new Growth(context, await context.step("the first day", deploy));
+    await growth.#reconnect();
+    return growth;
   }
 
   static #text(config: Config): string {
@@ -66,7 +66,7 @@ export class Owner {
 
   public edit(config: Config): void {
     const { lab } = this.context.stage;
-    lab.configure(lab.adopt(Owner.#text(config)));
+    lab.configure(lab.adopt(Growth.#text(config)));
   }
 
   /** Runs a step of a runbook. */
