@@ -56,7 +56,7 @@ const propertiesOf = (struct: unknown): Properties =>
   (struct as { toJavaScript: () => Properties } | undefined)?.toJavaScript() ?? {};
 
 /** Records the program's requests before the mocks deserialize them. */
-function recordRequests(): Request[] {
+export function recordRequests(): Request[] {
   const requests: Request[] = [];
   const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, Handler>;
   const note = (method: string, read: (request: Wire) => Request): void => {

@@ -96,7 +96,9 @@ export async function renderExample(
   const { hybridStack } = createRequire(__filename)(path.join(sources, "api.ts")) as {
     hybridStack: () => unknown;
   };
-  const rendered = await renderStack(text, hybridStack, [nodes.vps0.address, nodes.vps1.address]);
+  const rendered = await renderStack(text, hybridStack, {
+    addresses: [nodes.vps0.address, nodes.vps1.address],
+  });
   const ofType = (type: RegExp): readonly Rendered[] =>
     rendered.filter((one) => type.test(one.type));
   const objects = [...coreDnsObjects];
