@@ -113,7 +113,7 @@ lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 tools = $(foreach name,$(1),$(or $(TOOLS_$(name)),$(BIN)/$(name)))
 TOOLS_control-plane := $(LAB_TOOLS)
 TOOLS_cluster := $(CLUSTER_TOOLS)
-TOOLS_real-node := $(LAB_TOOLS) $(BIN)/kubectl
+TOOLS_real-node := $(LAB_TOOLS) $(BIN)/kubectl $(CHART)
 TOOLS_gateway-api := $(CHART)
 TOOLS_restic := $(RESTIC)
 TOOLS_npm := $(LAB_PACKAGES)

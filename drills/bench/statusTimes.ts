@@ -2,12 +2,13 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { type JsonObject, textAt } from "../../config/json";
 import { parseSettings } from "../../config/stackSettings";
+import { parseStackFile } from "../../config/stackText";
 import { features } from "../../features";
 import { StatusCluster } from "../../tests/support/statusCluster";
-import { renderApps } from "../grounds/daemons/renderedApp";
 import { LabError } from "../../lab/lab";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
 import { hybridOf } from "../harness/hybrid";
+import { renderApps } from "../grounds/program";
 import { writeProject } from "./previewCost";
 import { timed } from "./processorTime";
 import { applications, grown } from "./ratios";
@@ -19,7 +20,7 @@ async function projectWith(directory: string, count: number) {
   const cwd = writeProject(path.join(directory, String(count)), files);
   const settings = parseSettings(text, "main", () => undefined, cwd, features);
   const api = new StatusCluster(settings);
-  for (const object of await renderApps(settings)) {
+  for (const object of await renderApps(parseStackFile(text, features).sections)) {
     if (object["kind"] !== "Deployment") continue;
     const key = ["namespace", "name"].map((one) => textAt(object, "metadata", one)).join("/");
     api.set("deployments", key, object);

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { type JsonObject, textAt } from "../../config/json";
 import { settings } from "../../tests/support/settings";
-import { renderApps } from "../grounds/daemons/renderedApp";
 import { adapt, type Adaptation } from "../grounds/realNode/adapt";
 import { missingControllers } from "../grounds/realNode/cgroups";
+import { recordApps } from "../../tests/support/recordApps";
 
 const image = "me/wiki:1";
 const adaptation: Adaptation = {
@@ -31,7 +31,7 @@ describe("the objects of an application", () => {
   beforeAll(async () => {
     const wiki = { name: "wiki", image, site: "home", user: 1_000, port: 80 } as const;
     const more = { volumes: { "/data": 1 }, secrets: { TOKEN: { vault: "token" } } };
-    rendered = await renderApps(settings({ apps: [{ ...wiki, ...more }] }));
+    rendered = await recordApps(settings({ apps: [{ ...wiki, ...more }] }));
   });
 
   it("lose their placement, and nothing else of a Deployment", async () => {

@@ -1,7 +1,6 @@
 import { get } from "node:http";
 import { text } from "node:stream/consumers";
 import { seconds } from "../../grounds/daemons/command";
-import { password } from "../../grounds/daemons/renderedApp";
 import {
   addressOf,
   becomesReady,
@@ -12,6 +11,7 @@ import {
   shellOf,
   statesOf,
 } from "../../grounds/realNode/pods/podDrill";
+import { generatedSecret, password } from "../../grounds/secrets";
 import { appImage, deploy, remove, rootImage, type SampleApp } from "./sampleApp";
 
 /** The answer on a new connection, or why there is none. */
@@ -65,7 +65,8 @@ export const container: PodDrill = {
     const write = "touch /etc/notes/app.conf 2>&1 | cut -d: -f3";
     await check("a write to a file", write, "Read-only file system");
     await check("variables", 'echo "$USES" $NOTES_PORT', "pa$$word $HOME!");
-    await check("secrets", 'echo "$A,$B,$C"', `${password},${password},from Vault`);
+    const secrets = `${generatedSecret("notes", "A", 16)},${password},from Vault`;
+    await check("secrets", 'echo "$A,$B,$C"', secrets);
     await check("a write to the volume", "echo kept >/data/note", "");
     const inCache = shellOf(context, "notes", "deployment/notes", "cache");
     context.check(

@@ -1,5 +1,5 @@
-import { password } from "../../grounds/daemons/renderedApp";
 import { addressOf, becomesReady, type PodDrill } from "../../grounds/realNode/pods/podDrill";
+import { generatedSecret } from "../../grounds/secrets";
 import { appImage, deploy, remove } from "./sampleApp";
 
 const labels = { app: "web" };
@@ -29,6 +29,8 @@ export const externalPods: PodDrill = {
       {
         name: "notes",
         workloads: "external",
+        image: undefined,
+        cpuCores: undefined,
         selector: labels,
         port: 9_000,
         hostname: "notes.example.org",
@@ -42,7 +44,7 @@ export const externalPods: PodDrill = {
     const ask = (): Promise<string> => fetch(url).then((response) => response.text(), String);
     await context.eventually(
       "the answer of its Service",
-      `${password}@notes.example.org $$ $(KEY)`,
+      `${generatedSecret("notes", "KEY", 32)}@notes.example.org $$ $(KEY)`,
       ask,
     );
     await remove(context, "notes");

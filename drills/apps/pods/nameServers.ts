@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { connect } from "node:net";
-import * as pulumi from "@pulumi/pulumi";
 import { accountStatements, powerDnsDatabase } from "../../../components/dns/galera/accounts";
 import { schemaStatements } from "../../../components/dns/galera/schema";
 import {
@@ -12,12 +11,9 @@ import {
 } from "../../../components/dns/names";
 import { dsCommand } from "../../../components/dns/nameServerConfiguration";
 import { powerDnsImage } from "../../../components/dns/nameServerDeployment";
-import { GaleraDns } from "../../../components/galeraDns";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
-import { record } from "../../../tests/support/record";
-import { prodNodes, settings } from "../../../tests/support/settings";
+import { merged, prodNodes, settingsInput } from "../../../tests/support/settings";
 import { attempt } from "../../grounds/daemons/command";
-import { objectsOf, password } from "../../grounds/daemons/renderedApp";
 import type { Image } from "../../grounds/realNode/images";
 import {
   addressOf,
@@ -27,6 +23,8 @@ import {
   type PodDrill,
   shellOf,
 } from "../../grounds/realNode/pods/podDrill";
+import { password } from "../../grounds/secrets";
+import { renderProgram } from "../../grounds/program";
 import { remove } from "./sampleApp";
 
 /** The release of Debian 12, which rejects the options of newer ones. */
@@ -86,22 +84,20 @@ const database: readonly JsonObject[] = [
 
 /** The objects of the name servers with one public address, without those of charts and operators. */
 async function render(address: string): Promise<readonly JsonObject[]> {
-  const stack = settings({ dns: { versions: { powerDns: version } } });
-  const recorded = await record((opts) => {
-    const secret = pulumi.secret(password);
-    const databasePasswords = { root: secret, "pdns-writer": secret, "pdns-reader": secret };
-    const credentials = { databasePasswords, dnsApiKey: secret };
-    const nodes = stack.nodes.map(({ name }) => ({ name, address }));
-    return new GaleraDns("dns", { settings: stack, credentials, nodes }, opts);
-  });
+  // New primary IPs get the address of the real node.
+  const nodes = Object.values(prodNodes).map((node) => merged(node, { primaryIpv4: undefined }));
+  const sections = settingsInput({ nodes, dns: { versions: { powerDns: version } } });
+  const program = await renderProgram(sections, { addresses: [address, address] });
   // The node has one port 53.
   const second = `pdns-${prodNodes.vpsCp1.name}`;
-  return objectsOf(recorded).filter(
-    (one) =>
-      (one["apiVersion"] === "v1" || one["kind"] === "Deployment") &&
-      [dnsNamespace, ""].includes(textAt(one, "metadata", "namespace")) &&
-      textAt(one, "metadata", "name") !== second,
-  );
+  return program
+    .objectsOf("dns")
+    .filter(
+      (one) =>
+        (one["apiVersion"] === "v1" || one["kind"] === "Deployment") &&
+        [dnsNamespace, ""].includes(textAt(one, "metadata", "namespace")) &&
+        textAt(one, "metadata", "name") !== second,
+    );
 }
 
 /** PowerDNS exits if it starts without its database, and kube-proxy routes to a pod only after it is ready. */

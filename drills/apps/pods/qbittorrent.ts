@@ -1,12 +1,12 @@
 import { qbittorrent as entry } from "../../../catalog/apps/qbittorrent";
 import { factsOf } from "../../../config/planning/readyMadeSettings";
-import { password } from "../../grounds/daemons/renderedApp";
 import {
   addressOf,
   becomesReady,
   type PodDrill,
   shellOf,
 } from "../../grounds/realNode/pods/podDrill";
+import { generatedSecret } from "../../grounds/secrets";
 import { deploy, remove, type SampleApp } from "./sampleApp";
 
 const { image } = entry.settings(factsOf({ use: "qbittorrent" }, {}));
@@ -73,7 +73,7 @@ WebUI\LocalHostAuth=false
     const local = await inPod("wget -qO- http://127.0.0.1:8080/api/v2/app/version");
     context.check("without the proxy, also one in the pod", local.includes("403"), true);
     context.check("the default password", await logIn("adminadmin"), "");
-    const session = await logIn(password);
+    const session = await logIn(generatedSecret(app.name, "ADMIN_PASSWORD", 24));
     context.check("the generated one", (await post("app/version", {}, session)).status, 200);
 
     context.check("a seed starts", await inPod(seedScript), "");

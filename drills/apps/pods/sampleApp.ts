@@ -1,8 +1,8 @@
 import type { AppInput } from "../../../config/appSchema";
-import { type Overrides, settings, type SettingsInput } from "../../../tests/support/settings";
-import { renderApps } from "../../grounds/daemons/renderedApp";
+import { type Overrides, settingsInput, type SettingsInput } from "../../../tests/support/settings";
 import type { Image } from "../../grounds/realNode/images";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
+import { renderApps } from "../../grounds/program";
 
 /**
  * An HTTP server that finishes its open requests after SIGTERM. `/<n>` answers after n milliseconds, with the answer
@@ -49,7 +49,7 @@ export async function deploy(
   more: Overrides<SettingsInput> = {},
 ): Promise<void> {
   const common = { image: appImage.name, site: "home", cpuCores: 0.01 } as const;
-  const stack = settings({ ...more, apps: apps.map((app) => ({ ...common, ...app })) });
+  const stack = settingsInput({ ...more, apps: apps.map((app) => ({ ...common, ...app })) });
   const vault = Object.fromEntries(apps.map(({ name }) => [name, { token: "from Vault" }]));
   await stage.apply(await renderApps(stack), vault);
 }

@@ -1,6 +1,5 @@
 import { images } from "../../../catalog/images";
 import { objectsAt, textAt } from "../../../config/json";
-import { password } from "../../grounds/daemons/renderedApp";
 import type { Image } from "../../grounds/realNode/images";
 import {
   becomesReady,
@@ -9,6 +8,7 @@ import {
   restartsIn,
   shellOf,
 } from "../../grounds/realNode/pods/podDrill";
+import { generatedSecret, password } from "../../grounds/secrets";
 import { appImage, deploy, remove, rootImage } from "./sampleApp";
 import { busyboxImage } from "../../grounds/realNode/pods/busyboxImage";
 
@@ -107,7 +107,8 @@ export const helpers: PodDrill = {
     context.check("restarts, so each found the earlier ones", await restartsIn(context, "shop"), 0);
     const shell = (name: string) => shellOf(context, "shop", "deployment/shop", name);
     const [inShop, inFirst] = [shell("shop"), shell("first")];
-    context.check("the setup step", await inShop("cat /data/seed"), `second ${password} 1`);
+    const seed = `second ${generatedSecret("shop", "MAIN", 16)} 1`;
+    context.check("the setup step", await inShop("cat /data/seed"), seed);
     const first = 'echo $(id -u) "$OWN" $MAIN $(ls /data 2>/dev/null); echo a >/var/lib/first/a';
     context.check("user, secret and mounts of a sidecar", await inFirst(first), "2000 from Vault");
     context.check("its directory in the volume", await inShop("cat /data/first/a"), "a");

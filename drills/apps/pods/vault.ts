@@ -1,6 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
 import { Connection } from "../../../components/kubernetes/connection";
-import { Vault } from "../../../components/vault";
 import {
   accounts,
   breakGlassMount,
@@ -9,9 +7,7 @@ import {
 } from "../../../components/vault/names";
 import { restartOutdatedPods } from "../../../components/vault/restart";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { record } from "../../../tests/support/record";
-import { settings } from "../../../tests/support/settings";
-import { objectsOf, password } from "../../grounds/daemons/renderedApp";
+import { settingsInput } from "../../../tests/support/settings";
 import { type ApiObject, isReady } from "../../../lab/kubernetes/apiObject";
 import { stepOf } from "../../harness/runbooks/page";
 import {
@@ -23,27 +19,20 @@ import {
 } from "../../grounds/realNode/pods/podDrill";
 import { vaultChartObjects } from "../../grounds/realNode/pods/vaultChart";
 import { flavor, vaultImage, runAs } from "../../grounds/realNode/pods/vaultPod";
+import { objectsIn, renderProgram } from "../../grounds/program";
 
 const servers = "component=server";
 
 /** The objects in the namespace of Vault, and those of its chart. */
 async function render(keyNumber: number): Promise<readonly JsonObject[]> {
-  const stack = settings({ vault: { unseal: { by: "static", keyNumber } } });
-  const recorded = await record((opts) => {
-    const secret = pulumi.secret(password);
-    const unsealKeys = Array.from({ length: keyNumber }, (_, index) =>
-      pulumi.secret(Buffer.alloc(32, index + 1).toString("base64")),
-    );
-    const auth = { unsealKeys, sealingCertificate: secret, sealingPrivateKey: secret };
-    return new Vault("vault", { settings: stack, auth, secrets: {} }, opts);
-  });
-  return objectsOf(recorded).flatMap((one) => {
-    if (one["name"] === flavor.chart.release) {
-      return vaultChartObjects(objectAt(one, "values", "server"));
-    }
-    const namespace = textAt(one, "metadata", one["kind"] === "Namespace" ? "name" : "namespace");
-    return namespace === vaultNamespace ? [one] : [];
-  });
+  const program = await renderProgram(
+    settingsInput({ vault: { unseal: { by: "static", keyNumber } } }),
+  );
+  const [release] = program.releasesOf(flavor.chart.release);
+  return [
+    ...objectsIn([vaultNamespace], program.objectsOf("vault")),
+    ...vaultChartObjects(objectAt(release, "values", "server")),
+  ];
 }
 
 async function replicates(context: Context): Promise<void> {

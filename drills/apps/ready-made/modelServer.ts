@@ -1,13 +1,10 @@
 import { request as forward } from "node:http";
 import { images } from "../../../catalog/images";
-import { GpuInference } from "../../../components/gpuInference";
 import { runtimeClassName } from "../../../components/inference/gpuChartValues";
 import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { gpuLabelKey } from "../../../config/nodeLabels";
-import { record } from "../../../tests/support/record";
-import { settings } from "../../../tests/support/settings";
-import { objectsOf } from "../../grounds/daemons/renderedApp";
+import { settingsInput } from "../../../tests/support/settings";
 import {
   addressOf,
   becomesReady,
@@ -15,9 +12,10 @@ import {
   shellOf,
 } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
-import { objectsIn, stop, vault } from "../../grounds/realNode/ready-made/deployment";
+import { stop, vault } from "../../grounds/realNode/ready-made/deployment";
 import { serveName } from "../../grounds/realNode/ready-made/publicNames";
 import { Visitor } from "../../grounds/realNode/ready-made/visitor";
+import { objectsIn, renderProgram } from "../../grounds/program";
 
 /* The rendered pod of `hybrid:inference`, with Ollama on the processor and a model of 135 million parameters. */
 
@@ -62,8 +60,7 @@ export const answerIn = (completion: Json): Json =>
 
 async function deployModelServer({ stage }: Context): Promise<void> {
   const inference = { memoryMiB: 2_048, contextTokens: 1_024, models: [] };
-  const args = { settings: settings({ inference }), hostname: modelHost, dependsOn: [] };
-  const rendered = objectsOf(await record((opts) => new GpuInference("models", args, opts)));
+  const rendered = (await renderProgram(settingsInput({ inference }))).objectsOf("inference");
   // In place of NVIDIA's device plugin and runtime.
   const capacity = JSON.stringify({ status: { capacity: { [gpuLabelKey]: "1" } } });
   await stage.kubectl("patch", "node", stage.nodes[0].name, "--subresource=status", "-p", capacity);

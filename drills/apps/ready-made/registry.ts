@@ -1,10 +1,11 @@
 import { registryLogin } from "../../../catalog/registry";
-import { settings } from "../../../tests/support/settings";
-import { password, renderApps } from "../../grounds/daemons/renderedApp";
+import { settingsInput } from "../../../tests/support/settings";
 import { becomesReady, type PodDrill, restartsIn } from "../../grounds/realNode/pods/podDrill";
 import { newImage } from "../../grounds/daemons/registry/image";
 import { imageOf, replacePod, stop } from "../../grounds/realNode/ready-made/deployment";
 import { basic, Visitor } from "../../grounds/realNode/ready-made/visitor";
+import { password } from "../../grounds/secrets";
+import { renderApps } from "../../grounds/program";
 
 const hostname = "registry.example.org";
 const repository = "/v2/me/site";
@@ -22,7 +23,7 @@ export const registry: PodDrill = {
   ],
   run: async (context) => {
     await context.stage.apply(
-      await renderApps(settings({ apps: [{ use: "registry", hostname }] })),
+      await renderApps(settingsInput({ apps: [{ use: "registry", hostname }] })),
     );
     await context.step("it starts", () => becomesReady(context, "registry"));
     const client = await Visitor.of(context, "registry", hostname);

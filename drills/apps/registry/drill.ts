@@ -3,6 +3,6 @@ import { programDrill } from "../../harness/declaration";
 export default programDrill({
   name: "registry",
   description: "the real registry as rendered, and containerd: caches, fallback, login, pushes",
-  tools: [],
+  tools: ["gateway-api"],
   programs: ["drills/apps/registry/main.ts"],
 });

@@ -2,9 +2,9 @@ import { existsSync, readFileSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { containerCommands, podDirectory } from "../../grounds/daemons/container";
 import type { Needs } from "../../grounds/daemons/prerequisites";
-import { password } from "../../grounds/daemons/renderedApp";
 import type { Drill, DrillContext } from "../../harness/drill";
 import type { Image } from "../../grounds/daemons/registry/image";
+import { password } from "../../grounds/secrets";
 import { cacheVolume, hostname, hostsOption, type RegistryStage, statusAt } from "./stage";
 
 export const registryNeeds: Needs = {

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { machineDocuments } from "../../../components/talos/machineDocuments";
 import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../../config/json";
 import { clusterMtu } from "../../../config/planning/mtuChain";
-import { settings, vpsNode } from "../../../tests/support/settings";
+import { settingsInput, vpsNode } from "../../../tests/support/settings";
 import { attempt, type Finished, run, waitFor } from "../../grounds/daemons/command";
 import {
   claimDirectory,
@@ -13,9 +13,9 @@ import {
   startContainer,
 } from "../../grounds/daemons/container";
 import { searchPath } from "../../grounds/daemons/prerequisites";
-import { renderApps } from "../../grounds/daemons/renderedApp";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import { layerBytes } from "../../grounds/daemons/registry/image";
+import { renderProgram } from "../../grounds/program";
 import { Internet } from "./internet";
 
 export const hostname = "registry.example.org";
@@ -56,8 +56,8 @@ export class RegistryStage implements DaemonStage {
   ) {}
 
   public static async open(): Promise<RegistryStage> {
-    const stack = settings({ apps: [{ use: "registry", hostname }] });
-    const objects = await renderApps(stack);
+    const program = await renderProgram(settingsInput({ apps: [{ use: "registry", hostname }] }));
+    const [stack, objects] = [program.settings, program.objectsOf("apps")];
     const mirrors = machineDocuments(stack, vpsNode(), clusterMtu(stack.sites)).filter(
       (document) => "endpoints" in document,
     );

@@ -6,9 +6,9 @@ import type { Drill } from "../../harness/drill";
 import { type Context, shellOf } from "../../grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../grounds/realNode/stage";
 import { storageClass } from "../../grounds/realNode/volumes";
+import { renderProgram } from "../../grounds/program";
 import { type Data, files, objects, rows } from "./data";
-import { directory, hybrid, rendered, stackSettings, variables } from "./stack";
-import { onTerminal } from "./terminal";
+import { directory, hybrid, secrets, sections, variables } from "./stack";
 
 /* The commands, with the application `wiki`. Each part needs `setup`, and the first one here. */
 
@@ -113,16 +113,14 @@ const scratch: Drill<RealNodeStage> = {
     const disks = () => stage.kubectl("get", "pv,pvc", "-A", "-o=name");
     const [before, data] = [await disks(), await readAll(context)];
     const policy = `-o=jsonpath={.items[?(@.spec.claimRef.name=="${scratchClaim}")].spec.persistentVolumeReclaimPolicy}`;
-    const ctrlC = async (): Promise<string> => {
-      await context.eventually("the scratch disk", "Retain", () =>
-        stage.kubectl("get", "pv", policy),
-      );
-      return "\u0003";
-    };
-    await onTerminal(context, "backup --test wiki --verbose", 130, [
-      "into a scratch volume",
-      ctrlC,
-    ]);
+    await hybrid(context, "backup --test wiki --verbose", 130, {
+      "into a scratch volume": async (command) => {
+        await context.eventually("the scratch disk", "Retain", () =>
+          stage.kubectl("get", "pv", policy),
+        );
+        command.stdin?.write("\u0003");
+      },
+    });
     context.check("disks after Ctrl-C", await disks(), before);
     const output = await hybrid(context, "backup --test wiki");
     for (const part of ["volumes", "database"])
@@ -137,10 +135,8 @@ const scratch: Drill<RealNodeStage> = {
 };
 
 async function deployWiki({ stage }: Context, stopped: boolean): Promise<void> {
-  const settings = stackSettings({ stopped });
-  const ofWiki = (await rendered(settings)).filter(
-    (one) => textAt(one, "metadata", "namespace") === "wiki",
-  );
+  const apps = sections.apps.map((app) => ({ ...app, stopped }));
+  const ofWiki = (await renderProgram({ ...sections, apps }, { secrets })).objectsOf("apps");
   await stage.apply(ofWiki.filter(({ kind }) => kind === "Deployment" || kind === "CronJob"));
 }
 

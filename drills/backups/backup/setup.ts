@@ -1,7 +1,6 @@
 import { images } from "../../../catalog/images";
 import { backupNamespace } from "../../../config/backups/server";
 import { type JsonObject, mergeJson } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { namespace as storageNamespace } from "../../../features/buckets/requests";
 import { cloudNativePg } from "../../../features/postgres/chart";
@@ -12,6 +11,7 @@ import {
   becomesHealthy,
   manifestOf,
   operatorImage,
+  operators,
   postgresImage,
 } from "../../grounds/realNode/postgres/deployment";
 import { paused, startCrossplane } from "../../grounds/realNode/selfService/crossplane";
@@ -20,13 +20,12 @@ import type { Drill } from "../../harness/drill";
 import { becomesReady, type Context } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
 import type { RealNodeStage } from "../../grounds/realNode/stage";
+import { type Program, renderProgram } from "../../grounds/program";
 import { startS3Server } from "./s3Server";
-import { directory, nodeName, rendered, stackSettings, writeProject } from "./stack";
+import { directory, nodeName, secrets, sections, writeProject } from "./stack";
 
 /** Only its image states its user. */
 export const shellImage: Image = { name: "ghcr.io/me/shell:1", user: "1234:1234" };
-
-const operators = [cloudNativePg.name, "plugin-barman-cloud"];
 
 export const options = {
   images: [
@@ -62,13 +61,11 @@ export const withoutDownload = (object: JsonObject): JsonObject =>
 /** Starts CloudNativePG and Crossplane in place of their releases. @param objects have their namespaces */
 export async function installOperators(
   context: Context,
-  settings: Settings,
+  program: Program,
   objects: readonly JsonObject[],
 ): Promise<void> {
   const { stage } = context;
-  const releases = (settings.features ?? [])
-    .flatMap(({ plan }) => plan.releases ?? [])
-    .filter(({ chart }) => operators.includes(chart.name));
+  const releases = program.releasesOf(...operators);
   const namespaces = objects.filter(({ kind }) => kind === "Namespace");
   await stage.apply([...classes, ...otherDefinitions(), ...namespaces]);
   await stage.apply(releases.flatMap(manifestOf));
@@ -81,14 +78,14 @@ export const setup: Drill<RealNodeStage> = {
   description: "the backup server, PostgreSQL, SeaweedFS and Crossplane run as rendered",
   run: async (context) => {
     const { stage } = context;
-    const settings = stackSettings();
-    const objects = (await rendered(settings)).map(withoutDownload);
+    const program = await renderProgram(sections, { secrets });
+    const objects = program.objectsOf("backups", "features", "apps").map(withoutDownload);
     await Promise.all([
       startS3Server(),
       writeProject().then(() => {
         stage.giveKeys(directory);
       }),
-      installOperators(context, settings, objects),
+      installOperators(context, program, objects),
     ]);
     await context.eventually("the webhooks accept the objects", undefined, () =>
       stage.apply(objects),

@@ -1,26 +1,16 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
 import { stringify } from "yaml";
-import { App } from "../../../components/app";
-import { prepareVolumeBackups } from "../../../components/apps/volumeBackups";
-import { claimBackups } from "../../../components/backup/claims/claimBackups";
-import { createFeatures } from "../../../components/features/createFeatures";
-import type { JsonObject } from "../../../config/json";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
 import { outputOf } from "../../../config/processes";
 import { root } from "../../../config/root";
-import type { Settings } from "../../../config/schema";
-import { validate } from "../../../config/validate";
-import { features } from "../../../features";
 import { images } from "../../../features/postgres/chart";
 import { exampleInput } from "../../../tests/support/examples";
-import { record } from "../../../tests/support/record";
 import { programOf } from "../../grounds/daemons/prerequisites";
-import { objectsOf } from "../../grounds/daemons/renderedApp";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
-import { shell } from "../../harness/hybrid";
+import { type Conversation, hybrid as start, shell } from "../../harness/hybrid";
+import { backupSecretKeys } from "../../../config/secrets";
+import { fullKey } from "../../../config/stackKeys";
 import { bucketKey, bucketName, endpoint } from "./s3Server";
 
 export const nodeName = "home-0";
@@ -48,36 +38,8 @@ export const sections = {
   selfService: {},
 };
 
-/** @param more keys for the application */
-export function stackSettings(more: object = {}): Settings {
-  const apps = sections.apps.map((app) => ({ ...app, ...more }));
-  const { settings, problems } = validate({ ...sections, apps }, features);
-  if (settings === undefined) throw new Error(JSON.stringify(problems));
-  return settings;
-}
-
-/** What the program creates for the backups, the features and the application, but for the releases. */
-export async function rendered(settings: Settings): Promise<readonly JsonObject[]> {
-  const recorded = await record(
-    (opts) => {
-      const secret = pulumi.secret(bucketKey);
-      const keys = { backupAccessKeyId: secret, backupSecretKey: secret };
-      const backupSecrets = { ...keys, password: pulumi.secret("repositories") };
-      const provider = new k8s.Provider("cluster", {}, opts);
-      prepareVolumeBackups(settings, backupSecrets, opts);
-      claimBackups(settings);
-      const { components } = createFeatures(
-        { settings, secrets: { features: keys } },
-        { ...opts, provider, dependsOn: [] },
-      );
-      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
-      for (const app of settings.apps)
-        new App(app.name, { app, settings, featureSecrets, backupSecrets }, opts);
-    },
-    { outputs: ({ name }) => ({ result: `generated${name.replaceAll("-", "")}` }) },
-  );
-  return objectsOf(recorded).filter((object) => "kind" in object);
-}
+/** The secrets of the stack file. */
+export const secrets = Object.fromEntries(backupSecretKeys.map((key) => [fullKey(key), bucketKey]));
 
 /** `/run` is the drill's own. */
 export const directory = "/run/project";
@@ -112,15 +74,32 @@ export async function writeProject(written: object = sections): Promise<void> {
   await outputOf(programOf("pulumi"), ["stack", "init", "drill"], { cwd: directory, env });
 }
 
-/** Runs a command in the project, and checks its exit code. @returns its output */
-export function hybrid(context: Context, line: string, expectedCode = 0): Promise<string> {
-  return context.step(`hybrid ${line}`, async () => {
-    const { code, output } = await shell(`hybrid ${line}`, {
+/**
+ * Runs a command in the project, and checks its exit code.
+ *
+ * @param at what the owner does once a text appears. With it, the command runs on a terminal
+ * @returns its output
+ */
+export function hybrid(
+  context: Context,
+  line: string,
+  expectedCode = 0,
+  at?: Conversation["at"],
+): Promise<string> {
+  return context.step(`${at ? "on a terminal: " : ""}hybrid ${line}`, async () => {
+    const conversation = {
       cwd: directory,
       variables: { ...variables, KUBECONFIG: context.stage.kubeconfigFile },
-    });
-    console.log(output.replaceAll(/^/gm, "    | "));
+    };
+    const { code, output } = await (at
+      ? start(line.split(" "), { ...conversation, isTerminal: true, at })
+      : shell(`hybrid ${line}`, conversation));
+    console.log(output.replaceAll("\r", "").replaceAll(/^/gm, "    | "));
     context.check("exit code", code, expectedCode);
+    if (at) {
+      const missing = Object.keys(at).filter((text) => !output.includes(text));
+      context.check("texts that did not appear", missing, []);
+    }
     return output;
   });
 }

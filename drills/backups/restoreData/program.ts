@@ -1,96 +1,48 @@
-import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
 import { nameOf, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { type Deployer, programObject } from "../../../cli/commands/restore/data/deployer";
-import { App } from "../../../components/app";
-import { prepareVolumeBackups } from "../../../components/apps/volumeBackups";
-import { claimBackups } from "../../../components/backup/claims/claimBackups";
-import { objectBackups } from "../../../components/backup/objects";
-import { createFeatures } from "../../../components/features/createFeatures";
-import { DerivedKeys } from "../../../components/keys/derivedKeys";
-import { Vault } from "../../../components/vault";
 import { flavors } from "../../../components/vault/flavors";
-import { type Json, type JsonObject, objectAt, ownValue, textAt } from "../../../config/json";
-import { deriveKey, deriveText } from "../../../config/keys/derive";
-import { type Recorded, record } from "../../../tests/support/record";
-import { bucketKey } from "../backup/s3Server";
+import { type JsonObject, objectAt, ownValue, textAt } from "../../../config/json";
 import { installOperators, withoutDownload } from "../backup/setup";
-import { objectsOf } from "../../grounds/daemons/renderedApp";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
 import { vaultChartObjects } from "../../grounds/realNode/pods/vaultChart";
-import type { Project } from "./project";
+import { secrets } from "../backup/stack";
+import { renderProgram } from "../../grounds/program";
+import type { Rendered } from "../../../tests/support/renderStack";
+import { type Project, sections } from "./project";
 
-/* The program's components under mocks, in place of the engine: the charts of the core have no images here. */
-
-function recorded({ seed, data: { settings } }: Project): Promise<readonly Recorded[]> {
-  return record(
-    (opts) => {
-      const secret = pulumi.secret(bucketKey);
-      const backupKeys = { backupAccessKeyId: secret, backupSecretKey: secret };
-      const sealing = { sealingCertificate: secret, sealingPrivateKey: secret };
-      const keys = new DerivedKeys(pulumi.output(seed));
-      const unsealKeys = [pulumi.secret(deriveKey(seed, "drill", "unseal").toString("base64"))];
-      const auth = { ...sealing, unsealKeys };
-      const backupSecrets = { ...backupKeys, password: keys.hex("backup", "repositories") };
-      const provider = new k8s.Provider("cluster", {}, opts);
-      new Vault("vault", { settings, auth, backupKeys, secrets: {} }, opts);
-      prepareVolumeBackups(settings, backupSecrets, opts);
-      claimBackups(settings);
-      objectBackups(settings, keys);
-      const { components } = createFeatures(
-        { settings, secrets: { features: backupKeys }, keys },
-        { ...opts, provider, dependsOn: [] },
-      );
-      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
-      for (const app of settings.apps)
-        new App(
-          app.name,
-          { app, settings, featureSecrets, backupSecrets },
-          { ...opts, dependsOn: [...components] },
-        );
-    },
-    {
-      outputs: ({ name }) => ({
-        result: deriveText(seed, "drill", name, 1, 32),
-      }),
-    },
-  );
-}
+/* The program under mocks, in place of the engine: the charts of the core have no images here. */
 
 /** What the node can run of one resource. */
-function runnable(resource: Recorded): readonly JsonObject[] {
-  return objectsOf([resource]).flatMap((one) => {
-    if (one["name"] === flavors.openbao.chart.release)
-      return vaultChartObjects(objectAt(one, "values", "server"));
-    return "kind" in one && one["type"] !== "kubernetes.io/tls" ? [withoutDownload(one)] : [];
-  });
+function runnable({ inputs: one }: Rendered): readonly JsonObject[] {
+  if (one["name"] === flavors.openbao.chart.release)
+    return vaultChartObjects(objectAt(one, "values", "server"));
+  return "kind" in one && one["type"] !== "kubernetes.io/tls" ? [withoutDownload(one)] : [];
 }
 
+const idOf = ({ type, name }: Rendered): string => `${type}::${name}`;
+
+const urnOf = (one: Rendered): string =>
+  `urn:pulumi:drill::hybrid::${[...one.parents.map((id) => id.split("::")[0]), idOf(one)].join("$")}`;
+
 /** Applies the objects that are not deferred, and awaits them as the provider does. Each is applied once. */
-export async function drillDeployer(context: Context, project: Project): Promise<Deployer> {
+export async function drillDeployer(context: Context, { seed }: Project): Promise<Deployer> {
   const { stage } = context;
-  const { settings } = project.data;
-  const all = await recorded(project);
-  const parentOf = ({ parent }: Recorded): Recorded | undefined =>
-    all.find(({ name, custom }) => !custom && name === parent);
-  const urnOf = (one: Recorded): string =>
-    `urn:pulumi:drill::hybrid::${parentOf(one)?.type ?? ""}$${one.type}::${one.name}`;
-  const applied = new Set<Recorded>();
+  const program = await renderProgram(sections, { seed, secrets });
+  const all = program.resourcesOf("vault", "backups", "features", "apps");
+  const applied = new Set<Rendered>();
   let hasOperators = false;
   const deploy: Deployer["deploy"] = async (title, deferred) => {
     console.log(
       `${title}, without ${deferred.map(({ kind, name }) => `${kind} ${name}`).join(", ") || "nothing"}`,
     );
-    const left: Recorded[] = [];
+    const left = new Set<string>();
     for (const one of all) {
-      const follows = (other: Recorded): boolean =>
-        other === parentOf(one) ||
-        one.dependsOn.some((name) => name === other.name || (!one.custom && name === other.parent));
-      if (deferred.some(({ urn }) => urn === urnOf(one)) || left.some(follows)) left.push(one);
+      const follows = [...one.parents, ...one.dependsOn].some((id) => left.has(id));
+      if (follows || deferred.some(({ urn }) => urn === urnOf(one))) left.add(idOf(one));
     }
-    const due = all.filter((one) => !left.includes(one) && !applied.has(one));
+    const due = all.filter((one) => !left.has(idOf(one)) && !applied.has(one));
     const objects = due.flatMap(runnable);
-    if (!hasOperators) await installOperators(context, settings, all.flatMap(runnable));
+    if (!hasOperators) await installOperators(context, program, all.flatMap(runnable));
     hasOperators = true;
     await context.eventually("the cluster accepts the objects", undefined, () =>
       stage.apply(objects),
@@ -116,10 +68,10 @@ export async function drillDeployer(context: Context, project: Project): Promise
   return {
     get objects() {
       return all
-        .filter((one) => one.type.startsWith("kubernetes:") && !applied.has(one))
-        .map((one) => programObject(urnOf(one), one.type, one.inputs as Json));
+        .filter((one) => !applied.has(one))
+        .map((one) => programObject(urnOf(one), one.type, one.inputs));
     },
-    apps: settings.apps.map(({ name }) => name),
+    apps: program.settings.apps.map(({ name }) => name),
     deploy,
   };
 }

@@ -30,7 +30,7 @@ until psql -c ''; do sleep 1; done
 { find /data/pages | wc -l; psql -Atc 'SELECT count(*) FROM notes'; echo "$KEY" | sha256sum; } >index.html 2>&1
 trap exit TERM; busybox httpd -f -p ${port} & wait`;
 
-const sections = {
+export const sections = {
   ...ofBackups,
   tenants: ofBackups.tenants.map((one) => ({ ...one, hostnames: [tenantHostname] })),
   apps: [

@@ -4,10 +4,10 @@ import { repositoryUrl, serverPort } from "../../../config/backups/server";
 import { objectAt, textAt } from "../../../config/json";
 import { attempt } from "../../grounds/daemons/command";
 import { programOf } from "../../grounds/daemons/prerequisites";
-import { password } from "../../grounds/daemons/renderedApp";
 import type { Drill } from "../../harness/drill";
 import { folderOf, resticIn, storedObjects } from "../../grounds/daemons/volumes/bucket";
 import { configMapDirectory, project, resticProgram } from "../../grounds/daemons/volumes/kubelet";
+import { password } from "../../grounds/secrets";
 import { commands, pages, write } from "./owner";
 import { serverHost, type VolumeStage } from "./stage";
 

@@ -3,7 +3,6 @@ import { checksumOf } from "../../../cli/base/files/checksum";
 import type { JsonObject } from "../../../config/json";
 import { run } from "../../grounds/daemons/command";
 import { claimDirectory, giveTo } from "../../grounds/daemons/container";
-import { password } from "../../grounds/daemons/renderedApp";
 import type { Drill, DrillContext } from "../../harness/drill";
 import {
   addSnapshot,
@@ -14,6 +13,7 @@ import {
   storedObjects,
 } from "../../grounds/daemons/volumes/bucket";
 import { download, recordedBy, upload } from "../../grounds/daemons/volumes/recordedBucket";
+import { password } from "../../grounds/secrets";
 import type { VolumeStage } from "./stage";
 
 const app = "wiki";

@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { runBesideServer, serverTemplate } from "../../../cli/backups/server/jobs";
 import { clientCredentials } from "../../../components/backup/credentials";
 import { dropDamageScript } from "../../../components/backup/scripts";
-import { password } from "../../grounds/daemons/renderedApp";
 import type { Drill } from "../../harness/drill";
 import {
   deleteObject,
@@ -11,6 +10,7 @@ import {
   resticIn,
   storedObjects,
 } from "../../grounds/daemons/volumes/bucket";
+import { password } from "../../grounds/secrets";
 import { app, lacking, repair, sampleOf, storedKeys, verdict } from "./sample";
 import type { VolumeStage } from "./stage";
 

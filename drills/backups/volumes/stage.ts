@@ -15,7 +15,6 @@ import { settings } from "../../../tests/support/settings";
 import { startAlone } from "../../grounds/controlPlane/alone";
 import { waitFor } from "../../grounds/daemons/command";
 import { localHosts, podDirectory } from "../../grounds/daemons/container";
-import { renderApps } from "../../grounds/daemons/renderedApp";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import { markOf } from "../../harness/markOf";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
@@ -28,6 +27,8 @@ import {
 } from "../../grounds/daemons/volumes/bucket";
 import { converse, hybridOf, types } from "../../harness/hybrid";
 import { type Finished } from "../../../lab/lab";
+import { recordApps } from "../../../tests/support/recordApps";
+import { password } from "../../grounds/secrets";
 import { FaultyProxy } from "./faultyProxy";
 import { nodeName, startKubelet } from "../../grounds/daemons/volumes/kubelet";
 
@@ -72,14 +73,13 @@ export interface Typing {
   readonly keys: string;
 }
 
-/** A real control plane with applications and the backup server as the program renders them, and a bucket. */
+/** A real control plane with applications and the backup server as their components render them, and a bucket. */
 export class VolumeStage implements DaemonStage {
   public readonly signal = new AbortController().signal;
 
   private constructor(
     private readonly api: Connection,
     private readonly kubeconfigFile: string,
-    /** As the program renders them. */
     public readonly objects: readonly JsonObject[],
     /** Between the pods and the bucket. */
     public readonly proxy: FaultyProxy,
@@ -90,12 +90,14 @@ export class VolumeStage implements DaemonStage {
     const tls = await localHosts([bucketHost, nodeName, serverHost]);
     const proxy = new FaultyProxy(bucketPort + 1, bucketPort);
     await startBucket(tls, "127.0.0.1", proxy.port);
-    const objects = await renderApps(
+    // The recorded repositories have the key `password`. The program would derive another one from its seed.
+    const objects = await recordApps(
       settings({
         apps: apps.map((app) => (app.name === "wiki" ? { ...app, ...wiki } : app)),
         sharedStorage,
         appBackups: { ...appBackups, cron },
       }),
+      password,
     );
     console.error("starting a control plane …");
     const { kubeconfig, adminKubeconfig } = await startAlone("/run/control-plane");

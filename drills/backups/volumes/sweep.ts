@@ -6,7 +6,6 @@ import {
   uploadScript,
 } from "../../../components/platform/bucketUpload";
 import { attempt } from "../../grounds/daemons/command";
-import { password } from "../../grounds/daemons/renderedApp";
 import { options } from "../../grounds/daemons/run";
 import type { Drill } from "../../harness/drill";
 import {
@@ -19,6 +18,7 @@ import {
   restic,
   storedObjects,
 } from "../../grounds/daemons/volumes/bucket";
+import { password } from "../../grounds/secrets";
 import { type Answer, answers, type Fault } from "./faultyProxy";
 import type { Context } from "./owner";
 import {

@@ -6,9 +6,8 @@ import type { Report } from "../../../cli/health/status/report";
 import { type JsonObject, textAt } from "../../../config/json";
 import type { RunResult } from "../../../config/processes";
 import { siteLabelKey } from "../../../config/siteLabel";
-import { parseSettings } from "../../../config/stackSettings";
+import { parseStackFile } from "../../../config/stackText";
 import { features } from "../../../features";
-import { password, renderApps } from "../../grounds/daemons/renderedApp";
 import type { Drill } from "../../harness/drill";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { drillAddress } from "../../grounds/realNode/network";
@@ -16,6 +15,8 @@ import { nodesDirectory } from "../../grounds/realNode/node";
 import type { RealNodeOptions, RealNodeStage } from "../../grounds/realNode/stage";
 import { type Context, homeNode, stackFile, stackNodes } from "../verify/owner";
 import { hybrid } from "../../harness/hybrid";
+import { generatedSecret } from "../../grounds/secrets";
+import { renderApps } from "../../grounds/program";
 
 const image = "ghcr.io/me/app:1.2.3";
 const asRoot = "ghcr.io/me/root:1.0.0";
@@ -117,9 +118,7 @@ async function deploy(context: Context): Promise<void> {
     works: "missing: it is in the stack file, but the cluster has no Deployment for it",
   });
   await serveRegistry(context);
-  const objects = await renderApps(
-    parseSettings(text, "drill", () => undefined, project, features),
-  );
+  const objects = await renderApps(parseStackFile(text, features).sections);
   // The stage refuses an image that it lacks, and would fill the Secret from Vault.
   const wrongImage = objects.filter(
     (one) => one["kind"] === "Deployment" && textAt(one, "metadata", "name") === "typo",
@@ -198,7 +197,11 @@ const causes: Drill<RealNodeStage> = {
     context.measure("the screen", `\n${screen.output}`);
     context.check("exit code", screen.code, 1);
     context.check("control characters", screen.output.match(/(?!\n)\p{Cc}/gu), null);
-    context.check("the secret is shown", screen.output.includes(`open ${password}`), false);
+    context.check(
+      "the secret is shown",
+      screen.output.includes(`open ${generatedSecret("crash", "KEY", 32)}`),
+      false,
+    );
 
     await context.stage.kubectl("-n", "photos", "delete", "pods", "--all", "--wait=false");
     await context.eventually(

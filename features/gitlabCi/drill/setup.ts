@@ -9,7 +9,6 @@ import { type JsonObject, textAt } from "../../../config/json";
 import { root } from "../../../config/root";
 import { newSecrets } from "../../../drills/grounds/controlPlane/newSecrets";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
-import { bcryptHash, password } from "../../../drills/grounds/daemons/renderedApp";
 import type { DrillContext } from "../../../drills/harness/drill";
 import { isReady } from "../../../lab/kubernetes/apiObject";
 import type { Image } from "../../../drills/grounds/realNode/images";
@@ -17,10 +16,11 @@ import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { Authority } from "../../../simulation/certificates";
 import { exampleInput } from "../../../tests/support/examples";
-import { homeSettings } from "../../../tests/support/ownNames";
 import { runnerConfig } from "../runnerConfig";
 import { nodePatch } from "../sandbox";
 import { gitlabCiSchema } from "../schema";
+import { bcryptHash, password } from "../../../drills/grounds/secrets";
+import { renderProgram } from "../../../drills/grounds/program";
 
 export type Context = DrillContext<RealNodeStage>;
 
@@ -81,14 +81,15 @@ export const [{ kubernetes: executor }] = runnerConfig(gitlabCiSchema.parse({}),
   hasRoots: true,
 }).runners as [ReturnType<typeof runnerConfig>["runners"][number]];
 
-function planOf(ca: string) {
-  const nodes = exampleInput("home")["nodes"] as readonly object[];
-  const { features = [] } = homeSettings({
-    nodes: nodes.map((node) => ({ ...node, memoryMiB: 16_384 })),
+async function render(ca: string): Promise<readonly JsonObject[]> {
+  const example = exampleInput("home");
+  const program = await renderProgram({
+    ...example,
+    nodes: (example["nodes"] as readonly object[]).map((node) => ({ ...node, memoryMiB: 16_384 })),
     certificates: { email: "ops@example.org", acme: { directory: "https://ca.drill.test/", ca } },
     apps: [{ use: "gitlab", hostname, runner: true }],
   });
-  return features.find(({ key }) => key === "gitlabCi")?.plan ?? {};
+  return program.objectsOf("feature:gitlabCi");
 }
 
 /** Writes what Talos derives from its machine config. */
@@ -122,21 +123,12 @@ async function startRegistry(context: Context, authority: Authority): Promise<vo
   await once(server.listen(443, drillAddress), "listening");
 }
 
-/** Applies the plan, with an authority that no image trusts. @returns the Deployment, whose program no registry has */
+/** Applies the objects, with an authority that no image trusts. @returns the Deployment, whose program no registry has */
 export async function setUp(context: Context): Promise<JsonObject> {
   const authority = new Authority((await newSecrets()).k8s);
-  const plan = planOf(authority.certificatePem);
-  const planned = [...(plan.prerequisites ?? []), ...(plan.objects ?? [])] as JsonObject[];
-  const namespaces = Object.entries(plan.namespaceLabels ?? {}).map(([name, labels]) => ({
-    apiVersion: "v1",
-    kind: "Namespace",
-    metadata: { name, labels },
-  }));
+  const objects = await render(authority.certificatePem);
   configureNode(context.stage, authority.certificatePem);
-  await context.stage.apply([
-    ...namespaces,
-    ...planned.filter(({ kind }) => kind !== "Deployment"),
-  ]);
+  await context.stage.apply(objects.filter(({ kind }) => kind !== "Deployment"));
   await startRegistry(context, authority);
-  return planned.find(({ kind }) => kind === "Deployment") ?? {};
+  return objects.find(({ kind }) => kind === "Deployment") ?? {};
 }

@@ -1,12 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { features } from "../..";
-import { releaseValues } from "../../../catalog/values";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { onSite } from "../../../config/siteLabel";
-import { validate } from "../../../config/validate";
 import { options, runDrills } from "../../../drills/grounds/daemons/run";
 import type { Drill } from "../../../drills/harness/drill";
 import { addressOf, type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
@@ -29,7 +25,6 @@ import {
   install,
   operatorImage,
   postgresImage,
-  rendered,
 } from "../../../drills/grounds/realNode/postgres/deployment";
 import { flux } from "../chart";
 import { access } from "../lab";
@@ -40,6 +35,8 @@ import {
   stateOf,
 } from "../../../drills/grounds/realNode/gitops/flux";
 import { GitServer } from "../../../drills/grounds/realNode/gitops/gitServer";
+import { renderProgram } from "../../../drills/grounds/program";
+import type { Sections } from "../../../tests/support/featureExamples";
 import { chartEntries, chartRepository } from "./manual";
 
 /* `node start.js features/gitops/drill/chart.ts [--logs <directory>]` */
@@ -65,20 +62,15 @@ while sql "SELECT 'notes_stored ' || count(*) FROM notes" >/tmp/new; do mv /tmp/
 };
 
 /** The entry of the manual. Its login needs a provider, which the drill `login` has. */
-function settingsOf(): Settings {
+function sections(): Sections {
   const example = exampleInput("one-vm") as JsonObject;
-  const { settings, problems } = validate(
-    {
-      ...example,
-      nodes: objectsAt(example, "nodes").map((node) => ({ ...node, memoryMiB: 16_384 })),
-      gitops: { url: "https://git.example.org/me/cluster.git", path: "cluster" },
-      monitoring: {},
-      apps: chartEntries().map(({ login: _login, ...entry }) => entry),
-    },
-    features,
-  );
-  if (settings === undefined) throw new Error(JSON.stringify(problems));
-  return settings;
+  return {
+    ...example,
+    nodes: objectsAt(example, "nodes").map((node) => ({ ...node, memoryMiB: 16_384 })),
+    gitops: { url: "https://git.example.org/me/cluster.git", path: "cluster" },
+    monitoring: {},
+    apps: chartEntries().map(({ login: _login, ...entry }) => entry),
+  };
 }
 
 const isOfFlux = (object: JsonObject): boolean =>
@@ -92,20 +84,19 @@ const isLeftOut = (object: JsonObject): boolean =>
 /** What `hybrid up` creates. */
 async function deploy(context: Context, directory: string): Promise<GitServer> {
   const { stage } = context;
-  const settings = settingsOf();
-  const planOf = (key: string) => (settings.features ?? []).filter((one) => one.key === key);
-  const objects = (await rendered(settings)).filter((one) => !isLeftOut(one)).map(forPackage);
+  const program = await renderProgram(sections());
+  const objects = program
+    .objectsOf("features", "apps")
+    .filter((one) => !isLeftOut(one))
+    .map(forPackage);
   await stage.apply([...definitionObjects(), { ...storageClass, metadata: { name: "proxmox" } }]);
   const ofPlatform = objects.filter((one) => !isOfFlux(one));
-  await install(context, { ...settings, features: planOf("postgres") }, ofPlatform);
+  await install(context, program, ofPlatform);
   await becomesHealthy(context, "postgres", 1);
   await areApplied(context, 1);
 
   const { namespace } = flux;
-  const values = releaseValues(
-    flux,
-    planOf("gitops")[0]?.plan.releases?.[0]?.values ?? {},
-  ) as JsonObject;
+  const values = objectAt(program.releasesOf(flux.release)[0], "values");
   await stage.apply(access({ namespace, values }));
   const login = { username: "flux", password: "drill" };
   const server = await GitServer.start(path.join(directory, "git"), login);

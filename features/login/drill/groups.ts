@@ -11,10 +11,10 @@ import {
 } from "../../../drills/grounds/realNode/pods/podDrill";
 import { busyboxImage } from "../../../drills/grounds/realNode/pods/busyboxImage";
 import {
-  deploySettings,
+  deployWith,
   type Entry,
   imageOf,
-  settingsOf,
+  sectionsOf,
   stop,
 } from "../../../drills/grounds/realNode/ready-made/deployment";
 import { giteaImage, synapseImage } from "../../../drills/grounds/realNode/ready-made/images";
@@ -25,6 +25,7 @@ import type { Image } from "../../../drills/grounds/realNode/images";
 import { drillAddress } from "../../../drills/grounds/realNode/network";
 import { directory } from "../../../drills/grounds/daemons/vault/configuration";
 import { replaceFile } from "../../../drills/grounds/daemons/vault/stage";
+import { settingsOf } from "../../../drills/grounds/program";
 import { createAuthority, serveTls } from "./gateway";
 import { Keycloak, keycloakPort } from "./keycloak";
 import { clientsIn, hostnames, type Name, realm } from "./stack";
@@ -113,10 +114,9 @@ export const groups: PodDrill = {
     const login = { provider: { issuer: `https://${hostnames.provider}/realms/${realm}`, ca } };
     const [host] = (await Segment.build([{ name: "provider", site: "vps" }])).hosts as [Host];
     const keycloak = await startKeycloak(context, host);
-    const settings = settingsOf(login, entries);
-    await keycloak.createRealm(clientsIn(settings));
+    await keycloak.createRealm(clientsIn(settingsOf(sectionsOf(entries, login))));
     for (const { use } of entries) await keycloak.setSecret(`app-${use}`, clientSecret);
-    await deploySettings(context, settings);
+    await deployWith(context, login, entries);
     for (const { use } of entries) await becomesReady(context, use);
 
     const newSession = (): Visitor => new Visitor(host.address, hostnames.provider, keycloakPort);
@@ -157,15 +157,15 @@ export const groups: PodDrill = {
         await check(use, { bob: "refused" });
     });
     await context.step("Gitea with two groups needs a restricted client", async () => {
-      const withTwo = settingsOf(login, [entry("gitea")]);
+      const withTwo = [entry("gitea")];
       await stop(context, "gitea");
-      await deploySettings(context, withTwo);
+      await deployWith(context, login, withTwo);
       await becomesReady(context, "gitea");
       await check("gitea", { carol: "in" });
       const session = newSession();
       const stranger = () => logIn(context, "gitea", "mallory", session);
       context.check("a stranger, as the preview warns", await stranger(), "in");
-      for (const client of clientsIn(withTwo))
+      for (const client of clientsIn(settingsOf(sectionsOf(withTwo, login))))
         if (client.title === "gitea") await keycloak.restrict(client);
       const refused = "Keycloak refuses";
       context.check("the stranger with a session of Keycloak", await stranger(), refused);

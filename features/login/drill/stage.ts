@@ -21,12 +21,14 @@ import { connectKubernetes } from "../../../drills/grounds/daemons/vault/service
 import { createCertificate, replaceFile } from "../../../drills/grounds/daemons/vault/stage";
 import { toolDirectory } from "../../../simulation/installation";
 import { proxyPort } from "../proxy";
+import { settingsOf } from "../../../drills/grounds/program";
+import type { Sections } from "../../../tests/support/featureExamples";
 import { createAuthority, gatewayAddress, startGateway } from "./gateway";
 import { Keycloak, keycloakPort } from "./keycloak";
 import { startKubernetes } from "./kubernetes";
 import { openerDirectory, Person, vaultUrl } from "./person";
 import { Pod } from "./pod";
-import { appPort, hostnames, type Name, render, settingsOf } from "./stack";
+import { appPort, hostnames, type Name, render, sectionsOf } from "./stack";
 
 export type LoginDrill = Drill<LoginStage>;
 export type LoginContext = Parameters<LoginDrill["run"]>[0];
@@ -79,7 +81,7 @@ export class LoginStage {
   private constructor(
     private readonly browser: Browser,
     private readonly hosts: Hosts,
-    public readonly settings: Settings,
+    private readonly sections: Sections,
     private objects: readonly JsonObject[],
     public readonly keycloak: Keycloak,
     public readonly controlPlane: ControlPlane,
@@ -104,8 +106,8 @@ export class LoginStage {
     await replaceFile("/etc/resolv.conf", "nameserver 127.0.0.1\n");
     const keycloak = new Keycloak(hosts.provider);
 
-    const settings = settingsOf(await createAuthority());
-    const objects = await render(settings, 0);
+    const sections = sectionsOf(await createAuthority());
+    const [settings, objects] = [settingsOf(sections), await render(sections, 0)];
     await startGateway({
       [hostnames.provider]: { host: hosts.provider.address, port: keycloakPort },
       [hostnames.wiki]: { host: hosts.wiki.address, port: proxyPort },
@@ -113,7 +115,7 @@ export class LoginStage {
     });
     const controlPlane = await startKubernetes(settings, objects);
     const issue = await connectKubernetes(controlPlane);
-    const stage = new LoginStage(browser, hosts, settings, objects, keycloak, controlPlane, issue);
+    const stage = new LoginStage(browser, hosts, sections, objects, keycloak, controlPlane, issue);
     const keys = await startVault(hosts["vault-0"], settings);
     await stage.initializeVault({ [`${jobDirectories.memory}/result.json`]: keys });
 
@@ -126,6 +128,10 @@ export class LoginStage {
     const piped = ["sh", "-c", '"$@" -g "user root;" | cat', "sh"];
     models.start("proxy", (command) => [...piped, ...command]);
     return stage;
+  }
+
+  public get settings(): Settings {
+    return settingsOf(this.sections);
   }
 
   #pod(host: Host, name: string, files?: Readonly<Record<string, string>>): Pod {
@@ -196,7 +202,7 @@ export class LoginStage {
 
   /** Does what a run and the kubelet do after a rotation. The model proxy gets new files, but no restart. */
   public async deploySecrets(rotations: number): Promise<void> {
-    this.objects = await render(this.settings, rotations);
+    this.objects = await render(this.sections, rotations);
     this.#pod(this.hosts.models, "inference");
     await this.restartWikiProxy();
     const job = await this.startVaultLoginJob();

@@ -7,7 +7,7 @@ import { objectName } from "../operator";
 import { prometheusName } from "../prometheus";
 import { namespace } from "../schema";
 import { sendTestAlerts } from "../testAlert";
-import { aloneSettings, appImage, monitoringObjects } from "./cluster";
+import { aloneObjects, appImage } from "./cluster";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { query } from "../../../drills/grounds/realNode/monitoring/operator";
 import type { Receivers } from "./receivers";
@@ -91,7 +91,7 @@ export const alone = (outside: Receivers): Drill<RealNodeStage> => ({
       "The last backup of the volumes of shop has failed.",
       "shop/till has no ready pod.",
     ];
-    await stage.apply([...monitoringObjects(aloneSettings), deployment("sleep 9999")]);
+    await stage.apply([...(await aloneObjects()), deployment("sleep 9999")]);
     await context.eventually("the heartbeat arrives", true, () =>
       outside.has("/heartbeat", "Heartbeat"),
     );
@@ -123,7 +123,7 @@ export const backToAlone: Drill<RealNodeStage> = {
   run: async (context) => {
     const { stage } = context;
     const samples = await earlierSamples(context);
-    await stage.apply(monitoringObjects(aloneSettings));
+    await stage.apply(await aloneObjects());
     await stage.kubectl("-n", namespace, "delete", `prometheus/${objectName}`);
     await stage.kubectl(
       "-n",

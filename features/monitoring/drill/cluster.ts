@@ -1,21 +1,16 @@
 import { readFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
 import { images as coreImages } from "../../../catalog/images";
-import type { PlannedObject } from "../../../config/features/plan";
-import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
 import { onSite } from "../../../config/siteLabel";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
 import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { RealNodeOptions } from "../../../drills/grounds/realNode/stage";
 import { exampleInput } from "../../../tests/support/examples";
-import { authorizationSecret } from "../../telemetry/schema";
-import { alertmanagerConfiguration, alertmanagerSecret } from "../alertmanager";
+import { authorizationKey } from "../../telemetry/schema";
 import { images } from "../images";
 import { additionsSecret } from "../operator";
 import { urlSecrets } from "../schema";
-import { additionsIn, settingsWith } from "../tests/stack";
 import {
   builtImage,
   debianImage,
@@ -23,6 +18,9 @@ import {
   forPackage,
   prometheusImages,
 } from "../../../drills/grounds/realNode/monitoring/operator";
+import { type Program, renderProgram, settingsOf } from "../../../drills/grounds/program";
+import { fullKey } from "../../../config/stackKeys";
+import { nameOf } from "../../../cli/stack/cluster/objects";
 import { hostname, ports } from "./receivers";
 
 const controlPlaneImage = "lab.hybrid.cluster/control-plane:1";
@@ -61,21 +59,28 @@ const sections = {
   ],
 };
 
-export const settings = settingsWith({
+const completeSections = {
   ...sections,
   monitoring: { alerts },
   tenants: [{ name: "alice", memoryGiB: 1 }],
   telemetry: { endpoint: outside, authorization: true },
-});
+};
 
-export const aloneSettings = settingsWith({
+const aloneSections = {
   ...sections,
   monitoring: { alerts, alertsOnly: true },
   appBackups: { bucket: "backups", endpoint: "https://s3.example.org" },
-});
+};
 
-export function featureOf(key: string, { features }: Settings = settings) {
-  const found = features?.find((one) => one.key === key);
+const urls = Object.fromEntries(
+  Object.entries(urlSecrets).map(([name, key]) => [fullKey(key), `${outside}/${name}\n`]),
+);
+
+export const completeProgram = (): Promise<Program> =>
+  renderProgram(completeSections, { secrets: { ...urls, [fullKey(authorizationKey)]: header } });
+
+export function featureOf(key: string) {
+  const found = settingsOf(completeSections).features?.find((one) => one.key === key);
   if (found === undefined) throw new RangeError(`hybrid:${key}: is off`);
   return found;
 }
@@ -106,9 +111,14 @@ function withoutEvents(text: string): string {
   return stringify(config);
 }
 
-function adapted(planned: PlannedObject): JsonObject {
-  const object = structuredClone(planned) as unknown as JsonObject;
-  if (planned.kind === "ConfigMap" && planned.metadata.name === "collector") {
+function adapted(object: JsonObject): JsonObject {
+  const [kind, name] = [object["kind"], nameOf(object)];
+  if (kind === "Secret" && name === additionsSecret.name) {
+    const files = objectAt(object, "stringData");
+    for (const key of Object.keys(files))
+      Object.assign(files, { [key]: forVersion2(textAt(files, key)) });
+  }
+  if (kind === "ConfigMap" && name === "collector") {
     const text = withoutEvents(textAt(object, "data", "collector.yaml"));
     Object.assign(objectAt(object, "data"), { "collector.yaml": text });
   }
@@ -121,55 +131,31 @@ function adapted(planned: PlannedObject): JsonObject {
   }
   // The nodes of the drill have no resolver.
   const hostAliases = [{ ip: drillAddress, hostnames: [hostname] }];
-  if (planned.kind === "Deployment") {
+  if (kind === "Deployment") {
     Object.assign(objectAt(object, "spec", "template", "spec"), { hostAliases });
   }
-  if (planned.kind === "Prometheus") Object.assign(objectAt(object, "spec"), { hostAliases });
+  if (kind === "Prometheus") Object.assign(objectAt(object, "spec"), { hostAliases });
   return forPackage(object);
 }
 
-const secret = (
-  namespace: string,
-  { name, key }: { name: string; key: string },
-  value: string,
-) => ({
-  apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name, namespace },
-  stringData: { [key]: value },
-});
+const runnable = (objects: readonly JsonObject[], ...others: readonly string[]): JsonObject[] =>
+  objects.filter((one) => !absent.test(nameOf(one)) && !others.includes(nameOf(one))).map(adapted);
 
 /** Without the collectors of `hybrid:monitoring`, which are those of `hybrid:telemetry` with Loki as their endpoint. */
-export function monitoringObjects(of = settings): readonly JsonObject[] {
-  const { plan } = featureOf("monitoring", of);
-  const urls = Object.entries(urlSecrets).map(
-    ([name, key]) => [key, `${outside}/${name}\n`] as const,
-  );
-  const configuration = alertmanagerConfiguration(alerts, settings, Object.fromEntries(urls));
-  const objects = objectsOf(plan).filter(
-    ({ metadata: { name } }) => !absent.test(name) && name !== "agent" && name !== "collector",
-  );
-  const additions = {
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: additionsSecret.name, namespace: "monitoring" },
-    stringData: Object.fromEntries(
-      Object.entries(additionsIn(settings)).map(([key, text]) => [key, forVersion2(text)]),
-    ),
-  };
-  return [
-    ...(of === settings ? [...definitionObjects(), additions] : []),
-    secret("monitoring", alertmanagerSecret, configuration),
-    ...objects.map(adapted),
-  ];
-}
+const withoutCollectors = (program: Program): readonly JsonObject[] =>
+  runnable(program.objectsOf("feature:monitoring"), "agent", "collector");
 
-export const telemetryObjects = (): readonly JsonObject[] => [
-  secret("telemetry", authorizationSecret, header),
-  ...objectsOf(featureOf("telemetry").plan)
-    .filter(({ metadata }) => !absent.test(metadata.name) && metadata.name !== "kube-state-metrics")
-    .map(adapted),
+export const monitoringObjects = async (): Promise<readonly JsonObject[]> => [
+  ...definitionObjects(),
+  ...withoutCollectors(await completeProgram()),
 ];
+
+/** With `alertsOnly`. */
+export const aloneObjects = async (): Promise<readonly JsonObject[]> =>
+  withoutCollectors(await renderProgram(aloneSections, { secrets: urls }));
+
+export const telemetryObjects = async (): Promise<readonly JsonObject[]> =>
+  runnable((await completeProgram()).objectsOf("feature:telemetry"), "kube-state-metrics");
 
 /** An application that serves a metric and writes a log line, with the variables of `hybrid:telemetry`. */
 export function appObjects(): readonly JsonObject[] {

@@ -50,7 +50,7 @@ const scrapes: Drill<RealNodeStage> = {
   description: "Prometheus finds nodes, control plane and application, with its own rights",
   run: async (context) => {
     const { stage } = context;
-    await stage.apply(monitoringObjects());
+    await stage.apply(await monitoringObjects());
     const pods = [
       "kube-state-metrics on home-1",
       ...onBoth("node-exporter"),
@@ -153,7 +153,7 @@ const telemetry: Drill<RealNodeStage> = {
   run: async (context) => {
     const { stage } = context;
     await stage.nodes[0].run("sh", "-c", "echo 'a line of Talos' >>/var/log/machined.log");
-    await stage.apply(telemetryObjects());
+    await stage.apply(await telemetryObjects());
     const pods = [...onBoth("agent"), "collector on home-1", ...onBoth("node-exporter")];
     await context.eventually("ready pods", pods, () => readyPods(context, "telemetry"));
     const arrives = (what: string, signal: string, ...texts: readonly string[]) =>

@@ -1,5 +1,4 @@
 import type { JsonObject } from "../../../config/json";
-import { objectsOf } from "../../../config/features/planObjects";
 import { numberAt, objectsAt, textAt } from "../../../config/json";
 import { onSite } from "../../../config/siteLabel";
 import type { Drill } from "../../../drills/harness/drill";
@@ -12,7 +11,7 @@ import { prometheusName } from "../prometheus";
 import { namespace } from "../schema";
 import { prometheusIn } from "../tests/stack";
 import { earlierSamples } from "./alone";
-import { aloneSettings, appImage, featureOf, monitoringObjects } from "./cluster";
+import { aloneObjects, appImage, completeProgram, featureOf, monitoringObjects } from "./cluster";
 import { query } from "../../../drills/grounds/realNode/monitoring/operator";
 import type { Receivers } from "./receivers";
 
@@ -21,8 +20,8 @@ export const takeover: Drill<RealNodeStage> = {
   description: "the operator's Prometheus waits for that of the alerts alone, and has its samples",
   run: async (context) => {
     const { stage } = context;
-    const objects = monitoringObjects();
-    await stage.apply(monitoringObjects(aloneSettings));
+    const objects = await monitoringObjects();
+    await stage.apply(await aloneObjects());
     const samples = await earlierSamples(context);
     await stage.apply(objects);
     const kubectl = (...args: readonly string[]) => stage.kubectl("-n", namespace, ...args);
@@ -126,11 +125,14 @@ const ofTenant = [
   ruleIn(tenant, "fake", "SiteDown", "vector(1)"),
 ];
 
-const tenantAccess = (): readonly JsonObject[] =>
-  objectsOf(featureOf("tenants").plan).filter(
-    ({ kind, metadata }) =>
-      kind === "Namespace" || (kind.includes("Role") && metadata.name === roleName),
-  ) as unknown as readonly JsonObject[];
+const tenantAccess = async (): Promise<readonly JsonObject[]> =>
+  (await completeProgram())
+    .objectsOf("feature:tenants")
+    .filter(
+      (one) =>
+        one["kind"] === "Namespace" ||
+        (textAt(one, "kind").includes("Role") && textAt(one, "metadata", "name") === roleName),
+    );
 
 export const monitors = (outside: Receivers): Drill<RealNodeStage> => ({
   name: "monitors",
@@ -139,7 +141,7 @@ export const monitors = (outside: Receivers): Drill<RealNodeStage> => ({
     const { stage } = context;
     const ask = (expr: string, ...names: string[]) =>
       query(context, prometheusName, expr, ...names);
-    await stage.apply([...monitoringObjects(), ...tenantAccess()]);
+    await stage.apply([...(await monitoringObjects()), ...(await tenantAccess())]);
     await context.eventually("Prometheus runs", ["prometheus"], () =>
       ask('up{job="prometheus"}', "job"),
     );

@@ -12,21 +12,23 @@ import { namespace } from "../databases";
 import {
   apps,
   areApplied,
-  formerImage,
   becomesHealthy,
-  applyAll,
+  formerImage,
+  install,
   nodesOf,
   rendered,
-  settingsWith,
+  sectionsWith,
   sqlOf,
 } from "../../../drills/grounds/realNode/postgres/deployment";
+import { renderProgram } from "../../../drills/grounds/program";
 
 const image = formerImage.name;
 
 async function deploy(context: Context): Promise<void> {
   // They end before the upgrade. Its files count as memory, and conda-forge's old server would load the new library.
   const instance = { libraries: ["auto_explain"], memoryMiB: 256 };
-  await applyAll(context, settingsWith({ image }, instance), "old");
+  const passwords = { "hybrid-postgres-wiki": "old-wiki" };
+  await install(context, await renderProgram(sectionsWith({ image }, instance), { passwords }));
   await becomesHealthy(context, "postgres", 3);
   await becomesHealthy(context, "photos-db", 1);
   await areApplied(context);
@@ -70,7 +72,7 @@ async function removeAndAdd(context: Context): Promise<void> {
   await stage.kubectl("delete", "-n", namespace, ...objects);
   const isOfWiki = (object: JsonObject): boolean =>
     ["name", "namespace"].some((key) => textAt(object, "metadata", key).startsWith("wiki"));
-  await stage.apply((await rendered(settingsWith({ image }))).filter(isOfWiki));
+  await stage.apply((await rendered(sectionsWith({ image }))).filter(isOfWiki));
   await areApplied(context);
   const wiki = sqlOf(context, "wiki");
   context.check(
@@ -92,7 +94,7 @@ export async function serveBucket({ stage }: Context): Promise<void> {
 async function addBackup(context: Context): Promise<void> {
   const { stage } = context;
   await serveBucket(context);
-  await applyAll(context, settingsWith({ image, backup: appBackups }));
+  await install(context, await renderProgram(sectionsWith({ image, backup: appBackups })));
   const hasPlugin = (pod: JsonObject): boolean =>
     objectsAt(pod, "status", "initContainerStatuses").some(
       ({ name, ready }) => name === "plugin-barman-cloud" && ready === true,

@@ -12,9 +12,10 @@ import { cloudNativePg } from "../chart";
 import { namespace } from "../databases";
 import {
   becomesHealthy,
-  settingsWith,
+  sectionsWith,
   sqlOf,
 } from "../../../drills/grounds/realNode/postgres/deployment";
+import { settingsOf } from "../../../drills/grounds/program";
 
 /** Commits 20 rows a second, and reconnects. psql prints the key of a row after its commit has returned. */
 const writer = `export PGCONNECT_TIMEOUT=5
@@ -61,7 +62,7 @@ const primaryNode = async (context: Context): Promise<string> =>
 function stackOf({ stage }: Context): NodeContext {
   const context = contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal });
   return extended(context, {
-    settings: settingsWith(),
+    settings: settingsOf(sectionsWith()),
     cluster: context.cluster.impatient,
     credentialFiles: { KUBECONFIG: stage.kubeconfigFile, TALOSCONFIG: "", HOME: nodesDirectory },
     command: "hybrid upgrade",

@@ -9,8 +9,9 @@ import { run } from "../../../config/processes";
 import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { plainEndpoint } from "../../../drills/grounds/daemons/volumes/bucket";
 import doctor from "../doctor";
-import { settingsWith } from "../../../drills/grounds/realNode/postgres/deployment";
 import { fakeContext } from "../../../tests/support/runHybrid";
+import { settingsOf } from "../../../drills/grounds/program";
+import { sectionsWith } from "../../../drills/grounds/realNode/postgres/deployment";
 
 /** What the doctor reports about a subject, with `N` for each number. */
 export async function findingsOf(context: Context, subject: string): Promise<readonly string[]> {
@@ -22,7 +23,7 @@ export async function findingsOf(context: Context, subject: string): Promise<rea
   });
   const servers = new ApiServers(route, () => undefined);
   const parts: StackContext = fakeContext({
-    settings: settingsWith(),
+    settings: settingsOf(sectionsWith()),
     // The drill has no state.
     administrator: () => Promise.resolve({ cluster: new Cluster(servers, parts) } as Administrator),
     state: Object.assign(fakeContext().state, { outputs: () => Promise.resolve({ kubeconfig }) }),

@@ -15,6 +15,7 @@ import { images } from "../chart";
 import { namespace, sharedCluster } from "../databases";
 import { archiveNow } from "../recovery";
 import { Session } from "../session";
+import { renderProgram } from "../../../drills/grounds/program";
 import { serveBucket } from "./databases";
 import {
   areApplied,
@@ -22,7 +23,7 @@ import {
   install,
   otherBackup,
   rendered,
-  settingsWith,
+  sectionsWith,
   sqlOf,
 } from "../../../drills/grounds/realNode/postgres/deployment";
 import { backUp, hybrid } from "./hybrid";
@@ -51,10 +52,10 @@ const contents = `SELECT count(*), md5(string_agg(m::text, ' ' ORDER BY id)) FRO
 const contentsOf = async (context: Context): Promise<string> =>
   `${await sqlOf(context, app)(contents)}\n`;
 
-async function deploy(context: Context, objects: readonly JsonObject[]): Promise<void> {
+async function deploy(context: Context, objects?: readonly JsonObject[]): Promise<void> {
   await serveBucket(context);
   await addStorageClasses(context);
-  await install(context, settingsWith(), objects);
+  await install(context, await renderProgram(sectionsWith()), objects);
   await becomesHealthy(context, sharedCluster, 3);
   await becomesHealthy(context, "photos-db", 1);
   await areApplied(context);
@@ -63,9 +64,9 @@ async function deploy(context: Context, objects: readonly JsonObject[]): Promise
 
 /** What a restore needs. Clusters that archive start minutes later. */
 async function withoutArchiving(): Promise<readonly JsonObject[]> {
-  const all = await rendered(settingsWith({ backup: otherBackup }));
+  const all = await rendered(sectionsWith({ backup: otherBackup }));
   const ofBucket = all.filter(({ kind }) => kind === "ObjectStore" || kind === "Secret");
-  return [...(await rendered(settingsWith({}))), ...ofBucket];
+  return [...(await rendered(sectionsWith({}))), ...ofBucket];
 }
 
 /** Keeps the recording small: the schedule has made a base backup too. */
@@ -82,7 +83,7 @@ export const recordTo = (directory: string): Drill<RealNodeStage> => ({
   description: `a base backup of the shared cluster and later WAL are written to ${directory}`,
   run: async (context) => {
     const sql = sqlOf(context, app);
-    await context.step("deployment", async () => deploy(context, await rendered(settingsWith())));
+    await context.step("deployment", () => deploy(context));
     context.check("rows before the base backup", await sql(samples), "");
     await backUp(context);
     context.check("rows after it", await sql(laterSamples), "");

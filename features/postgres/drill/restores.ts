@@ -14,7 +14,7 @@ import {
   formerImage,
   otherBackup,
   rendered,
-  settingsWith,
+  sectionsWith,
   sqlOf,
 } from "../../../drills/grounds/realNode/postgres/deployment";
 import { findingsOf } from "./findings";
@@ -108,7 +108,7 @@ async function afterLoss(context: Context): Promise<void> {
   await context.eventually("left of the cluster", "", () =>
     stage.kubectl("get", "-n", namespace, "pods,pvc", "-l=cnpg.io/cluster=postgres", "-o=name"),
   );
-  await stage.apply(await rendered(settingsWith({ backup: otherBackup })));
+  await stage.apply(await rendered(sectionsWith({ backup: otherBackup })));
   await becomesHealthy(context, "postgres", 3);
   await areApplied(context);
   context.check("an empty database", await wiki("SELECT to_regclass('writes') IS NULL"), "t");

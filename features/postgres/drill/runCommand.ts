@@ -3,7 +3,8 @@ import { run } from "../../../cli/commands/feature/run";
 import { extended } from "../../../cli/stack/context";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { appBackups } from "../../../drills/grounds/daemons/volumes/bucket";
-import { otherBackup, settingsWith } from "../../../drills/grounds/realNode/postgres/deployment";
+import { otherBackup, sectionsWith } from "../../../drills/grounds/realNode/postgres/deployment";
+import { settingsOf } from "../../../drills/grounds/program";
 
 /* `hybrid feature postgres` with the settings of the drill, which has no stack. */
 
@@ -13,5 +14,5 @@ const backup = process.argv.includes("--other-stack") ? otherBackup : appBackups
 command((interruption) => {
   const context = contextOfKubeconfig(process.env["KUBECONFIG"] ?? "", { interruption });
   const input = { args: ["postgres", ...words], options: {} };
-  return run(extended(context, { ...input, settings: settingsWith({ backup }) }));
+  return run(extended(context, { ...input, settings: settingsOf(sectionsWith({ backup })) }));
 });

@@ -3,7 +3,7 @@ import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import {
   becomesHealthy,
   rendered,
-  settingsWith,
+  sectionsWith,
   sqlOf,
 } from "../../../drills/grounds/realNode/postgres/deployment";
 import { backUp } from "./hybrid";
@@ -21,7 +21,7 @@ export const upgrade: Drill<RealNodeStage> = {
     await inBoth("CREATE TABLE albums AS SELECT 'summer' AS name");
     context.check("before", await inBoth(albums), ["17|summer", "17|summer"]);
     await backUp(context);
-    await context.stage.apply(await rendered(settingsWith()));
+    await context.stage.apply(await rendered(sectionsWith()));
     await context.eventually("after", ["18|summer", "18|summer"], () => inBoth(albums), 600);
     await becomesHealthy(context, "postgres", 3);
     await becomesHealthy(context, "photos-db", 1);

@@ -1,9 +1,7 @@
 import { fieldManager } from "../../../config/fieldManager";
 import { type JsonObject, textAt } from "../../../config/json";
 import { kourier, servingApi, servingNamespace } from "../../../config/planning/scaleToZero";
-import type { Settings } from "../../../config/schema";
 import { seconds } from "../../../drills/grounds/daemons/command";
-import { password, renderApps } from "../../../drills/grounds/daemons/renderedApp";
 import type { Drill } from "../../../drills/harness/drill";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import {
@@ -14,24 +12,17 @@ import {
   statesOf,
 } from "../../../drills/grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
-import { cookieKey } from "../../login/proxy";
-import { loginOf } from "../../login/requests";
-import { app, login, sectionsWith, settingsWith } from "../tests/stack";
+import { app, login, sectionsWith } from "../tests/stack";
+import { generatedSecret } from "../../../drills/grounds/secrets";
+import { renderApps } from "../../../drills/grounds/program";
+import type { Sections } from "../../../tests/support/featureExamples";
 import { appImage } from "./images";
 import { applyPlan } from "./installation";
-import {
-  apply,
-  ask,
-  becomesAvailable,
-  fallsAsleep,
-  openPath,
-  planned,
-  stack,
-  visit,
-} from "./stack";
+import { apply, ask, becomesAvailable, fallsAsleep, openPath, stack, visit } from "./stack";
 
-const inPublic = `api at api.example.org with ${password}`;
-const toCaller = `api at api.api with ${password}`;
+const token = generatedSecret("api", "TOKEN", 16);
+const inPublic = `api at api.example.org with ${token}`;
+const toCaller = `api at api.api with ${token}`;
 
 const called = (context: Context): Promise<string> =>
   shellOf(context, "shop", "deployment/shop")("wget -q -O - http://api.api/");
@@ -54,18 +45,12 @@ async function checkProbes(context: Context): Promise<void> {
   context.check("pods of api", await statesOf(context, "api"), []);
 }
 
-function loginSecret(settings: Settings): JsonObject {
-  const { name = "", key = "" } = loginOf(settings.features, "app-wiki")?.secret ?? {};
-  const stringData = { [key]: password, [cookieKey]: "0123456789abcdef".repeat(2) };
-  return { apiVersion: "v1", kind: "Secret", metadata: { name, namespace: "wiki" }, stringData };
-}
-
 /** Changes `api` in Pulumi's order: the new workload, the addresses, and then the removals. */
 async function switchApi(context: Context, sleeps: boolean): Promise<void> {
   const kubectl = (...args: string[]) => context.stage.kubectl("-n", "api", ...args);
-  const settings = stack(sleeps);
-  const objects = await renderApps(settings);
-  await applyPlan(context, planned(settings, "serverless"));
+  const program = await stack(sleeps);
+  const objects = program.objectsOf("apps");
+  await applyPlan(context, program.objectsOf("feature:serverless"));
   if (sleeps) {
     await applyPlan(
       context,
@@ -108,7 +93,7 @@ const variants = [
   app("guarded", { hostname: "guarded.example.org", login: "proxy", env: { PORT: 8_080 } }),
 ];
 
-function variantStack(): Settings {
+function variantStack(): Sections {
   const gpu = {
     pciPath: "0000:01:00",
     deviceId: "10de:2b85",
@@ -125,7 +110,7 @@ function variantStack(): Settings {
     gpu,
   };
   const apps = variants.map((one) => ({ ...one, scaleToZero: true }));
-  return settingsWith({ nodes: [...nodes, withGpu], vault: { csi: true }, login, apps });
+  return sectionsWith({ nodes: [...nodes, withGpu], vault: { csi: true }, login, apps });
 }
 
 async function checkVariants(context: Context): Promise<void> {
@@ -169,8 +154,7 @@ export const applications: Drill<RealNodeStage> = {
   description: "an application sleeps, wakes at its addresses, and keeps them when the key changes",
   async run(context) {
     await context.step("deploy the applications", async () => {
-      const settings = stack(false);
-      await apply(context, [...(await renderApps(settings)), loginSecret(settings)]);
+      await apply(context, (await stack(false)).objectsOf("apps"));
       for (const name of ["api", "shop"]) await becomesReady(context, name);
       await becomesAvailable(context, "wiki", "ksvc/wiki-server");
       await context.eventually("api without the key", inPublic, () =>
@@ -225,7 +209,7 @@ export const removal: Drill<RealNodeStage> = {
     await context.step("remove scaleToZero", () => switchApi(context, false));
     await context.step("delete the objects in reverse order", async () => {
       await stage.kubectl("delete", "-n", "wiki", "domainmappings,ksvc", "--all", "--timeout=120s");
-      for (const object of planned(stack(false), "serverless").toReversed()) {
+      for (const object of (await stack(false)).objectsOf("feature:serverless").toReversed()) {
         if (!textAt(object, "apiVersion").includes("knative.dev")) continue;
         const at = (key: string): string => textAt(object, "metadata", key);
         await stage.kubectl(

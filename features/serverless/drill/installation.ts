@@ -24,7 +24,7 @@ import { operatorApi } from "../installation";
 import { serving } from "../serving";
 import { builtWorkloads, imageOf } from "./images";
 import { startKourier } from "./kourier";
-import { apply, becomesAvailable, planned, stack } from "./stack";
+import { apply, becomesAvailable, stack } from "./stack";
 
 const gatewayDefinitions = (): readonly JsonObject[] =>
   ["httproutes", "referencegrants"].flatMap((plural) => {
@@ -154,8 +154,8 @@ export const installation: Drill<RealNodeStage> = {
   description: "the operator installs Serving and Eventing from the rendered objects",
   async run(context) {
     const { stage } = context;
-    const settings = stack(false);
-    const objects = planned(settings, "admission", "tenants", "serverless");
+    const program = await stack(false);
+    const objects = program.objectsOf("feature:admission", "feature:tenants", "feature:serverless");
     await context.step("start the operator", async () => {
       await stage.apply([...gatewayDefinitions(), ...ciliumDefinitions]);
       await applyDefinitions(stage.client, "knative-operator");

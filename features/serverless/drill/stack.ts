@@ -1,14 +1,13 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { objectsOf } from "../../../config/features/planObjects";
 import { fieldManager } from "../../../config/fieldManager";
 import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { addressOf, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { adapt } from "../../../drills/grounds/realNode/adapt";
-import { app, login, settingsWith } from "../tests/stack";
+import { app, login, sectionsWith } from "../tests/stack";
+import { type Program, renderProgram } from "../../../drills/grounds/program";
 import { appImage, options } from "./images";
 
 const drilled = (name: string, more: object) =>
@@ -17,37 +16,33 @@ const drilled = (name: string, more: object) =>
 const idleSeconds = 10;
 export const openPath = "/cgi-bin/index.cgi";
 
-export const stack = (apiSleeps: boolean): Settings =>
-  settingsWith({
-    login,
-    serverless: { idleSeconds },
-    admission: { requiredLabels: ["owner"] },
-    tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }],
-    apps: [
-      drilled("api", {
-        hostname: "api.example.org",
-        scaleToZero: apiSleeps,
-        secrets: { TOKEN: { generate: 16 } },
-        subscribe: ["order.created"],
-      }),
-      drilled("wiki", {
-        hostname: "wiki.example.org",
-        scaleToZero: true,
-        login: { mode: "proxy", open: [openPath] },
-      }),
-      drilled("shop", {
-        calls: ["api"],
-        sendsEvents: true,
-        subscribe: ["order.paid", { schedule: "* * * * *" }],
-      }),
-    ],
-  });
-
-/** The objects of the plans of these features. */
-export const planned = ({ features = [] }: Settings, ...keys: readonly string[]): JsonObject[] =>
-  features
-    .filter(({ key }) => keys.includes(key))
-    .flatMap(({ plan }) => objectsOf(plan) as unknown as JsonObject[]);
+export const stack = (apiSleeps: boolean): Promise<Program> =>
+  renderProgram(
+    sectionsWith({
+      login,
+      serverless: { idleSeconds },
+      admission: { requiredLabels: ["owner"] },
+      tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.org" }],
+      apps: [
+        drilled("api", {
+          hostname: "api.example.org",
+          scaleToZero: apiSleeps,
+          secrets: { TOKEN: { generate: 16 } },
+          subscribe: ["order.created"],
+        }),
+        drilled("wiki", {
+          hostname: "wiki.example.org",
+          scaleToZero: true,
+          login: { mode: "proxy", open: [openPath] },
+        }),
+        drilled("shop", {
+          calls: ["api"],
+          sendsEvents: true,
+          subscribe: ["order.paid", { schedule: "* * * * *" }],
+        }),
+      ],
+    }),
+  );
 
 /** Waits as Pulumi does for `condition=Ready`. */
 export const becomesAvailable = (

@@ -3,9 +3,9 @@ import { objectsOf } from "../../../config/features/planObjects";
 import { type JsonObject, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
-import { renderApps } from "../../../drills/grounds/daemons/renderedApp";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";
+import { recordApps } from "../../../tests/support/recordApps";
 
 export const login = { provider: { issuer: "https://sso.example.net/realms/main" } };
 
@@ -43,7 +43,7 @@ export function settingsWith(more: Sections): Settings {
 /** The objects of the plans and of the applications. */
 export const objectsWith = async (settings: Settings): Promise<readonly JsonObject[]> => [
   ...((settings.features ?? []).flatMap(({ plan }) => objectsOf(plan)) as unknown as JsonObject[]),
-  ...(await renderApps(settings)),
+  ...(await recordApps(settings)),
 ];
 
 export const ofKind = (

@@ -5,8 +5,8 @@ import { clientCredentials } from "../../../../components/backup/credentials";
 import { repositoryPath, verifyRunsOf } from "../../../../config/backups/server";
 import { attempt } from "../command";
 import { programOf } from "../prerequisites";
-import { password } from "../renderedApp";
 import { DrillBucket } from "../../cluster/bucket";
+import { password } from "../../secrets";
 import { resticProgram } from "./kubelet";
 
 export const bucketHost = "s3.example.net";

@@ -1,30 +1,21 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
 import { parseAllDocuments } from "yaml";
-import { releaseValues } from "../../../../catalog/values";
-import { App } from "../../../../components/app";
-import { createFeatures } from "../../../../components/features/createFeatures";
-import type { PlannedRelease } from "../../../../config/features/plan";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../../config/json";
 import { root } from "../../../../config/root";
-import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
-import { validate } from "../../../../config/validate";
 import { seconds } from "../../daemons/command";
 import { programOf } from "../../daemons/prerequisites";
-import { objectsOf } from "../../daemons/renderedApp";
 import { isReady } from "../../../../lab/kubernetes/apiObject";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
 import type { Image } from "../images";
 import { appBackups, bucketHost } from "../../daemons/volumes/bucket";
 import { exampleInput } from "../../../../tests/support/examples";
-import { record } from "../../../../tests/support/record";
-import { postgres } from "../../../../features/postgres";
 import { inPrimary } from "../../../../features/postgres/backups";
 import { cloudNativePg, images } from "../../../../features/postgres/chart";
 import { cnpgApi, namespace } from "../../../../features/postgres/databases";
+import { type Program, renderProgram } from "../../program";
+import type { Sections } from "../../../../tests/support/featureExamples";
 
 const files = path.join(root, ".tools", "postgres");
 
@@ -88,7 +79,7 @@ export const archiverImage: Image = {
   user: "26",
 };
 
-const operators = ["cloudnative-pg", "plugin-barman-cloud"];
+export const operators = ["cloudnative-pg", "plugin-barman-cloud"];
 
 /** The nodes of the example `hybrid` that run workloads. */
 export const options = {
@@ -115,19 +106,17 @@ export const otherBackup = { ...appBackups, prefix: "other" };
 /**
  * @param own `hybrid:postgres`. Its image is that of `photos` too
  * @param instance more keys for `photos`
- * @param stack the other sections, and the features that they need
+ * @param others the other sections
  */
-export function settingsWith(
+export function sectionsWith(
   own: { readonly image?: string; readonly backup?: object } = { backup: appBackups },
   instance: object = {},
-  stack: { readonly sections: object; readonly features?: object } = {
-    sections: exampleInput("hybrid"),
-  },
-): Settings {
+  others: Sections = exampleInput("hybrid"),
+): Sections {
   const photos = { ...apps.photos, ...instance, image: own.image ?? images.postgres };
   const client = { image: images.postgres, site: "home", user: 26, command: ["sleep", "99999"] };
-  const sections = {
-    ...stack.sections,
+  return {
+    ...others,
     postgres: own,
     apps: Object.entries({ ...apps, photos }).map(([name, database]) => ({
       ...client,
@@ -135,38 +124,17 @@ export function settingsWith(
       database,
     })),
   };
-  const { settings, problems } = validate(sections, { postgres, ...stack.features });
-  if (settings === undefined) throw new Error(JSON.stringify(problems));
-  return settings;
 }
 
-/** What the program creates for the feature and the applications, but for the releases. */
-export async function rendered(
-  settings: Settings,
-  wikiSeed = "new",
-): Promise<readonly JsonObject[]> {
-  const recorded = await record(
-    (opts) => {
-      const secret = pulumi.secret("drill");
-      const secrets = { features: { backupAccessKeyId: secret, backupSecretKey: secret } };
-      const provider = new k8s.Provider("cluster", {}, opts);
-      const { components } = createFeatures(
-        { settings, secrets },
-        { ...opts, provider, dependsOn: [] },
-      );
-      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
-      for (const app of settings.apps) new App(app.name, { app, settings, featureSecrets }, opts);
-    },
-    { outputs: ({ name }) => ({ result: name.endsWith("wiki") ? `${wikiSeed}-wiki` : name }) },
-  );
-  return objectsOf(recorded).filter((object) => "kind" in object);
-}
+/** What the program creates for the features and the applications, but for the releases. */
+export const rendered = async (sections: Sections): Promise<readonly JsonObject[]> =>
+  (await renderProgram(sections)).objectsOf("features", "apps");
 
-/** The release manifest of an operator's Go module, with the values that its chart would get. */
-export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObject[] {
-  const own = releaseValues(chart, values) as JsonObject;
-  const { name: image } = operatorImage(chart.name);
-  const text = readFileSync(path.join(files, `${chart.name}.yaml`), "utf8");
+/** The release manifest of an operator's Go module, with the values of its Helm release. */
+export function manifestOf(release: JsonObject): readonly JsonObject[] {
+  const [operator, own] = [textAt(release, "name"), objectAt(release, "values")];
+  const { name: image } = operatorImage(operator);
+  const text = readFileSync(path.join(files, `${operator}.yaml`), "utf8");
   const objects = parseAllDocuments(text).map((document) => document.toJS() as JsonObject);
   return objects.flatMap((object) => {
     if (object["kind"] !== "Deployment") return object["kind"] === "Namespace" ? [] : [object];
@@ -184,7 +152,7 @@ export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObje
     }));
     const labels = {
       ...objectAt(template, "metadata", "labels"),
-      "app.kubernetes.io/name": chart.name,
+      "app.kubernetes.io/name": operator,
     };
     const pod = {
       ...objectAt(template, "spec"),
@@ -205,32 +173,22 @@ export function manifestOf({ chart, values }: PlannedRelease): readonly JsonObje
 /** Installs the operators, and applies the objects. */
 export async function install(
   context: Context,
-  settings: Settings,
-  objects: readonly JsonObject[],
+  program: Program,
+  objects = program.objectsOf("features", "apps"),
 ): Promise<void> {
   const { stage } = context;
-  const releases = settings.features?.flatMap(({ plan }) => plan.releases ?? []) ?? [];
+  const releases = program.releasesOf(...operators);
   await stage.apply(objects.filter(({ kind }) => kind === "Namespace"));
   await stage.apply(releases.flatMap(manifestOf));
   await becomesReady(
     context,
     cloudNativePg.namespace,
-    releases.reduce(
-      (sum, { chart, values }) =>
-        sum + Number(valueAt(releaseValues(chart, values) as JsonObject, "replicaCount") ?? 1),
-      0,
-    ),
+    releases.reduce((sum, one) => sum + Number(valueAt(one, "values", "replicaCount") ?? 1), 0),
   );
   await context.eventually("the webhooks accept the objects", undefined, () =>
     stage.apply(objects),
   );
 }
-
-export const applyAll = async (
-  context: Context,
-  settings: Settings,
-  wikiSeed?: string,
-): Promise<void> => install(context, settings, await rendered(settings, wikiSeed));
 
 /** Runs SQL in the pod of an application, with nothing but its variables. @returns the rows, or the error */
 export const sqlOf =

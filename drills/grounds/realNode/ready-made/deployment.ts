@@ -1,25 +1,17 @@
-import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
 import { readyMadeEntries, type ReadyMadeName } from "../../../../catalog/apps/entries";
 import type { FirstLogin } from "../../../../cli/commands/app/password";
-import { App } from "../../../../components/app";
-import { createFeatures } from "../../../../components/features/createFeatures";
 import { defaultKeyNames, keySecrets } from "../../../../components/inference/names";
 import { imageVersion } from "../../../../config/apps/version";
 import { type JsonObject, textAt } from "../../../../config/json";
 import { factsOf } from "../../../../config/planning/readyMadeSettings";
-import type { Settings } from "../../../../config/schema";
-import { validate } from "../../../../config/validate";
-import { features } from "../../../../features";
-import { record } from "../../../../tests/support/record";
 import { settingsInput } from "../../../../tests/support/settings";
-import { objectsOf } from "../../daemons/renderedApp";
 import { becomesReady, type Context } from "../pods/podDrill";
 import { hybrid } from "../../../harness/hybrid";
+import { objectsIn, renderProgram } from "../../program";
+import type { Sections } from "../../../../tests/support/featureExamples";
 import { createDatabases } from "./postgres";
 import { clientSecret, issuer } from "./provider";
 
@@ -38,63 +30,26 @@ export const vault = {
 
 const stubLogin = { provider: { issuer } };
 
-const sectionsOf = (apps: readonly Entry[], login: object = stubLogin) => ({
+export const sectionsOf = (apps: readonly Entry[], login: object = stubLogin): Sections => ({
   ...settingsInput(),
   login,
   apps,
 });
 
-/** Each generated secret differs, and keeps its value in the next deployment. */
-const generated = ({ name, inputs }: pulumi.runtime.MockResourceArgs) => ({
-  result: createHash("sha512")
-    .update(name)
-    .digest("hex")
-    .slice(0, (inputs as { readonly length?: number }).length),
-});
-
-export function settingsOf(login: object, apps: readonly Entry[]): Settings {
-  const { settings, problems } = validate(sectionsOf(apps, login), features);
-  if (settings === undefined) throw new Error(JSON.stringify(problems));
-  return settings;
-}
-
-/** The objects of the applications, and of the features that they switch on. */
-async function render(settings: Settings): Promise<readonly JsonObject[]> {
-  const stored = settings.apps.map(
-    ({ name }) => [`apps:login-app-${name}`, pulumi.secret(clientSecret)] as const,
-  );
-  const secrets = { features: Object.fromEntries(stored) };
-  const recorded = await record(
-    (opts) => {
-      const provider = new k8s.Provider("cluster", {}, opts);
-      const { components } = createFeatures(
-        { settings, secrets },
-        { ...opts, provider, dependsOn: [] },
-      );
-      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
-      for (const app of settings.apps) {
-        new App(app.name, { app, settings, featureSecrets }, opts);
-      }
-    },
-    { outputs: generated },
-  );
-  return objectsOf(recorded);
-}
-
-/** These namespaces, and the objects in them. */
-export const objectsIn = (names: readonly string[], objects: readonly JsonObject[]): JsonObject[] =>
-  objects.filter((one) =>
-    names.includes(textAt(one, "metadata", one["kind"] === "Namespace" ? "name" : "namespace")),
-  );
-
 /** Applies the rendered objects of these entries, in a cluster with the login. */
 export const deploy = (context: Context, ...apps: readonly Entry[]): Promise<void> =>
-  deploySettings(context, settingsOf(stubLogin, apps));
+  deployWith(context, stubLogin, apps);
 
-export async function deploySettings(context: Context, settings: Settings): Promise<void> {
-  const objects = await render(settings);
+export async function deployWith(
+  context: Context,
+  login: object,
+  apps: readonly Entry[],
+): Promise<void> {
+  const names = apps.map((entry) => textAt(entry, "name") || entry.use);
+  const secrets = Object.fromEntries(names.map((name) => [`apps:login-app-${name}`, clientSecret]));
+  const program = await renderProgram(sectionsOf(apps, login), { secrets });
+  const objects = program.objectsOf("features", "apps");
   await createDatabases(context, objects);
-  const names = settings.apps.map(({ name }) => name);
   await context.stage.apply(objectsIn(names, objects), vault);
 }
 

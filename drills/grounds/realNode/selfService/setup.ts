@@ -1,11 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
 import { parseAllDocuments } from "yaml";
 import { images } from "../../../../catalog/images";
-import { App } from "../../../../components/app";
-import { createFeatures } from "../../../../components/features/createFeatures";
 import { gatewayApiChart } from "../../../../config/gatewayApiChart";
 import {
   isObject,
@@ -17,12 +13,9 @@ import {
 } from "../../../../config/json";
 import { run } from "../../../../config/processes";
 import { root } from "../../../../config/root";
-import type { Settings } from "../../../../config/schema";
 import { onSite } from "../../../../config/siteLabel";
-import { validate } from "../../../../config/validate";
 import { seconds } from "../../daemons/command";
 import { programOf } from "../../daemons/prerequisites";
-import { objectsOf } from "../../daemons/renderedApp";
 import type { Drill } from "../../../harness/drill";
 import { definitions } from "../../../../lab/kubernetes/definitions/schema";
 import { becomesReady, type Context } from "../pods/podDrill";
@@ -30,14 +23,12 @@ import type { Image } from "../images";
 import { nodesDirectory } from "../node";
 import type { RealNodeStage } from "../stage";
 import { exampleInput } from "../../../../tests/support/examples";
-import { record } from "../../../../tests/support/record";
-import { features } from "../../../../features";
 import { namespace as storageNamespace } from "../../../../features/buckets/requests";
 import { image as seaweedFs } from "../../../../features/buckets/server";
 import { cloudNativePg } from "../../../../features/postgres/chart";
 import { manifestOf, operatorImage, postgresImage } from "../postgres/deployment";
 import { namespaceOf } from "../../../../features/tenants/requests";
-import { keycloakSecretKey } from "../../../../features/selfService/schema";
+import { renderProgram } from "../../program";
 import { paused, startCrossplane } from "./crossplane";
 
 export const gitlabHost = "gitlab.example.org";
@@ -73,47 +64,17 @@ const tenant = (name: string) => ({
   gitlab: `https://${gitlabHost}/peers/${name}`,
 });
 
-function settings(): Settings {
-  const app = { image: awsCli.name, site: "home", user: 101, command: ["sleep", "99999"] };
-  const sections = {
-    ...exampleInput("hybrid"),
-    apps: [{ ...app, name: "wiki", bucket: true }],
-    admission: { requiredLabels: ["owner"] },
-    login: { provider: { issuer } },
-    tenants: [tenant("alice"), tenant("alice-b")],
-    buckets: { hostname: new URL(bucketsUrl).host },
-    selfService: { bucketGiB: 0.01, loginClient: true },
-  };
-  const { settings: valid, problems } = validate(sections, features);
-  if (valid === undefined) throw new Error(JSON.stringify(problems));
-  return valid;
-}
+const app = { image: awsCli.name, site: "home", user: 101, command: ["sleep", "99999"] };
 
-/** What the program creates for the features and the application, but for the releases. */
-async function rendered(stack: Settings): Promise<readonly JsonObject[]> {
-  const keys = [
-    keycloakSecretKey,
-    ...(stack.features ?? [])
-      .flatMap(({ plan }) => plan.storedSecrets ?? [])
-      .map((key) => `apps:${key}`),
-  ];
-  const recorded = await record(
-    (opts) => {
-      const secret = pulumi.secret("drill");
-      const secrets = { features: Object.fromEntries(keys.map((key) => [key, secret])) };
-      const provider = new k8s.Provider("cluster", {}, opts);
-      const { components } = createFeatures(
-        { settings: stack, secrets },
-        { ...opts, provider, dependsOn: [] },
-      );
-      const featureSecrets = components.flatMap(({ sharedSecrets }) => sharedSecrets);
-      for (const app of stack.apps)
-        new App(app.name, { app, settings: stack, featureSecrets }, opts);
-    },
-    { outputs: ({ name }) => ({ result: `generated${name.replaceAll("-", "")}` }) },
-  );
-  return objectsOf(recorded).filter((object) => "kind" in object);
-}
+const sections = {
+  ...exampleInput("hybrid"),
+  apps: [{ ...app, name: "wiki", bucket: true }],
+  admission: { requiredLabels: ["owner"] },
+  login: { provider: { issuer } },
+  tenants: [tenant("alice"), tenant("alice-b")],
+  buckets: { hostname: new URL(bucketsUrl).host },
+  selfService: { bucketGiB: 0.01, loginClient: true },
+};
 
 /** A file of `docs/`. */
 export const docsFile = (name: string): string =>
@@ -149,9 +110,10 @@ export const kubectlOf =
 /** @returns the applied objects */
 async function deploy(context: Context): Promise<readonly JsonObject[]> {
   const { stage } = context;
-  const stack = settings();
+  const program = await renderProgram(sections);
   // The agents of GitLab have no image here.
-  const objects = (await rendered(stack))
+  const objects = program
+    .objectsOf("features", "apps")
     .filter(
       ({ kind, metadata }) =>
         kind !== "Deployment" || !JSON.stringify(metadata).includes("tenant-"),
@@ -161,12 +123,14 @@ async function deploy(context: Context): Promise<readonly JsonObject[]> {
         ? (mergeJson(one, { metadata: { annotations: paused } }) as JsonObject)
         : one,
     );
-  const operator = (stack.features ?? [])
-    .flatMap(({ plan }) => plan.releases ?? [])
-    .filter(({ chart }) => chart.name === cloudNativePg.name)
-    .flatMap(({ chart, values }) =>
-      manifestOf({ chart, values: { ...values, replicaCount: 1, nodeSelector: onSite("home") } }),
-    );
+  const operator = program.releasesOf(cloudNativePg.release).flatMap((release) => {
+    const values = {
+      ...objectAt(release, "values"),
+      replicaCount: 1,
+      nodeSelector: onSite("home"),
+    };
+    return manifestOf({ ...release, values });
+  });
   const homeClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",

@@ -12,7 +12,6 @@ import {
   areApplied,
   becomesHealthy,
   install,
-  rendered,
   sqlOf,
 } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { findingsOf } from "../findings";
@@ -27,7 +26,7 @@ import {
   removeOtherData,
   reserveMiB,
 } from "./disks";
-import { databaseCount, formerObjects, oneNodeSettings } from "./stack";
+import { databaseCount, formerObjects, oneNodeProgram } from "./stack";
 
 const appOf = { postgres: "wiki", "photos-db": "photos" } as const;
 const insert = "INSERT INTO writes DEFAULT VALUES RETURNING id";
@@ -44,7 +43,7 @@ const runbook = ({ stage }: Context, step: string, cluster: ClusterName): Promis
 const unreachable = { ...appBackups, endpoint: `https://${bucketHost}:444/` };
 
 async function useBucket({ stage }: Context, bucket: typeof appBackups): Promise<void> {
-  const objects = await rendered(oneNodeSettings(bucket));
+  const objects = (await oneNodeProgram(bucket)).objectsOf("features");
   await stage.apply(objects.filter(({ kind }) => kind === "ObjectStore"));
 }
 
@@ -98,7 +97,8 @@ async function deployFormer(context: Context): Promise<void> {
   await addDisks(context);
   await serveBucket(context);
   await addStorageClasses(context);
-  await install(context, oneNodeSettings(), await formerObjects());
+  const program = await oneNodeProgram();
+  await install(context, program, formerObjects(program));
   for (const cluster of clusters) await becomesHealthy(context, cluster, 1);
   await areApplied(context, databaseCount);
   for (const app of Object.keys(apps)) await becomesReady(context, app);
@@ -126,7 +126,7 @@ export const withoutReserve: Drill<RealNodeStage> = {
 };
 
 async function update(context: Context): Promise<void> {
-  await context.stage.apply(await rendered(oneNodeSettings()));
+  await context.stage.apply((await oneNodeProgram()).objectsOf("features", "apps"));
   for (const cluster of clusters) {
     await context.eventually(
       `${cluster} has a reserve`,

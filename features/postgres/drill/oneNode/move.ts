@@ -18,13 +18,13 @@ import { plainEndpoint } from "../../../../drills/grounds/daemons/volumes/bucket
 import { certificateAuthority } from "../../../../tests/support/controlPlanes";
 import { serveBucket } from "../databases";
 import {
-  applyAll,
   areApplied,
   becomesHealthy,
+  install,
   sqlOf,
 } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { addStorageClasses } from "../restores";
-import { databaseCount, nasSettings, oneNodeSettings } from "./stack";
+import { databaseCount, nasProgram, oneNodeProgram } from "./stack";
 
 const nasPort = 9_443;
 
@@ -50,7 +50,7 @@ function backupContextOf({ stage }: Context, settings: Settings): BackupContext 
 export async function deploy(context: Context): Promise<void> {
   await serveBucket(context);
   await addStorageClasses(context);
-  await applyAll(context, oneNodeSettings());
+  await install(context, await oneNodeProgram());
   for (const cluster of ["postgres", "photos-db"]) await becomesHealthy(context, cluster, 1);
   await areApplied(context, databaseCount);
   await becomesReady(context, "wiki");
@@ -67,8 +67,9 @@ export const move: Drill<RealNodeStage> = {
     const wiki = sqlOf(context, "wiki");
     context.check("a row", await wiki("CREATE TABLE moved AS SELECT 'before' AS text"), "");
     const endpoint = `https://${drillAddress}:${nasPort}`;
-    const settings = nasSettings({ bucket: "drill", endpoint, ca: await serveNas() });
-    await applyAll(context, settings);
+    const program = await nasProgram({ bucket: "drill", endpoint, ca: await serveNas() });
+    const { settings } = program;
+    await install(context, program);
     const searches = searchesOf(settings).filter(({ what }) => what === "databases");
     const found = await findHolders(backupContextOf(context, settings), ["wiki"], searches);
     context.check("failed searches", found.failures, []);

@@ -1,16 +1,13 @@
 import { z } from "zod";
 import type { Feature } from "../../../../config/features/feature";
 import { type JsonObject, objectsAt } from "../../../../config/json";
-import type { Settings } from "../../../../config/schema";
 import { appBackups } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { exampleInput } from "../../../../tests/support/examples";
+import { features } from "../../..";
 import { postgres } from "../..";
 import type { DatabaseRequest } from "../../requests";
-import {
-  apps,
-  rendered,
-  settingsWith,
-} from "../../../../drills/grounds/realNode/postgres/deployment";
+import { apps, sectionsWith } from "../../../../drills/grounds/realNode/postgres/deployment";
+import { type Program, renderProgram } from "../../../../drills/grounds/program";
 
 /** One of the nodes on which `runCommand.ts` may place the temporary cluster of a restore. */
 export const nodeName = "home-1";
@@ -32,17 +29,17 @@ const priority: Feature = {
 };
 
 /** The example `one-vm`. */
-function exampleWith(own: Parameters<typeof settingsWith>[0], more: object = {}): Settings {
+function exampleWith(own: Parameters<typeof sectionsWith>[0], more = {}): Promise<Program> {
   const example = exampleInput("one-vm") as JsonObject;
   const nodes = objectsAt(example, "nodes").map((node) => ({ ...node, name: nodeName }));
-  const sections = { ...example, nodes, priority: {}, ...more };
-  return settingsWith(own, {}, { sections, features: { priority } });
+  const sections = sectionsWith(own, {}, { ...example, nodes, priority: {}, ...more });
+  return renderProgram(sections, { features: { ...features, priority } });
 }
 
-export const oneNodeSettings = (backup = appBackups): Settings => exampleWith({ backup });
+export const oneNodeProgram = (backup = appBackups): Promise<Program> => exampleWith({ backup });
 
 /** @param backup the section `hybrid:backup` */
-export const nasSettings = (backup: object): Settings => exampleWith({}, { backup });
+export const nasProgram = (backup: object): Promise<Program> => exampleWith({}, { backup });
 
 const laterKeys = new Set([
   "cnpg.io/podPatch",
@@ -53,7 +50,7 @@ const laterKeys = new Set([
 ]);
 
 /** The objects as release 0.3.0 has them. */
-export const formerObjects = async (): Promise<readonly JsonObject[]> =>
-  JSON.parse(JSON.stringify(await rendered(oneNodeSettings())), (key, value: unknown) =>
+export const formerObjects = (program: Program): readonly JsonObject[] =>
+  JSON.parse(JSON.stringify(program.objectsOf("features", "apps")), (key, value: unknown) =>
     laterKeys.has(key) ? undefined : value,
   ) as JsonObject[];

@@ -1,0 +1,43 @@
+import * as pulumi from "@pulumi/pulumi";
+import { registryLogin } from "../../catalog/registry";
+import { App } from "../../components/app";
+import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
+import type { JsonObject } from "../../config/json";
+import { appSecretKeys } from "../../config/planning/apps";
+import type { Settings } from "../../config/schema";
+import { record, unwrapSecret } from "./record";
+
+/**
+ * The Kubernetes objects of the components `App` and of their backup server, without the rest of the program.
+ *
+ * @param password the value of every secret, and the key of the repositories
+ */
+export async function recordApps(
+  settings: Settings,
+  password = "secret",
+): Promise<readonly JsonObject[]> {
+  const recorded = await record(
+    (opts) => {
+      const secret = pulumi.secret(password);
+      const keys = [
+        ...appSecretKeys(settings.apps),
+        registryLogin.passwordKey,
+        registryLogin.hashKey,
+      ];
+      const configSecrets = Object.fromEntries(keys.map((key) => [key, secret]));
+      const backupSecrets = {
+        password: secret,
+        backupAccessKeyId: secret,
+        backupSecretKey: secret,
+      };
+      prepareVolumeBackups(settings, backupSecrets, opts);
+      for (const app of settings.apps) {
+        new App(app.name, { app, settings, configSecrets, backupSecrets }, opts);
+      }
+    },
+    { outputs: () => ({ result: password }) },
+  );
+  return recorded
+    .filter(({ type }) => type.startsWith("kubernetes:"))
+    .map(({ inputs }) => JSON.parse(JSON.stringify(inputs), unwrapSecret) as JsonObject);
+}
