@@ -53,7 +53,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["home-proxy", []],
   ["proxy", ["drills/node_modules"]],
   ["again", [...programNames, "talos-config"]],
-  ["identity", [...programNames, "talos-config", "kubectl"]],
+  ["identity", [...programNames, "talos-config", "kubectl", "helm", "talosctl", "gofakes3"]],
   ["admission", ["gator"]],
   ["acme", acmeNeeds.programs],
   ["cilium", [...ciliumNeeds.programs, "coredns"]],
