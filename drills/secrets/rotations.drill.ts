@@ -5,6 +5,7 @@ import type { Cluster } from "../grounds/cluster/cluster";
 import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { Terminal } from "../grounds/cluster/terminal";
+import type { Finished } from "../../lab/lab";
 
 interface Rotation {
   readonly secret: string;
@@ -93,16 +94,18 @@ async function rotate(context: DrillContext, terminal: Terminal, one: Rotation):
 async function changePassphrase(context: DrillContext, terminal: Terminal): Promise<void> {
   const { lab } = context.stage;
   const [old, fresh] = [lab.forOperators.env["PULUMI_CONFIG_PASSPHRASE"] ?? "", "another one"];
+  const owner = await context.stage.owner();
   const change = (from: string, to: string): Promise<string> =>
     terminal.run("rotate-secrets#new-passphrase", { PULUMI_CONFIG_PASSPHRASE: from }, to);
-  const decrypts = async (passphrase: string): Promise<boolean> => {
-    const variables = { PULUMI_CONFIG_PASSPHRASE: passphrase };
-    return (await lab.pulumi(["preview", "--expect-no-changes"], variables)).code === 0;
-  };
+  const upWith = (PULUMI_CONFIG_PASSPHRASE: string): Promise<Finished> =>
+    owner.hybrid(["up", "--yes"], { variables: { PULUMI_CONFIG_PASSPHRASE } });
   await change(old, fresh);
-  context.check("the new passphrase decrypts the stack", await decrypts(fresh), true);
-  context.check("the old passphrase is rejected", await decrypts(old), false);
+  const [accepted, rejected] = [await upWith(fresh), await upWith(old)];
+  context.check("the new passphrase decrypts the stack", accepted.code === 0 || accepted, true);
+  const isRejected = rejected.code !== 0 && rejected.output.includes("passphrase");
+  context.check("the old passphrase is rejected", isRejected || rejected, true);
   await change(fresh, old);
+  await terminal.deploy();
 }
 
 export const rotateSecrets: Declaration = {

@@ -53,8 +53,8 @@ export class Terminal {
    *
    * @param overridesGuard after a refusal of the plan guard, runs it again with the overrides that it has printed
    */
-  public async deploy({ overridesGuard = false, options = "" } = {}): Promise<string> {
-    const up = (): Promise<string> => this.#type(`hybrid up --stack "$STACK" --yes ${options}`);
+  public async deploy({ overridesGuard = false } = {}): Promise<string> {
+    const up = (): Promise<string> => this.#type('hybrid up --stack "$STACK" --yes');
     const file = path.join(this.directory, "plan-guard.yaml");
     return up().catch((error: unknown) => {
       const [overrides] = printedOverrides.exec(messageOf(error)) ?? [];
