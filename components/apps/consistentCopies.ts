@@ -93,13 +93,14 @@ const hostOf = (app: App): string => `${copyService(app)}.${app.name}`;
 
 /** Runs databaseCopy.sh with the server's image, the variables of its login, and the files that they name. */
 function serverStep(app: App, server: DatabaseServer, id: string, mounts: readonly Mount[]) {
-  const { container, engine, port, login, places } = server;
+  const { container, engine, port, login, places, needsData } = server;
   const env = environment(withReferenced(login, visibleVariables(app, container)));
   const rootOf = (volume: string): string => `${volumeDirectory}/${volumeName(volume)}`;
   const directories = places.map(({ path, volume }) => rootOf(volume) + path.slice(volume.length));
   const script = scriptFile(__dirname, "databaseCopy.sh", {
     COPIES: copyDirectory,
     LIMIT_SECONDS: copyLimitSeconds,
+    NEEDS_DATA: String(needsData),
   });
   return {
     name: id,

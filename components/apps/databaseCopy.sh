@@ -142,11 +142,29 @@ copy_directory() {
   [ -n "$settled" ] || "copy_$engine"
 }
 
-command -v find >/dev/null || echo "$*: the image of the server lacks the program find" >>__COPIES__/failed
-case $engine in
-  postgres) find "$@" -maxdepth 6 -path '*/global/pg_control' | sed 's,/global/pg_control$,,' ;;
-  *) find "$@" -maxdepth 5 \( -name ibdata1 -o -name aria_log_control \) | sed 's,/[^/]*$,,' ;;
-esac 2>/dev/null | sort -u | while IFS= read -r live; do
+data_directories() {
+  case $engine in
+    postgres) find "$@" -maxdepth 6 -path '*/global/pg_control' | sed 's,/global/pg_control$,,' ;;
+    *) find "$@" -maxdepth 5 \( -name ibdata1 -o -name aria_log_control \) | sed 's,/[^/]*$,,' ;;
+  esac 2>/dev/null | sort -u
+}
+
+# A refused login is an answer too. The errors of a MySQL server have the numbers from 1000, those of its client from 2000.
+server_answers() {
+  case $engine in
+    postgres) pg_isready -q -t 20 -h "$host" -p "$port" -U postgres || [ $? = 1 ] ;;
+    *) user=root password='' && client -e "SELECT 1" 2>&1 | grep -qE '^1$|ERROR 1|: 1[0-9]{3} - ' ;;
+  esac
+}
+
+if ! command -v find >/dev/null; then
+  echo "$*: the image of the server lacks the program find" >>__COPIES__/failed
+# The second search sees the data of a server that has started since the first.
+elif __NEEDS_DATA__ && [ -z "$(data_directories "$@")" ] && server_answers && [ -z "$(data_directories "$@")" ]; then
+  echo "$*: expected the data directory of the server on port $port, got none that is readable. This backup lacks the database," \
+    "and the next restart can lose it. Fix: save a dump first (docs/apps.md#a-database-outside-its-volume)" >>__COPIES__/failed
+fi
+data_directories "$@" | while IFS= read -r live; do
   # An earlier step has a copy of it.
   cut -d ' ' -f 2- __COPIES__/index 2>/dev/null | grep -qxF "$live" && continue
   work=$(mktemp -d) number=$((${number:-0} + 1))

@@ -1,28 +1,18 @@
-import { repositoryOf } from "../apps/imageName";
 import { type AppContainer, containersOf, isSetupStep } from "../planning/appContainers";
 import { type ChosenMount, mountsOf } from "../planning/appPaths";
 import { portsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { variablesOf } from "../planning/appVariables";
+import { databasePorts, layoutOf, officialFamilyOf } from "../planning/databaseImages";
 
 /* The database servers in the containers of an application, of whose data directories a backup takes a copy. */
 
-const engines = {
-  postgres: {
-    // Bitnami's image has other variables.
-    image:
-      /(?<!bitnami\w*)\/(postgres|postgis|pgvector|pgvecto-rs|vchord-postgres|timescaledb(-ha)?|pgautoupgrade|paradedb)$/,
-    port: 5_432,
-    login: /^POSTGRES_(USER|PASSWORD|HOST_AUTH_METHOD)(_FILE)?$/,
-  },
-  mysql: {
-    image: /\/((alpine-)?mariadb(-aria)?|mysql(-server)?|percona(-server)?)$/,
-    port: 3_306,
-    login: /^(FILE__)?(MARIADB|MYSQL)_(USER|(ALLOW_EMPTY_)?(ROOT_)?PASSWORD)(_FILE)?$/,
-  },
+const logins = {
+  postgres: /^POSTGRES_(USER|PASSWORD|HOST_AUTH_METHOD)(_FILE)?$/,
+  mysql: /^(FILE__)?(MARIADB|MYSQL)_(USER|(ALLOW_EMPTY_)?(ROOT_)?PASSWORD)(_FILE)?$/,
 } as const;
 
-export type DatabaseEngine = keyof typeof engines;
+export type DatabaseEngine = keyof typeof logins;
 
 export interface DatabaseServer {
   readonly container: AppContainer;
@@ -33,10 +23,12 @@ export interface DatabaseServer {
   readonly login: readonly string[];
   /** Paths of the application, each with its volume. Its data directory is one of them, or below one. */
   readonly places: readonly { readonly path: string; readonly volume: string }[];
+  /** The backup fails if the server answers, and `places` has no data directory. */
+  readonly needsData: boolean;
 }
 
 export const engineOf = ({ image }: Pick<AppContainer, "image">): DatabaseEngine | undefined =>
-  (["postgres", "mysql"] as const).find((one) => engines[one].image.test(repositoryOf(image)));
+  (["postgres", "mysql"] as const).find((one) => one === officialFamilyOf(image));
 
 /** The command line and the variables of a container, as one text. */
 export const optionsOf = ({ command = [], args = [], env = {} }: AppContainer): string =>
@@ -45,17 +37,71 @@ export const optionsOf = ({ command = [], args = [], env = {} }: AppContainer): 
 export const hasBackup = (app: App, { source }: ChosenMount): boolean =>
   source?.key === "volumes" && app.skipBackup?.includes(source.path) !== true;
 
+const statedDirectoryOf = (container: AppContainer): string | undefined =>
+  /(?:\bPGDATA=|--(?:datadir|dbpath)[= ])(\/[\w./-]*\w)(?=\/?( |$))/.exec(
+    optionsOf(container),
+  )?.[1];
+
+const isWithin = (path: string, parent: string): boolean => `${path}/`.startsWith(`${parent}/`);
+
+const mountAbove = (mounts: readonly ChosenMount[], path: string): ChosenMount | undefined =>
+  mounts
+    .filter(({ target }) => isWithin(path, target))
+    .toSorted((a, b) => b.target.length - a.target.length)[0];
+
+/** With another program, the container may be a client. */
+function startsServer(container: AppContainer): boolean {
+  const words = [...(container.command ?? []), ...(container.args ?? [])];
+  const [first = "-"] = words.filter((word) => !word.endsWith("docker-entrypoint.sh"));
+  return !isSetupStep(container) && /^-|(^|\/)(postgres|mysqld|mariadbd|mongod)$/.test(first);
+}
+
+export interface DataPlace {
+  readonly directory: string;
+  /** The path that a volume for it has. */
+  readonly root: string;
+  /** Undefined if a new container starts without the data. */
+  readonly mount: ChosenMount | undefined;
+}
+
+/** Where a database server keeps its data. Undefined unless its image or its options prove that. */
+export function dataPlaceOf(app: App, container: AppContainer): DataPlace | undefined {
+  const layout = layoutOf(container.image);
+  if (layout === undefined && engineOf(container) === undefined) return undefined;
+  const inherited = container.inheritEnv && [app.env, app.secrets];
+  const settings = JSON.stringify([container, inherited, app.files, app.templates]);
+  const isMoved = /\bPGDATA\b|datadir|DATADIR|data_directory|db[pP]ath|"-D/.test(settings);
+  const directory = statedDirectoryOf(container) ?? (isMoved ? undefined : layout?.directory);
+  if (directory === undefined || !startsServer(container)) return undefined;
+  const volume = layout?.volume && isWithin(directory, layout.volume) ? layout.volume : undefined;
+  const mount = mountAbove(mountsOf(app, container), directory);
+  const isHidden = volume !== undefined && !isWithin(mount?.target ?? "", volume);
+  return { directory, root: volume ?? directory, mount: isHidden ? undefined : mount };
+}
+
+/** The place of data that a restart loses, although the application has volumes. Data in /tmp is meant to be lost. */
+export function lostPlaceOf(app: App, container: AppContainer): DataPlace | undefined {
+  const place = dataPlaceOf(app, container);
+  const isLost = place && !place.mount && !/^\/(tmp|dev\/shm)(\/|$)/.test(place.directory);
+  return isLost && Object.keys({ ...app.volumes, ...app.shared }).length > 0 ? place : undefined;
+}
+
+/** Not for a client beside a server, and not for data that the owner keeps out of the backup. */
+function needsData(app: App, container: AppContainer): boolean {
+  if (lostPlaceOf(app, container)) return true;
+  const place = dataPlaceOf(app, container);
+  if (place) return place.mount !== undefined && hasBackup(app, place.mount);
+  const isLeftOut = mountsOf(app, container).some(
+    (mount) =>
+      !hasBackup(app, mount) && /^\/(var\/lib\/(mysql|postgresql)|bitnami)/.test(mount.target),
+  );
+  return !isLeftOut && (startsServer(container) || app.containers.length === 0);
+}
+
 function placesOf(app: App, container: AppContainer): DatabaseServer["places"] {
-  const stated = /(?:\bPGDATA=|--datadir[= ])(\/[\w./-]*\w)(?=\/?( |$))/.exec(optionsOf(container));
-  const directory = stated?.[1];
+  const directory = lostPlaceOf(app, container) ? undefined : statedDirectoryOf(container);
   const mounts = mountsOf(app, container);
-  const chosen =
-    directory === undefined
-      ? mounts
-      : mounts
-          .filter(({ target }) => `${directory}/`.startsWith(`${target}/`))
-          .toSorted((a, b) => b.target.length - a.target.length)
-          .slice(0, 1);
+  const chosen = directory === undefined ? mounts : [mountAbove(mounts, directory) ?? []].flat();
   return chosen
     .filter((mount) => hasBackup(app, mount))
     .map(({ target, written, source }) => ({
@@ -82,8 +128,9 @@ export const databaseServersOf = (app: App): readonly DatabaseServer[] =>
     if (engine === undefined || isSetupStep(container) || places.length === 0) return [];
     const login = variablesOf(app, container)
       .map(({ name }) => name)
-      .filter((name) => engines[engine].login.test(name));
-    return { container, engine, port: portOf(app, container, engines[engine].port), login, places };
+      .filter((name) => logins[engine].test(name));
+    const port = portOf(app, container, databasePorts[engine]);
+    return { container, engine, port, login, places, needsData: needsData(app, container) };
   });
 
 /** The servers of whose data directories a backup takes a copy. */

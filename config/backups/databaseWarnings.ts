@@ -4,14 +4,14 @@ import { appWarning, completeAppsOf, keyIn } from "../checks/appEntries";
 import type { Check } from "../checks/check";
 import { type AppContainer, containersOf, isSetupStep } from "../planning/appContainers";
 import { mountsOf } from "../planning/appPaths";
+import { otherServers } from "../planning/databaseImages";
 import { isRedis } from "../planning/knownImages";
 import { databaseServersOf, engineOf, hasBackup, hasOtherUser, optionsOf } from "./databaseServers";
 import { seemsToUseSqlite, sqlitePatterns } from "./sqliteUsers";
 
 type Finding = readonly [key: string, cause: string, edit: string];
 
-export const otherServers =
-  /\/(arangodb|cassandra|clickhouse(-server)?|cockroach|couchdb|elasticsearch|etcd|firebird|influxdb|meilisearch|mongo(db(-community-server)?)?|mssql\/server|neo4j|opensearch|postgresql|qdrant|questdb|rabbitmq|rethinkdb|scylla|solr|surrealdb|typesense)$/;
+export { otherServers };
 
 const scriptFix = "add a script to 'backupCopies' (docs/apps.md#databases-on-volumes)";
 

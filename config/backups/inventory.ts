@@ -7,8 +7,10 @@ import {
   savedDirectoriesOf,
   savedExportsOf,
 } from "../apps/shares";
+import { containersOf } from "../planning/appContainers";
 import type { Settings } from "../schema";
 import { sharesNamespace } from "../sharedStorageSchema";
+import { lostPlaceOf } from "./databaseServers";
 import { type DataEntry, notSaved, optIn, savedIn } from "./dataEntry";
 import { backupFolder, hasRaftStorage } from "./destination";
 import { savedByServer } from "./savedByServer";
@@ -94,6 +96,13 @@ function appData(app: App, settings: Settings): readonly DataEntry[] {
         name: `${path} of ${name}`,
         sizeGiB,
         backup: notSaved("in skipBackup"),
+      })),
+    ...containersOf(app)
+      .flatMap((container) => lostPlaceOf(app, container) ?? [])
+      .map(({ directory }) => ({
+        ...own,
+        name: `${directory} of ${name}`,
+        backup: notSaved("a database outside its volume"),
       })),
   ];
 }

@@ -1,6 +1,9 @@
+import { type DataPlace, dataPlaceOf, lostPlaceOf } from "../backups/databaseServers";
+import { fixOf } from "../fix";
 import { type AppContainer, containersOf, isSetupStep } from "../planning/appContainers";
 import { mountsOf } from "../planning/appPaths";
 import type { App } from "../planning/apps";
+import { postgresRootOf } from "../planning/databaseImages";
 import {
   isMinecraft,
   isOutboundVpn,
@@ -19,18 +22,43 @@ type Finding = readonly [key: string, message: string, edit: string];
 type Trap = (container: AppContainer, app: App) => Finding | undefined;
 
 const postgresOnVolumeRoot: Trap = (container, app) => {
-  const directory = String(container.env?.["PGDATA"] ?? "/var/lib/postgresql/data");
-  const isRoot = mountsOf(app, container).some(
-    ({ target, written, source }) =>
-      source?.key === "volumes" && written === source.path && target === directory,
-  );
-  if (!isPostgres(container) || !isRoot) return undefined;
+  const roots = mountsOf(app, container)
+    .filter(({ written, source }) => source?.key === "volumes" && written === source.path)
+    .map(({ target }) => target);
+  const stated = container.env?.["PGDATA"]?.toString() ?? dataPlaceOf(app, container)?.directory;
+  const directory = postgresRootOf(container.image, stated, roots);
+  if (directory === undefined) return undefined;
   return [
     "env",
     `PostgreSQL cannot create its database in ${directory}, because the root of a volume contains lost+found`,
-    `use 'database: postgres' in the application that needs it, or add 'PGDATA: ${directory}/pgdata' to 'env',`,
+    `unless it already has its database there, use 'database: postgres' in the application that needs it, or add 'PGDATA: ${directory}/pgdata' to 'env',`,
   ];
 };
+
+/** It changes the path of no volume, because the plan guard refuses to delete a claim. */
+function editForData(container: AppContainer, app: App, { root }: DataPlace): string {
+  const own = mountsOf(app, container).find(
+    ({ target, source }) =>
+      source?.key === "volumes" && /^\/(var\/lib\/postgresql|home\/postgres)/.test(target),
+  )?.target;
+  const variable = `set 'PGDATA: ${own ?? root}/pgdata' in '${keyIn(container, "env")}'`;
+  if (isPostgres(container) && own !== undefined) return variable;
+  return [
+    `add '${root}: <GiB>' to 'volumes'`,
+    ...(container.mounts ? [`mount it in '${keyIn(container, "mounts")}'`] : []),
+    ...(isPostgres(container) ? [variable] : []),
+  ].join(", and ");
+}
+
+/** The edit restarts the server, so the fix starts with a dump. */
+function dataOutsideVolume(path: string, container: AppContainer, app: App): readonly Problem[] {
+  const place = lostPlaceOf(app, container);
+  if (place === undefined) return [];
+  const message = `expected the database of '${app.name}' on a volume, got ${place.directory}, which is empty in each new container and has no backup`;
+  const text = `if it is deployed, save a dump now, because its next restart loses the data (docs/apps.md#a-database-outside-its-volume). Then ${editForData(container, app, place)} at hybrid:${path}, deploy, and load the dump`;
+  const key = container.mounts ? keyIn(container, "mounts") : "volumes";
+  return [{ path: `${path}.${key}`, message, ...fixOf({ kind: "text", text }), isWarning: true }];
+}
 
 const cacheOnVolumeOfApp: Trap = (container, app) => {
   const { role, mounts, name } = container;
@@ -153,12 +181,15 @@ const traps = [
 /** Warns of settings with which a known kind of image does not work. */
 export const appImageTraps: Check = (settings) =>
   completeAppsOf(settings).flatMap(({ path, app }) =>
-    containersOf(app).flatMap((container) =>
-      (isSetupStep(container) ? [commandWithDash] : traps).flatMap((trap): readonly Problem[] => {
-        const found = trap(container, app);
-        if (found === undefined) return [];
-        const [key, message, edit] = found;
-        return [appWarning(path, keyIn(container, key), message, edit)];
-      }),
-    ),
+    containersOf(app).flatMap((container) => [
+      ...dataOutsideVolume(path, container, app),
+      ...(isSetupStep(container) ? [commandWithDash] : traps).flatMap(
+        (trap): readonly Problem[] => {
+          const found = trap(container, app);
+          if (found === undefined) return [];
+          const [key, message, edit] = found;
+          return [appWarning(path, keyIn(container, key), message, edit)];
+        },
+      ),
+    ]),
   );

@@ -1,16 +1,21 @@
+import { databaseImageOf, officialFamilyOf } from "./databaseImages";
+
 /* What the name of an image tells about it. The checks use it for warnings only. */
+
+interface WithImage {
+  readonly image: string;
+}
 
 const named =
   (pattern: RegExp) =>
-  ({ image }: { readonly image: string }): boolean =>
+  ({ image }: WithImage): boolean =>
     pattern.test(image.replace(/(:[^/]*)?(@.*)?$/, ""));
 
 /** The official image, and those that are built from it. Bitnami's has other paths. */
-export const isPostgres = named(/(^|(?<!bitnami\w*)\/)(postgres|postgis|pgvector|timescaledb)$/);
-export const isRedis = named(/(^|(?<!bitnami\w*)\/)(redis|valkey|keydb)$/);
-export const isDatabase = named(
-  /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo|redis|valkey)$/,
-);
+export const isPostgres = ({ image }: WithImage): boolean => officialFamilyOf(image) === "postgres";
+export const isRedis = ({ image }: WithImage): boolean => officialFamilyOf(image) === "redis";
+export const isDatabase = ({ image }: WithImage): boolean =>
+  databaseImageOf(image)?.family !== undefined;
 export const isVpnClient = named(/(^|\/)(gluetun|wireguard|wg-easy|openvpn-client|nordlynx)$/);
 /** The others can also be servers. */
 export const isOutboundVpn = named(/(^|\/)(gluetun|openvpn-client|nordlynx)$/);

@@ -4,6 +4,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -117,6 +118,31 @@ describe("the pod of a backup", () => {
       },
     ]);
     expect(podOf({ ...mariadb, stopped: true })["initContainers"]).toBeUndefined();
+  });
+
+  const unknown = { image: "postgres:alpine" };
+  const client = { name: "dump", image: "postgres:17", command: ["sh", "-c", "pg_dump"] };
+  const twoVolumes = { volumes: { "/var/lib/mysql": 1, "/dumps": 1 } };
+  const leftOut = { ...twoVolumes, skipBackup: ["/var/lib/mysql"] };
+
+  it.each<[string, Partial<AppInput>, boolean[]]>([
+    ["a server", {}, [true]],
+    ["a server outside its volume", { image: "postgres:17", env: { PGDATA: "/pg" } }, [true]],
+    ["an unknown version", unknown, [true]],
+    ["a server behind a script", { command: ["/start"] }, [true]],
+    [
+      "a client beside a server",
+      { ...unknown, containers: [{ ...client, memoryMiB: 8 }] },
+      [true, false],
+    ],
+    ["data in skipBackup", leftOut, [false]],
+    ["another publisher's data in skipBackup", { ...leftOut, image: "me/mariadb:1" }, [false]],
+    ["data in scratch", { volumes: { "/dumps": 1 }, scratch: ["/var/lib/mysql"] }, [false]],
+  ])("for %s expects data on the volumes: %#", (_, keys, expected) => {
+    const steps = objectsAt(podOf({ ...mariadb, ...keys }), "initContainers");
+    expect(steps.map(({ command }) => JSON.stringify(command).includes("elif true &&"))).toEqual(
+      expected,
+    );
   });
 
   it("has no step for a server with copyDatabases: false, and still reads its files as root", () => {
@@ -249,7 +275,7 @@ describe("databaseCopy.sh without a server", () => {
   });
 
   /** A volume with a data directory of PostgreSQL. */
-  function volume() {
+  function volume(engine = "postgres", needsData = true) {
     const base = mkdtempSync(path.join(scratch, "case-"));
     const [live, copies] = [`${base}/my data/docker`, `${base}/copies`];
     for (const one of ["global", "pg_wal", "pg_tblspc"])
@@ -260,15 +286,16 @@ describe("databaseCopy.sh without a server", () => {
     const script = scriptFile(`${root}/components/apps`, "databaseCopy.sh", {
       COPIES: copies,
       LIMIT_SECONDS: hangSeconds,
+      NEEDS_DATA: String(needsData),
     });
-    const args = ["-c", script, "sh", "s", "postgres", `${base}/no-socket`, "1", `${base}/my data`];
+    const args = ["-c", script, "sh", "s", engine, `${base}/no-socket`, "1", `${base}/my data`];
     const copy = async (env = process.env) => {
       await promisify(execFile)("/bin/sh", args, { env });
       const read = (name: string) =>
         existsSync(`${copies}/${name}`) ? readFileSync(`${copies}/${name}`, "utf8") : undefined;
       return { index: read("index"), failed: read("failed") };
     };
-    return { live, copied: `${copies}/s-1/docker`, copy };
+    return { base, live, copied: `${copies}/s-1/docker`, copy };
   }
 
   it.concurrent("copies files at rest", async () => {
@@ -289,6 +316,32 @@ describe("databaseCopy.sh without a server", () => {
     expect(result).toEqual({ failed: expect.stringContaining("POSTGRES_PASSWORD") as string });
     expect(existsSync(copied)).toBe(false);
   });
+
+  const denied = "ERROR 1045 (28000): Access denied for user";
+  const beforeTls = "ERROR 2002 (HY000): The following error cannot be verified: 1130 - Host";
+  const started = 'mv "$base/later" "$base/my data/docker"';
+
+  it.concurrent.each<[string, string, boolean, boolean]>([
+    ["postgres", "exit 0", true, true],
+    ["postgres", "exit 1", true, true],
+    ["postgres", "exit 2", true, false],
+    ["postgres", "exit 0", false, false],
+    ["postgres", started, true, false],
+    ["mysql", "echo 1", true, true],
+    ["mysql", `echo '${denied}' >&2; exit 1`, true, true],
+    ["mysql", `echo '${beforeTls}' >&2; exit 1`, true, true],
+    ["mysql", "echo 'ERROR 2002 (HY000): Cannot connect (115)' >&2; exit 1", true, false],
+  ])(
+    "without data of %s, after `%s`, expected: %s, fails: %s",
+    async (engine, answer, needsData, fails) => {
+      const { base, live, copy } = volume(engine, needsData);
+      renameSync(live, `${base}/later`);
+      for (const name of ["pg_isready", "mariadb"])
+        writeFileSync(`${base}/${name}`, `#!/bin/sh\n${answer}\n`, { mode: 0o755 });
+      const { failed } = await copy({ base, PATH: `${base}:${process.env["PATH"]}` });
+      expect(failed).toEqual(fails ? expect.stringContaining("Fix: save a dump first") : undefined);
+    },
+  );
 
   it("reports an image without find", async () => {
     const failed = expect.stringContaining("lacks the program find") as string;

@@ -2,7 +2,7 @@ import { imageNameOf } from "../../../config/apps/imageName";
 import { releaseOf } from "../../../config/apps/tags";
 import { marked } from "../../../config/checks/markedValues";
 import { ownValue } from "../../../config/json";
-import { isPostgres } from "../../../config/planning/knownImages";
+import { postgresRootOf } from "../../../config/planning/databaseImages";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
@@ -149,10 +149,8 @@ export function probeOf(draft: AppDraft, service: Service, port: number | undefi
 
 /** The data directory of PostgreSQL, if it is the root of a volume. It refuses one that contains `lost+found`. */
 export function dataDirectoryOf({ image, mounts, env }: Service): string | undefined {
-  const directory = env.get("PGDATA") ?? "/var/lib/postgresql/data";
-  return isPostgres({ image }) && mounts.some(({ target }) => target === directory)
-    ? directory
-    : undefined;
+  const roots = mounts.map(({ target }) => target);
+  return postgresRootOf(image, env.get("PGDATA"), roots);
 }
 
 export function programOf(draft: AppDraft, service: Service): Entries {

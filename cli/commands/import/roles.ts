@@ -1,6 +1,8 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
 import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
+import { ownValue } from "../../../config/json";
+import { databaseImageOf, databasePorts } from "../../../config/planning/databaseImages";
 import type { Service } from "./service";
 
 /* What a service is, by its image. */
@@ -41,27 +43,17 @@ export const readyMadeOf = (service: Service): string | undefined =>
 
 const usualPorts: Readonly<Record<string, number>> = {
   elasticsearch: 9_200,
-  mariadb: 3_306,
   memcached: 11_211,
-  mongo: 27_017,
-  mysql: 3_306,
-  postgis: 5_432,
-  postgres: 5_432,
   rabbitmq: 5_672,
-  redis: 6_379,
-  timescaledb: 5_432,
-  valkey: 6_379,
+  ...databasePorts,
 };
 
 /** The port of a database or a broker, which compose files leave out. */
-export const usualPortOf = (service: Service): number | undefined =>
-  Object.entries(usualPorts).find(([name]) =>
-    repositoryOf(service.image).endsWith(`/${name}`),
-  )?.[1];
+export const usualPortOf = ({ image }: Service): number | undefined =>
+  ownValue(usualPorts, databaseImageOf(image)?.family ?? repositoryOf(image).replace(/.*\//, ""));
 
 /** A database, a cache or a broker. */
-export const isBackend = (service: Service): boolean =>
-  usualPortOf(service) !== undefined || isPostgres(service) || isCache(service);
+export const isBackend = (service: Service): boolean => usualPortOf(service) !== undefined;
 
 const otherProtocols = new Set(
   [

@@ -155,6 +155,19 @@ it("lets a caller keep the number of an HTTP port", async () => {
   ]);
 });
 
+it.each([
+  ["tensorchord/pgvecto-rs:pg14-v0.2.0", "/var/lib/postgresql/data"],
+  ["postgis/postgis:18-3.6", "/var/lib/postgresql/data"],
+  ["timescale/timescaledb-ha:pg17", "/home/postgres/pgdata/data"],
+])("gives %s its port, and a directory below the root of %s", async (image, root) => {
+  const { apps } = await imported({
+    "compose.yaml": `services:
+  site: { image: "me/site:1", depends_on: [db] }
+  db: { image: "${image}", volumes: ["db:${root}"] }`,
+  });
+  expect(apps[1]).toMatchObject({ ports: [{ port: 5_432 }], env: { PGDATA: `${root}/pgdata` } });
+});
+
 it("moves the data of PostGIS below the root of its volume, and asks for an unknown port", async () => {
   const result = await imported({
     "compose.yaml": `services:

@@ -10,8 +10,7 @@ import {
   skippedStop,
 } from "../../../../config/apps/updatePath";
 import { imageVersion } from "../../../../config/apps/version";
-import { engineOf } from "../../../../config/backups/databaseServers";
-import { otherServers } from "../../../../config/backups/databaseWarnings";
+import { databaseImageOf } from "../../../../config/planning/databaseImages";
 import { entryOf } from "../../../../config/planning/readyMadeSettings";
 import { tagOf } from "../../../../config/versions";
 import type { FoundVersions } from "../../../deploy/versions/findVersions";
@@ -26,13 +25,8 @@ export interface NextVersion {
 
 /** How many numbers of its version a database server must keep to read its files. 0 for another program. */
 function seriesLength(image: string): number {
-  const [engine, name] = [engineOf({ image }), repositoryOf(image)];
-  if (engine === "mysql" || /mongo(db[\w-]*)?$|meilisearch$|mariadb-galera$/.test(name)) return 2;
-  return Number(
-    engine !== undefined ||
-      otherServers.test(name) ||
-      /\/(redis|valkey|keydb)(-stack(-server)?)?$/.test(name),
-  );
+  const server = databaseImageOf(image);
+  return server === undefined ? 0 : (server.series ?? 1);
 }
 
 /** The tags that skip no required stop. A stop is left only from its newest release. */
