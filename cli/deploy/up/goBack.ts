@@ -34,26 +34,55 @@ export function formerVersions(
   return lines.length === 0 ? [] : [[title, ...lines].join("\n")];
 }
 
-/**
- * The old version must not start on migrated data: it could damage that, or fail the deployment.
- *
- * @param updates of one application
- * @param restore the command that restores its backup
- */
+/** An updated application, or a database server that it calls. */
+export interface DataPart {
+  readonly name: string;
+  readonly updates: readonly Update[];
+  /** The command that restores its backup from before the deployment. */
+  readonly restore: string | undefined;
+  /** It has data that no such backup has. */
+  readonly isLacking: boolean;
+  /** For a database server, all applications that call it. */
+  readonly callers: readonly string[];
+}
+
+/** The old version must not start on migrated data: it could damage that, or fail the deployment. */
 export function goBackText(
   settings: Settings,
   stack: string,
-  updates: readonly Update[],
-  restore: string,
+  app: DataPart,
+  servers: readonly DataPart[],
 ): string {
-  const app = updates[0]?.app ?? "";
-  const edits = updates.map((update) => editOf(settings, update)).join(", ");
   const up = `hybrid up --stack ${stack}`;
+  const stop = ({ updates }: DataPart): string =>
+    `set ${updates.map((update) => editOf(settings, update)).join(", ")} and 'stopped: true'`;
+  // The backup of a server has the files of its former version.
+  const alsoStop = (one: DataPart): string =>
+    one.updates.length > 0 ? `; for ${one.name}, ${stop(one)}` : "";
+  const saved = servers.filter(({ restore, isLacking }) => restore !== undefined && !isLacking);
+  const own = saved.filter(({ callers }) => callers.length === 1);
+  const shared = saved.filter((one) => !own.includes(one));
+  const lacking = [app, ...servers].filter(({ isLacking }) => isLacking);
+  const steps = [
+    `In hybrid:apps, ${stop(app)}${own.map(alsoStop).join("")}. Then: ${up}`,
+    ...[...own, app].flatMap(({ restore }) => restore ?? []),
+    `Remove ${own.some(alsoStop) ? "each " : ""}'stopped: true'. Then: ${up}`,
+  ];
+  const goal = lacking.length + shared.length > 0 ? ", but not all its data," : " and its data";
   return [
-    `${opening(app)} to its version and its data from before this deployment:`,
-    `  1. In hybrid:apps, set ${edits} and 'stopped: true'. Then: ${up}`,
-    `  2. ${restore}`,
-    `  3. Remove 'stopped: true'. Then: ${up}`,
+    `${opening(app.name)} to its version${goal} from before this deployment:`,
+    ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+    ...lacking.map(
+      ({ name }) =>
+        `  ${name} has data without a backup from before this deployment. The former version may refuse or damage that data.`,
+    ),
+    ...shared.map(
+      (one) =>
+        `  These steps do not restore ${one.name}, which ${one.callers.join(", ")} share. To restore it for all of them, stop all of them in step 1${alsoStop(one)}. Before the last step: ${one.restore}`,
+    ),
+    ...(app.callers.length > 0 && !app.isLacking
+      ? [`  This also restores the data of ${app.callers.join(", ")}: stop them in step 1.`]
+      : []),
   ].join("\n");
 }
 

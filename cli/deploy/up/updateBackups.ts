@@ -1,6 +1,11 @@
 import { appsIn } from "../../../config/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/apps/shares";
+import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/backups/databaseServers";
 import { inventoryOf } from "../../../config/backups/inventory";
+import { containersOf, mainContainerOf } from "../../../config/planning/appContainers";
+import type { App } from "../../../config/planning/apps";
+import { databaseImageOf } from "../../../config/planning/databaseImages";
+import type { Settings } from "../../../config/schema";
 import { backupContext } from "../../backups/data/context";
 import { failedOf, ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf, notDeployed } from "../../backups/data/gaps";
@@ -13,9 +18,9 @@ import { extended } from "../../stack/context";
 import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
 import { canAsk, type UpContext } from "./context";
-import { goBackText, type Update } from "./goBack";
+import { type DataPart, goBackText, type Update } from "./goBack";
 
-/* The backup of each application whose version a deployment changes. */
+/* The backup of each application whose version a deployment changes, and of the database servers that it calls. */
 
 export function updatesOf({ resources }: Plan): readonly Update[] {
   const deployed = imagesOf(resources, "before");
@@ -29,12 +34,58 @@ const appsOf = (updates: readonly Update[]): readonly string[] => [
   ...new Set(updates.map(({ app }) => app)),
 ];
 
-/** For the question before a deployment: what it backs up first, and what it cannot. */
-export function updateNotes(
+/** Redis without a volume is a cache. */
+function isServer({ image, volumes }: App): boolean {
+  const known = databaseImageOf(image);
+  return known !== undefined && (known.family !== "redis" || Object.keys(volumes).length > 0);
+}
+
+/** A new version migrates its data in these applications too. */
+function serversOf(settings: Settings, caller: string): readonly string[] {
+  const all = appsIn(settings);
+  const calls = all.find(({ name }) => name === caller)?.calls ?? [];
+  return all
+    .filter((app) => app.name !== caller && calls.includes(app.name) && isServer(app))
+    .map(({ name }) => name);
+}
+
+/** The applications and their servers. `--skip-backup` of a caller also covers those that only it needs. */
+function withServers(
   { settings, skipsBackupOf = [] }: UpContext,
-  plan: Plan,
+  apps: readonly string[],
 ): readonly string[] {
-  const apps = appsOf(updatesOf(plan)).filter((app) => !skipsBackupOf.includes(app));
+  const isWanted = (name: string): boolean => !skipsBackupOf.includes(name);
+  const all = apps.filter(isWanted).flatMap((app) => [app, ...serversOf(settings, app)]);
+  return [...new Set(all)].filter(isWanted);
+}
+
+/** Whether it runs a database server whose data directory is on no volume with a backup. */
+function hasUnsavedDatabase(settings: Settings, name: string): boolean {
+  const app = appsIn(settings).find((one) => one.name === name);
+  if (app === undefined) return false;
+  if (containersOf(app).some((one) => lostPlaceOf(app, one))) return true;
+  if (!isServer(app)) return false;
+  const place = dataPlaceOf(app, mainContainerOf(app));
+  if (place) return place.mount === undefined || !hasBackup(app, place.mount);
+  return Object.keys(app.volumes).every((path) => app.skipBackup?.includes(path));
+}
+
+function appsToBackUp(context: UpContext, updates: readonly Update[]): readonly string[] {
+  const { settings } = context;
+  const stated = appsIn(settings).map(({ name }) => name);
+  const saved = inventoryOf(settings).filter(({ backup }) => backup.by !== "nothing");
+  // The inventory lacks the applications in TypeScript.
+  return withServers(context, appsOf(updates)).filter((app) =>
+    stated.includes(app)
+      ? saved.some(({ namespace }) => namespace === app)
+      : settings.appBackups !== undefined,
+  );
+}
+
+/** For the question before a deployment: what it backs up first, and what it cannot. */
+export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
+  const { settings } = context;
+  const apps = withServers(context, appsOf(updatesOf(plan)));
   const data = inventoryOf(settings).filter(({ namespace = "" }) => apps.includes(namespace));
   const saved = data.filter(({ backup }) => backup.by !== "nothing").map(({ name }) => name);
   const lacking = data
@@ -54,6 +105,12 @@ export function updateNotes(
       (name) =>
         `warning: ${name} has only the backup of its whole export, so the way back leaves its files as they are (docs/apps.md#where-the-photos-go)`,
     ),
+    ...apps
+      .filter((name) => hasUnsavedDatabase(settings, name))
+      .map(
+        (name) =>
+          `warning: a new version can migrate data, and the database server in ${name} has no backup, so there is no way back. Fix: save a dump first (docs/apps.md#a-database-outside-its-volume)`,
+      ),
     ...(saved.length > 0 ? [`Backed up before the new version starts: ${saved.join(", ")}`] : []),
     ...(lacking.length > 0
       ? [
@@ -78,8 +135,10 @@ async function requireConsentWithout(context: UpContext, apps: readonly string[]
   const cause = `${apps.join(", ")}: the backup before the new version has failed`;
   if (canAsk(context))
     return context.terminal.requireConsent(`${cause}. Deploy without it?`, context.consent);
+  const servers = withServers(context, apps).filter((name) => !apps.includes(name));
+  const also = servers.length > 0 ? `, and without that of ${servers.join(", ")}` : "";
   throw new Error(
-    `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it: hybrid up --stack ${context.stack}${flags.join("")}`,
+    `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it${also}: hybrid up --stack ${context.stack}${flags.join("")}`,
   );
 }
 
@@ -109,31 +168,43 @@ export async function backUpFound(
   { holders, failures }: FoundHolders,
 ): Promise<readonly string[]> {
   const { settings, stack, progress, interruption } = context;
-  const apps = appsOf(updates);
+  const apps = appsToBackUp(context, updates);
   for (const cause of failures) progress.say(`cannot look for ${cause}`);
   const pending = failures.length > 0 ? [] : await reportPending(context, apps, holders);
   const outcomes = await takeBackups(holders, progress, interruption, true);
   const time = new Date().toISOString();
   const failed = failures.length > 0 ? apps : ownersOf(failedOf(outcomes));
   if (failed.length > 0) await requireConsentWithout(context, failed);
+  const isSaved = (app: string): boolean =>
+    ownersOf(holders).includes(app) && !failed.includes(app);
+  const isPending = (app: string): boolean => pending.some(({ owner }) => owner === app);
+  const restoreOf = async (app: string): Promise<string> => {
+    const own = holders.filter(({ owner }) => owner === app);
+    const parts = isPending(app)
+      ? [...new Set(own.map(({ kind }) => `--only ${kind}`))].join(" ")
+      : "--all";
+    return `hybrid app restore ${app} --stack ${stack} --at ${await backupToRestore(own, time)} --replace ${parts}`;
+  };
+  const partOf = async (name: string, isCalled: boolean): Promise<DataPart> => ({
+    name,
+    updates: updates.filter(({ app }) => app === name),
+    restore: isSaved(name) ? await restoreOf(name) : undefined,
+    isLacking:
+      (!isSaved(name) && (isCalled || apps.includes(name))) ||
+      isPending(name) ||
+      hasUnsavedDatabase(settings, name),
+    callers: appsIn(settings)
+      .map((app) => app.name)
+      .filter((app) => serversOf(settings, app).includes(name)),
+  });
   // A downgrade is the way back.
-  const upgrades = updates.filter(({ isDowngrade }) => !isDowngrade);
-  const saved = ownersOf(holders).filter(
-    (app) => !failed.includes(app) && appsOf(upgrades).includes(app),
+  const saved = appsOf(updates.filter(({ isDowngrade }) => !isDowngrade)).filter((app) =>
+    withServers(context, [app]).some(isSaved),
   );
   if (saved.length === 0) return [];
   const textOf = async (app: string): Promise<string> => {
-    const own = holders.filter(({ owner }) => owner === app);
-    const parts = pending.some(({ owner }) => owner === app)
-      ? [...new Set(own.map(({ kind }) => `--only ${kind}`))].join(" ")
-      : "--all";
-    const restore = `hybrid app restore ${app} --stack ${stack} --at ${await backupToRestore(own, time)} --replace ${parts}`;
-    return goBackText(
-      settings,
-      stack,
-      updates.filter((update) => update.app === app),
-      restore,
-    );
+    const servers = await Promise.all(serversOf(settings, app).map((one) => partOf(one, true)));
+    return goBackText(settings, stack, await partOf(app, false), servers);
   };
   return progress.phase("reading the backups", () => Promise.all(saved.map(textOf)));
 }
@@ -152,20 +223,12 @@ export async function inOwnCluster<Result>(
  * @throws Error if a backup has failed, unless the owner deploys without it
  */
 export async function backUpUpdated(context: UpContext, plan: Plan): Promise<readonly string[]> {
-  const { settings, skipsBackupOf = [], interruption } = context;
-  const stated = appsIn(settings).map(({ name }) => name);
-  const saved = inventoryOf(settings).filter(({ backup }) => backup.by !== "nothing");
-  // The inventory lacks the applications in TypeScript.
-  const mayHaveBackup = (app: string): boolean =>
-    stated.includes(app)
-      ? saved.some(({ namespace }) => namespace === app)
-      : settings.appBackups !== undefined;
-  const updates = updatesOf(plan).filter(
-    ({ app }) => !skipsBackupOf.includes(app) && mayHaveBackup(app),
-  );
-  if (updates.length === 0) return [];
+  const { interruption } = context;
+  const updates = updatesOf(plan);
+  const apps = appsToBackUp(context, updates);
+  if (apps.length === 0) return [];
   const texts = await inOwnCluster(context, async (cluster) =>
-    backUpFound(context, updates, await findHolders(cluster, appsOf(updates))),
+    backUpFound(context, updates, await findHolders(cluster, apps)),
   );
   interruption.throwIfAborted();
   return texts;

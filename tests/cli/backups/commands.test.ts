@@ -14,6 +14,8 @@ import {
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
+import type { Administrator } from "../../../cli/stack/cluster/openAdministrator";
+import { extended } from "../../../cli/stack/context";
 import { deploymentSpec } from "../../../components/apps/pod";
 import { appsIn } from "../../../config/apps/resolved";
 import type { JsonObject } from "../../../config/json";
@@ -407,7 +409,9 @@ describe("hybrid up", () => {
 
   it("warns of a part whose backup is not deployed yet, and leaves it out of the restore", async () => {
     const { backUp, printed } = updating(old, withDatabase);
-    expect((await backUp(volumes)).join()).toContain("--replace --only volumes\n");
+    expect((await backUp(volumes)).join()).toMatch(
+      /not all its data[^]*--replace --only volumes\n/,
+    );
     expect(printed()).toContain("warning: database of wiki: its backup is not deployed yet");
   });
 
@@ -427,6 +431,152 @@ describe("hybrid up", () => {
     const { context, plan } = updating(...given);
     expect(await backUpUpdated(context, plan)).toEqual([]);
     expect(updateNotes(context, plan).join().replace(/,.*/, "")).toBe(note);
+  });
+
+  describe("of an application that calls a database server", () => {
+    const blog = { ...wiki, name: "blog", image: "me/blog:2", calls: ["db"] };
+    const db = { ...wiki, name: "db", image: "mariadb:11.8.2", volumes: { "/var/lib/mysql": 1 } };
+    const saved = (name: string): Holder =>
+      holder(name, "volumes", { list: () => Promise.resolve([backupAt(`${name}1`, "01T03:13")]) });
+    const restore = (name: string): string =>
+      `hybrid app restore ${name} --stack main --at ${name}1 --replace --all`;
+    const unsaved = (name: string): string =>
+      `  ${name} has data without a backup from before this deployment. The former version may refuse or damage that data.`;
+
+    /** @param former the images before the update */
+    function update(
+      apps: readonly object[],
+      own: Partial<UpContext> = {},
+      former: Readonly<Record<string, string>> = { blog: "me/blog:1" },
+    ) {
+      const next = stackWith({ backup: bucket, apps });
+      const resources = appsIn(next).map((app) => {
+        const metadata = { name: app.name, namespace: app.name };
+        const [before, after] = [former[app.name] ?? app.image, app.image].map((image) => ({
+          inputs: { metadata, spec: deploymentSpec({ ...app, image }, {}) },
+        }));
+        return { urn: `${urn}-${app.name}`, before, after };
+      });
+      const plan = { resources } as unknown as Plan;
+      const machine = fakeMachine({ input: "yes\n", isTerminal: own.consent !== undefined });
+      const context = upContext({ settings: next, ...own }, machine);
+      const ways = async (...holders: readonly Holder[]) =>
+        (await backUpFound(context, updatesOf(plan), { holders, failures: [] })).map((text) =>
+          text.split("\n"),
+        );
+      return { context, plan, notes: updateNotes(context, plan), ways };
+    }
+    const announced = (...names: readonly string[]): string =>
+      `Backed up before the new version starts: ${names.map((name) => `volumes of ${name}`).join(", ")}`;
+
+    it("backs up the server, and restores it while the caller is stopped", async () => {
+      const { notes, ways } = update([blog, db]);
+      expect(notes).toEqual([announced("blog", "db")]);
+      expect(await ways(saved("blog"), saved("db"))).toEqual([
+        [
+          "To take blog back to its version and its data from before this deployment:",
+          "  1. In hybrid:apps, set 'image: me/blog:1' and 'stopped: true'. Then: hybrid up --stack main",
+          `  2. ${restore("db")}`,
+          `  3. ${restore("blog")}`,
+          "  4. Remove 'stopped: true'. Then: hybrid up --stack main",
+        ],
+      ]);
+    });
+
+    it("finds the server's backup in the cluster for a caller without volumes", async () => {
+      const apps = [{ ...blog, volumes: {} }, db];
+      const given = (await BackupCluster.start({ backup: bucket, apps })).context();
+      const { context: own, plan, notes } = update(apps);
+      const context = extended(given, {
+        logFile: own.logFile,
+        consent: own.consent,
+        administrator: () => Promise.resolve({ cluster: given.cluster } as Administrator),
+      });
+      expect(notes).toEqual([announced("db")]);
+      const [text] = await backUpUpdated(context, plan);
+      expect(text).toMatch(/and its data.*\n.*\n {2}2\. hybrid app restore db .*\n {2}3\. Remove/);
+    });
+
+    it.each<[string, object, readonly string[]]>([
+      ["MongoDB", { image: "mongo:8", volumes: { "/data/db": 1 } }, ["blog", "db"]],
+      ["Redis with a volume", { image: "redis:8" }, ["blog", "db"]],
+      ["a cache", { image: "redis:8", volumes: {} }, ["blog"]],
+      [
+        "a program with a server beside it",
+        { image: "me/api:1", containers: [{ name: "sql", image: db.image }] },
+        ["blog"],
+      ],
+    ])("that is %s", (_, keys, names) => {
+      expect(update([blog, { ...db, ...keys }]).notes).toEqual([announced(...names)]);
+    });
+
+    it("leaves out a server that it does not call", () => {
+      expect(update([{ ...blog, calls: [] }, db]).notes).toEqual([announced("blog")]);
+    });
+
+    it("backs up a shared server, and restores it only by its own name", async () => {
+      const { notes, ways } = update([blog, db, { ...blog, name: "shop" }]);
+      expect(notes).toEqual([announced("blog", "db")]);
+      const [lines = []] = await ways(saved("blog"), saved("db"));
+      expect(lines[0]).toContain("but not all its data");
+      expect(lines.filter((line) => /^ +\d\. hybrid/.test(line))).toEqual([
+        `  2. ${restore("blog")}`,
+      ]);
+      expect(lines.at(-1)).toMatch(new RegExp(`which blog, shop share\\..*: ${restore("db")}$`));
+    });
+
+    it("takes a server that is updated with it back to its former version", async () => {
+      const former = { blog: "me/blog:1", db: "mariadb:11.8.1" };
+      const [ofBlog, ofDb] = await update([blog, db], {}, former).ways(saved("blog"), saved("db"));
+      expect(ofBlog?.[1]).toContain("; for db, set 'image: mariadb:11.8.1' and 'stopped: true'.");
+      expect(ofBlog?.at(-1)).toContain("Remove each 'stopped: true'");
+      expect(ofDb?.at(-1)).toBe("  This also restores the data of blog: stop them in step 1.");
+    });
+
+    it.each<[string, object]>([
+      ["no volume", { volumes: {} }],
+      [
+        "its data in skipBackup",
+        { volumes: { ...db.volumes, "/x": 1 }, skipBackup: ["/var/lib/mysql"] },
+      ],
+      ["its data outside its volume", { volumes: { "/data": 1 } }],
+      ["an unknown directory in skipBackup", { image: "neo4j:5", skipBackup: ["/var/lib/mysql"] }],
+    ])("warns of a server with %s, and does not promise its data", async (_, keys) => {
+      const { notes, ways } = update([blog, { ...db, ...keys }]);
+      expect(notes[0]).toMatch(/^warning: .* the database server in db has no backup/);
+      const [lines = []] = await ways(saved("blog"), saved("db"));
+      expect(lines.join()).not.toMatch(/and its data|restore db/);
+      expect(lines.at(-1)).toBe(unsaved("db"));
+    });
+
+    it("warns of a server in its own pod that has its data outside its volume", () => {
+      const containers = [{ name: "sql", image: db.image }];
+      expect(update([{ ...blog, containers }, db]).notes[0]).toContain(
+        "server in blog has no backup",
+      );
+    });
+
+    it("skips the server with its caller, and the server alone by its name", async () => {
+      const skipped = update([blog, db], { skipsBackupOf: ["blog"] });
+      expect([skipped.notes, await backUpUpdated(skipped.context, skipped.plan)]).toEqual([[], []]);
+      const { notes, ways } = update([blog, db], { skipsBackupOf: ["db"] });
+      expect(notes).toEqual([announced("blog")]);
+      expect((await ways(saved("blog")))[0]?.at(-1)).toBe(unsaved("db"));
+    });
+
+    it.each([
+      ["db", "blog", "without it: "],
+      ["blog", "db", "without it, and without that of db: "],
+    ])("does not promise the data of %s after its backup has failed", async (name, other, fix) => {
+      const holders = [holder(name, "volumes", { backUp: failing }), saved(other)];
+      await expect(update([blog, db]).ways(...holders)).rejects.toThrow(
+        `${fix}hybrid up --stack main --skip-backup ${name}`,
+      );
+      const consent = { yes: false, otherwise: "" };
+      const [lines = []] = await update([blog, db], { consent }).ways(...holders);
+      expect(lines[0]).toContain("but not all its data");
+      expect([lines[2], lines[4]]).toEqual([`  2. ${restore(other)}`, unsaved(name)]);
+    });
   });
 });
 
