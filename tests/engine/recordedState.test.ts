@@ -187,6 +187,11 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
       expect(machineConfigChanges(preview.steps)).toEqual([[], [], [], [], []]);
     });
 
+    it("does not restart a database server, which can have its data outside its volume", () => {
+      const steps = preview.steps.filter(({ urn }) => /:Deployment::.*-app-ledger-/.test(urn));
+      expect(steps.map(({ op }) => op)).toEqual(["same"]);
+    });
+
     it("keeps the place of Nextcloud's files", () => {
       expectSamePlaceOfNextcloud(preview.steps);
     });
