@@ -14,6 +14,7 @@ import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { Terminal } from "../grounds/cluster/terminal";
 import { converge } from "../grounds/cluster/convergence";
+import { messageOf } from "../../config/messageOf";
 import { replaceNode } from "./replacements.drill";
 
 const vps = "lab-vps-cp-1";
@@ -198,7 +199,10 @@ async function otherHost(operator: Operator): Promise<void> {
   context.check("it replaces no migrated VM", operator.machineIds(), before);
   operator.edit({ "sites.home.proxmox.node": newHost, "nodes[4].gpu.allowReboot": true });
   await operator.replace("lab-pve-gpu-0");
-  await terminal.run("change-rules#new-host", {}, "yes\n");
+  const end = await terminal.run("change-rules#new-host", {}, "yes\n").catch(messageOf);
+  const isWaiting = /exit code 1\n[^]*\nmain: deployed\n/.test(end);
+  context.check("'hybrid up' deploys, and reports the waiting pod", isWaiting || end, true);
+  await terminal.run("change-rules#restart-csi");
   const hosts = Object.keys(vmIds).map((node) => cluster.machine(node).location);
   context.check("all VMs are on the new host", hosts, [newHost, newHost, newHost]);
 }
