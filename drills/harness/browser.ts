@@ -1,7 +1,7 @@
 import { accessSync, constants } from "node:fs";
 import path from "node:path";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { CannotRunError } from "./drill";
+import { CannotRunError } from "./cannotRunError";
 
 /* Headless Chromium for drills. Their tools in the Makefile include `$(LAB_PACKAGES)`. */
 

@@ -1,7 +1,8 @@
 import { run } from "../../config/processes";
 import { program } from "../../config/root";
 import { stepsLeftTo } from "./runbooks/page";
-import { cannotRun, CannotRunError, type Drill } from "./drill";
+import { cannotRun, type Drill } from "./drill";
+import { CannotRunError } from "./cannotRunError";
 
 /** Everything that `make drill` and the runner know of a drill. */
 export interface Declaration extends Drill {

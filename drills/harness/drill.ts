@@ -2,6 +2,7 @@ import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../config/messageOf";
+import { CannotRunError } from "./cannotRunError";
 import { stepsLeftTo } from "./runbooks/page";
 import type { Stage } from "../grounds/cluster/stage";
 
@@ -31,9 +32,6 @@ export interface DrillResult {
   /** Whether the drill ended because this machine lacks something. */
   readonly isSkipped: boolean;
 }
-
-/** This machine lacks something that the drill needs. Such a drill is skipped, and has not passed. */
-export class CannotRunError extends Error {}
 
 /** Exit code of a drill that cannot run on this machine. */
 export const cannotRun = 3;

@@ -2,7 +2,8 @@ import { constants } from "node:os";
 import { linuxProblem } from "../../cli/base/lab/linux";
 import { messageOf } from "../../config/messageOf";
 import { interruptSignals } from "../../config/processes";
-import { cannotRun, CannotRunError } from "./drill";
+import { cannotRun } from "./drill";
+import { CannotRunError } from "./cannotRunError";
 
 /** A wrong name or option. */
 export class UsageError extends Error {}

@@ -4,7 +4,8 @@ import { type PluginName, pluginNames, plugins } from "../../catalog/plugins";
 import { runPulumi } from "../../config/pulumi/process";
 import { root } from "../../config/root";
 import { installPlugin, pluginFile } from "../../simulation/plugins/install";
-import { CannotRunError, type DrillContext } from "./drill";
+import type { DrillContext } from "./drill";
+import { CannotRunError } from "./cannotRunError";
 
 /* The variable PLUGINS: `official`, or a list such as `talos=/path/to/plugin,random=official`. */
 

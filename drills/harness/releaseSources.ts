@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { runSync } from "../../config/processes";
-import { CannotRunError } from "./drill";
+import { CannotRunError } from "./cannotRunError";
 
 export const releaseCommits = {
   "0.2.0": "f4e3235",

@@ -2,7 +2,7 @@ import { run, type RunOptions } from "../../config/processes";
 import { root } from "../../config/root";
 import { downloadOfficialPlugins } from "./pluginChoice";
 import type { Declaration } from "./declaration";
-import { CannotRunError } from "./drill";
+import { CannotRunError } from "./cannotRunError";
 
 /** @param again the command that a failed build names */
 export async function buildTools(

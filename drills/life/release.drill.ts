@@ -19,6 +19,7 @@ import { checkEnd, requireEnd } from "../harness/hybrid";
 import { stack } from "../harness/owner";
 import { withRelease } from "../grounds/cluster/release";
 import { newStateBackups } from "../grounds/cluster/stateBackups";
+import { appsIn } from "../../config/apps/resolved";
 
 /** @param api settings of the application `api` */
 function withApps(stackFile: string, api: JsonObject): string {
@@ -131,6 +132,10 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const { lab } = stage;
   const owner = await stage.owner();
   const stateBackups = newStateBackups(owner);
+  // Simulated pods have no data to back up. The drill `release-data` has real ones.
+  const skipped = (lab.adopted ? appsIn(lab.adopted) : []).map(
+    ({ name }) => `--skip-backup=${name}`,
+  );
   const [objects, machines] = [await keptObjects(cluster.client()), vendorObjects(lab)];
   const backups = await volumeBackups(cluster.client());
   const boots = (): unknown => [
@@ -140,7 +145,7 @@ async function update(context: DrillContext, cluster: Cluster): Promise<void> {
   const booted = boots();
   const api = Connection.fromKubeconfig(cluster.adminKubeconfig());
   const counts = await readyPodsDuring(api, dnsNamespace, pdnsLabels("server"), async () => {
-    const end = await owner.hybrid(["up", "--yes"]);
+    const end = await owner.hybrid(["up", "--yes", ...skipped]);
     context.measure("its output", `\n${end.output}`);
     requireEnd(context, end, 0, "Plan guard: accepted", `${stack}: deployed`, ": healthy");
     await stage.cluster();

@@ -44,7 +44,7 @@ function edited(stackFile: string, { apps, powerDns, sections }: Edit): string {
       "hybrid:dns": { ...objectAt(config, "hybrid:dns"), versions: { powerDns } },
       ...sections,
       "hybrid:apps": apps,
-      "hybrid:appBackups": { bucket: "backups", endpoint: "https://s3.example.org" },
+      "hybrid:appBackups": { bucket: "backups", endpoint: "https://127.20.1.251" },
     },
   });
 }

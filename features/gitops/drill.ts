@@ -6,7 +6,7 @@ import { type Json, type JsonObject, objectAt, textAt, valueAt } from "../../con
 import { missingPrerequisites } from "../../drills/grounds/daemons/prerequisites";
 import type { Stoppable } from "../../drills/harness/confinedProcess";
 import type { Declaration } from "../../drills/harness/declaration";
-import { CannotRunError, type DrillContext } from "../../drills/harness/drill";
+import type { DrillContext } from "../../drills/harness/drill";
 import { type ObjectReference, uidOf } from "../../lab/kubernetes/apiObject";
 import { dummySetting } from "../../simulation/engine/dummyStack";
 import {
@@ -17,6 +17,7 @@ import {
   startFlux,
 } from "../../drills/grounds/realNode/gitops/flux";
 import { GitServer } from "../../drills/grounds/realNode/gitops/gitServer";
+import { CannotRunError } from "../../drills/harness/cannotRunError";
 import { pushRefusedCommits } from "./drill/refusals";
 import { Session } from "./drill/session";
 

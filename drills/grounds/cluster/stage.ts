@@ -10,6 +10,8 @@ import { LabError } from "../../../lab/lab";
 import { clusterView, isSettled } from "../../../lab/summary/clusterView";
 import { Owner } from "../../harness/owner";
 import { writeBackupSettings } from "../../../cli/deploy/interview/project";
+import { runSync } from "../../../config/processes";
+import { CannotRunError } from "../../harness/cannotRunError";
 import { Cluster } from "./cluster";
 import { DrillBucket } from "./bucket";
 import { DrillLab } from "./drillLab";
@@ -113,6 +115,9 @@ export class Stage {
 
   async #openOwner(): Promise<Owner> {
     const { lab } = this;
+    // `hybrid` would download it.
+    if (runSync("sh", ["-c", "command -v rclone"]).code !== 0)
+      throw new CannotRunError("rclone: not installed. Fix: apt-get install rclone");
     this.#bucket = new DrillBucket(lab.bucketHost);
     await Promise.all([this.#bucket.started(), writeBackupSettings(lab.project)]);
     const { PULUMI_CONFIG_PASSPHRASE } = lab.forOperators.env;

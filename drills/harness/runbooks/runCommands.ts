@@ -7,13 +7,6 @@ export type Variables = Readonly<Record<string, string>>;
 /** A command of a runbook failed. The message contains the command and its output. */
 export class StepError extends Error {}
 
-export interface CommandOptions {
-  /** By default the current directory. */
-  readonly directory?: string;
-  /** Standard input, such as a secret. */
-  readonly input?: string;
-}
-
 /**
  * Runs commands of a runbook with `sh -eu`.
  *
@@ -25,12 +18,11 @@ export async function runCommands(
   commands: string,
   variables: Variables,
   machine?: string,
-  { directory, input }: CommandOptions = {},
 ): Promise<string> {
   const args = ["-eu", "-c", commands];
   const [command, options] = machine === undefined ? ["sh", args] : inside(machine, "sh", ...args);
   const env = { ...process.env, ...variables };
-  const { code, stdout, output } = await run(command, options, { cwd: directory, env, input });
+  const { code, stdout, output } = await run(command, options, { env });
   if (code !== 0) throw new StepError(`${commands}\nexit code ${code}\n${output}`);
   return stdout.trimEnd();
 }

@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { root } from "../../../config/root";
-import { CannotRunError, problemsOf, runDrill, type DrillContext } from "../../harness/drill";
+import { problemsOf, runDrill, type DrillContext } from "../../harness/drill";
 import { drills, drillsNamed } from "../../harness/registry";
 import { chainsOf } from "../../harness/runner/schedule";
 import { Stage } from "../../grounds/cluster/stage";
 import { labProcesses } from "../../../lab/supervisor/labProcesses";
 import { describeWithControlPlane } from "../../../lab/tests/supervisor/testLab";
+import { CannotRunError } from "../../harness/cannotRunError";
 import { labDirectory } from "./describeDrills";
 
 const stage = { signal: new AbortController().signal };
