@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import path from "node:path";
 import { parse } from "yaml";
 import type { Progress } from "../cli/base/terminal/progress";
+import { labStack } from "../cli/stack/selectStack";
 import { runEngine } from "../cli/stack/state/runEngine";
 import { PulumiCli, type PulumiResult } from "../config/pulumi/cli";
 import type { PulumiError } from "../config/pulumi/error";
@@ -73,8 +74,6 @@ type Outputs = Readonly<Record<string, unknown>>;
 interface Command extends PulumiOptions {
   readonly variables?: NodeJS.ProcessEnv;
 }
-
-const labStack = "lab";
 
 /** Commands that read the stack file, take long and can be interrupted. */
 const isDeployment = (command = ""): boolean =>

@@ -26,10 +26,10 @@ import { startVendors } from "./vendors";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import type { Finished } from "../../../lab/lab";
 import { DrillBucket } from "./bucket";
+import { homeAddress } from "./drillLab";
 
-/** Neither is contacted. */
+/** It is not contacted. */
 export const domain = "restore.test";
-const publicAddress = "5.6.7.8";
 
 export const hetznerToken = (number: number): string => `RestoreDrill${number}`.padEnd(64, "0");
 export const proxmoxToken = (number: number): string =>
@@ -52,12 +52,12 @@ export async function withEstate(
   context: DrillContext,
   work: (estate: Estate) => Promise<void>,
 ): Promise<void> {
-  const { directory, networks } = context.stage.lab;
-  const bucket = new DrillBucket(`${networks.homePrefix}.250:9440`);
+  const { directory, bucketHost } = context.stage.lab;
+  const bucket = new DrillBucket(bucketHost);
   const accounts = {
     hetznerTokens: { [hetznerToken(1)]: "read and write" as const },
     proxmoxTokens: [proxmoxToken(1)],
-    publicAddress,
+    publicAddress: homeAddress,
   };
   const vendors = await startVendors(context.stage.lab, accounts);
   const laptops: Owner[] = [];

@@ -3,6 +3,7 @@ import type { DrillContext } from "../../harness/drill";
 import { prepareForLab, Owner } from "../../harness/owner";
 import { checkEnd } from "../../harness/hybrid";
 import { startVendors } from "./vendors";
+import { homeAddress } from "./drillLab";
 
 /** It is not contacted. A deployment refuses the domains of the documentation. */
 const domain = "remove-app.test";
@@ -39,7 +40,7 @@ export async function withHome(
   const vendors = await startVendors(context.stage.lab, {
     hetznerTokens: {},
     proxmoxTokens: [token],
-    publicAddress: "5.6.7.8",
+    publicAddress: homeAddress,
   });
   try {
     const owner = new Owner(context.stage, vendors.variables);
