@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import path from "node:path";
 import type { BucketContext } from "../../cli/backups/loss/loss";
-import { repositoriesOf } from "../../cli/commands/restore/data/repositories";
+import { repositoriesOf } from "../../cli/backups/recovery/repositories";
 import { extended } from "../../cli/stack/context";
 import { clientCredentials } from "../../components/backup/credentials";
 import { run } from "../../config/processes";

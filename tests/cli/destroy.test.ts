@@ -21,7 +21,7 @@ import {
   destructionIn,
   refuseDuringDestruction,
   withDestruction,
-} from "../../cli/deploy/removal/record";
+} from "../../cli/stack/state/destruction";
 import { without } from "../../cli/deploy/removal/stateEdits";
 import { extended } from "../../cli/stack/context";
 import {

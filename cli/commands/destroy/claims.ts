@@ -1,7 +1,7 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { machineStorageClass } from "../../../config/planning/volumeClasses";
 import { resourceType } from "../../../config/resourceTypes";
-import type { Claim } from "../../deploy/removal/record";
+import type { Claim } from "../../stack/state/destruction";
 import { qualifiedName } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";

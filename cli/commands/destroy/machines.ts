@@ -1,7 +1,7 @@
 import { isOwnMachine } from "../../../config/planning/topology";
 import type { NodeSettings } from "../../../config/schema";
 import { NotYet } from "../../base/wait";
-import { type Destruction, remainsIn } from "../../deploy/removal/record";
+import { type Destruction, remainsIn } from "../../stack/state/destruction";
 import type { StackContext } from "../../stack/context";
 import type { Resource } from "../../stack/state/resources";
 import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines";

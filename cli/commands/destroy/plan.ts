@@ -2,7 +2,7 @@ import { numberAt, objectsAt, textAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Accounts } from "../../deploy/removal/accounts";
 import type { Disk } from "../../deploy/removal/proxmox";
-import type { Claim } from "../../deploy/removal/record";
+import type { Claim } from "../../stack/state/destruction";
 import {
   type Fates,
   inputsOf,

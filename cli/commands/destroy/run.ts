@@ -17,7 +17,7 @@ import {
   destructionIn,
   remainsIn,
   withDestruction,
-} from "../../deploy/removal/record";
+} from "../../stack/state/destruction";
 import { withHosts, without, withoutUnusedProviders } from "../../deploy/removal/stateEdits";
 import { hasGateway } from "../../deploy/up/verification";
 import type { Invocation } from "../../stack/command";

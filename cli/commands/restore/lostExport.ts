@@ -4,7 +4,7 @@ import { UsageError } from "../../base/command/exitCodes";
 import { sizeText } from "../../base/terminal/amounts";
 import { canAsk } from "../../deploy/up/context";
 import type { RestoreRun } from "./context";
-import { hasItsClaim, withLostExport, writesExport } from "./data/sharedExport";
+import { hasItsClaim, withLostExport, writesExport } from "../../backups/recovery/sharedExport";
 
 /** @param journal a plan that is final @throws UsageError if it ignores `--lost-export` */
 export function refuseIdleExport(

@@ -10,7 +10,7 @@ import { billOf } from "../../deploy/cost/monthlyCost";
 import { indented } from "../../deploy/up/context";
 import { needsSnapshot } from "../../deploy/up/snapshot";
 import type { RestoreRun } from "./context";
-import { recoveryText } from "./data/text";
+import { recoveryText } from "../../backups/recovery/text";
 import { editLines, type StackEdits } from "./stackEdits";
 
 /** What the owner confirms. */

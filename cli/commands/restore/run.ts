@@ -16,7 +16,7 @@ import {
   type RestoreRun,
   requestedTime,
 } from "./context";
-import { recoveryText } from "./data/text";
+import { recoveryText } from "../../backups/recovery/text";
 import { carryOut } from "./execute";
 import { askAboutExport, refuseIdleExport } from "./lostExport";
 import { proposeMove } from "./move/move";

@@ -16,7 +16,7 @@ import { UsageError } from "../../base/command/exitCodes";
 import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
 import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
 import { runsTalos } from "../../deploy/nodes/liveness";
-import { refuseDuringDestruction } from "../../deploy/removal/record";
+import { refuseDuringDestruction } from "../../stack/state/destruction";
 import { without } from "../../deploy/removal/stateEdits";
 import { canAsk } from "../../deploy/up/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
@@ -28,9 +28,9 @@ import {
   type RestoreRun,
   timeLimitOf,
 } from "./context";
-import { planRecovery } from "./data/plan";
+import { planRecovery } from "../../backups/recovery/plan";
 import { disksAfter, unboundNote, withUnfinished } from "./data/secondLoss";
-import { formerStorage, liveStorage } from "./data/storage";
+import { formerStorage, liveStorage } from "../../backups/recovery/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";

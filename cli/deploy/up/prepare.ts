@@ -13,7 +13,7 @@ import { firstNames } from "../../stack/texts";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
 import { hasMachineSecrets } from "../recovery/machineSecrets";
-import { refuseDuringDestruction } from "../removal/record";
+import { refuseDuringDestruction } from "../../stack/state/destruction";
 import { validateMachineConfigs } from "../render/machineConfigs";
 import { checkCharts } from "./charts";
 import { checkRequirements, findingLines } from "./checks";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { BucketContext, Loss } from "../../../cli/backups/loss/loss";
 import type { Recovery } from "../../../cli/backups/loss/record";
-import { partTitle } from "../../../cli/commands/restore/data/text";
+import { partTitle } from "../../../cli/backups/recovery/text";
 import { qualifiedName } from "../../../cli/stack/cluster/objects";
 import { extended, type StackContext } from "../../../cli/stack/context";
 import { bucketPath } from "../../../components/backup/buckets/scripts";

@@ -1,10 +1,10 @@
 import { manifestOf } from "../../../cli/backups/loss/manifest";
 import { programObject } from "../../../cli/commands/restore/data/deployer";
-import { planRecovery } from "../../../cli/commands/restore/data/plan";
+import { planRecovery } from "../../../cli/backups/recovery/plan";
 import { disksAfter, withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { isDeferred } from "../../../cli/commands/restore/data/stages";
 import { isOfTenantsKind } from "../../../cli/commands/restore/data/tenantObjects";
-import { recoveryText } from "../../../cli/commands/restore/data/text";
+import { recoveryText } from "../../../cli/backups/recovery/text";
 import { nameOf } from "../../../cli/stack/cluster/objects";
 import { textAt } from "../../../config/json";
 import { bucketWith, claim, everything, lossOf, partsOf, settingsWith } from "./fixtures";

@@ -3,7 +3,7 @@ import type { Backup } from "../../../cli/backups/data/holder";
 import { type Recovery, RestoreRecord, steps } from "../../../cli/backups/loss/record";
 import type { ProgramObject } from "../../../cli/backups/loss/store";
 import { Progress } from "../../../cli/base/terminal/progress";
-import { dnsStore } from "../../../cli/commands/restore/data/dns";
+import { dnsStore } from "../../../cli/backups/recovery/dns";
 import { type DataResult, restoreData } from "../../../cli/commands/restore/data/run";
 import { writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
 import { extended } from "../../../cli/stack/context";

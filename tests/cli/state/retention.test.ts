@@ -3,7 +3,7 @@ import { furthestAhead } from "../../../cli/backups/state/newest";
 import { nextGeneration } from "../../../cli/backups/state/nextGeneration";
 import type { StoredBackup } from "../../../cli/backups/state/remote";
 import { expiredBackups } from "../../../cli/backups/state/retention";
-import { withDestruction } from "../../../cli/deploy/removal/record";
+import { withDestruction } from "../../../cli/stack/state/destruction";
 import { BackupError } from "../../../cli/stack/bucket/backupError";
 import { parseState } from "../../../config/pulumi/state";
 import { fakePulumi } from "../../support/fakePulumi";

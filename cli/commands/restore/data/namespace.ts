@@ -18,8 +18,8 @@ import { volumeHolder } from "../../../backups/volumes/volumes";
 import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
-import { createClaim } from "./hold";
-import { bucketsOf } from "./stores";
+import { createClaim } from "../../../backups/recovery/hold";
+import { bucketsOf } from "../../../backups/recovery/stores";
 import { restoreObjects } from "./tenantObjects";
 
 interface Source {

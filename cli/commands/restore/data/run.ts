@@ -20,12 +20,12 @@ import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
 import { nameMachines } from "../ownMachines";
 import type { Deployer } from "./deployer";
-import { endBucketJobs, endJobs, wakeControllers } from "./hold";
+import { endBucketJobs, endJobs, wakeControllers } from "../../../backups/recovery/hold";
 import { NamespaceRestore } from "./namespace";
-import { enforce } from "./policy";
-import { keepOptIns } from "./sharedExport";
+import { enforce } from "../../../backups/recovery/policy";
+import { keepOptIns } from "../../../backups/recovery/sharedExport";
 import { featureNamespaces, isDeferred, type Stage } from "./stages";
-import { storesOf } from "./stores";
+import { storesOf } from "../../../backups/recovery/stores";
 import { restoreObjects } from "./tenantObjects";
 
 export interface DataOptions {

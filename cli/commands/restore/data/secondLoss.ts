@@ -3,8 +3,8 @@ import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
-import { isSharedClaim } from "./sharedExport";
-import { partTitle } from "./text";
+import { isSharedClaim } from "../../../backups/recovery/sharedExport";
+import { partTitle } from "../../../backups/recovery/text";
 
 /* A loss during a restore. The disks that the first restore has created can be half filled. */
 

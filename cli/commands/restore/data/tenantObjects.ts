@@ -19,7 +19,7 @@ import {
   qualifiedName,
 } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
-import { type SavedObjects, savedObjects } from "./storage";
+import { type SavedObjects, savedObjects } from "../../../backups/recovery/storage";
 
 /** The others return with their owner, or with the program. */
 const isTenantsOwn = (object: JsonObject): boolean =>

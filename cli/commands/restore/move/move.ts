@@ -16,8 +16,8 @@ import {
   timeLimitOf,
   usePassphrase,
 } from "../context";
-import { planRecovery } from "../data/plan";
-import { formerStorage } from "../data/storage";
+import { planRecovery } from "../../../backups/recovery/plan";
+import { formerStorage } from "../../../backups/recovery/storage";
 import { disksOfNewCluster } from "../disks";
 import { erasureNotes } from "../ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "../pendingEdits";

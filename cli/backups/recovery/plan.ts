@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { nodeAnnotation } from "../../../../components/backup/claims/search";
-import { appsIn } from "../../../../config/apps/resolved";
-import { backupMark, tenantNamespacesOf } from "../../../../config/backups/claims";
-import { inventoryOf } from "../../../../config/backups/inventory";
-import { type JsonObject, textAt } from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
-import type { Settings } from "../../../../config/schema";
-import { lastUntil } from "../../../backups/loss/files";
+import { nodeAnnotation } from "../../../components/backup/claims/search";
+import { appsIn } from "../../../config/apps/resolved";
+import { backupMark, tenantNamespacesOf } from "../../../config/backups/claims";
+import { inventoryOf } from "../../../config/backups/inventory";
+import { type JsonObject, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import type { Settings } from "../../../config/schema";
+import { lastUntil } from "../loss/files";
 import {
   areLost,
   type BucketContext,
@@ -15,10 +15,10 @@ import {
   isLost,
   isRebound,
   type Loss,
-} from "../../../backups/loss/loss";
-import { type Manifest, manifestOf } from "../../../backups/loss/manifest";
-import type { Recovery } from "../../../backups/loss/record";
-import { annotationOf, labelOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
+} from "../loss/loss";
+import { type Manifest, manifestOf } from "../loss/manifest";
+import type { Recovery } from "../loss/record";
+import { annotationOf, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";
 import { savedExportsOf } from "./sharedExport";

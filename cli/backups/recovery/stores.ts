@@ -1,7 +1,7 @@
-import { hasRaftStorage } from "../../../../config/backups/destination";
-import { featureFile } from "../../../../config/features/featureFile";
-import type { Settings } from "../../../../config/schema";
-import type { FeatureLoss, Store } from "../../../backups/loss/store";
+import { hasRaftStorage } from "../../../config/backups/destination";
+import { featureFile } from "../../../config/features/featureFile";
+import type { Settings } from "../../../config/schema";
+import type { FeatureLoss, Store } from "../loss/store";
 import { dnsStore } from "./dns";
 import { vaultStore } from "./vault";
 

@@ -1,18 +1,18 @@
-import { accountName } from "../../../../components/backup/claims/access";
-import { backupLabel } from "../../../../components/backup/names";
-import { ApiError } from "../../../../components/kubernetes/connection";
-import { databaseLabel } from "../../../../config/backups/claims";
-import { objectsJob } from "../../../../config/backups/objects";
-import { recordName, recordNamespace } from "../../../../config/backups/restoreRun";
-import { backupNamespace } from "../../../../config/backups/server";
-import type { JsonObject } from "../../../../config/json";
-import { admissionPolicy, cel, type Refusal } from "../../../../features/admission/policy";
-import { tenantAccount } from "../../../../features/gitops/requests";
-import type { DataContext } from "../../../backups/loss/loss";
-import { apply, manifestOf } from "../../../backups/loss/manifest";
-import { RestoreRecord, steps, type Waiting } from "../../../backups/loss/record";
-import { checksumOf } from "../../../base/files/checksum";
-import { waitUntil } from "../../../stack/cluster/waits";
+import { accountName } from "../../../components/backup/claims/access";
+import { backupLabel } from "../../../components/backup/names";
+import { ApiError } from "../../../components/kubernetes/connection";
+import { databaseLabel } from "../../../config/backups/claims";
+import { objectsJob } from "../../../config/backups/objects";
+import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
+import { backupNamespace } from "../../../config/backups/server";
+import type { JsonObject } from "../../../config/json";
+import { admissionPolicy, cel, type Refusal } from "../../../features/admission/policy";
+import { tenantAccount } from "../../../features/gitops/requests";
+import type { DataContext } from "../loss/loss";
+import { apply, manifestOf } from "../loss/manifest";
+import { RestoreRecord, steps, type Waiting } from "../loss/record";
+import { checksumOf } from "../../base/files/checksum";
+import { waitUntil } from "../../stack/cluster/waits";
 
 /* The admission policy that keeps pods, backups and Flux from data that is not back. It outlasts a killed command. */
 

@@ -1,14 +1,14 @@
-import { backupFolder } from "../../../../config/backups/destination";
-import { objectsSuffix, storagePaths } from "../../../../config/backups/objects";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
-import type { StateResource } from "../../../../config/pulumi/state";
-import { resourceType } from "../../../../config/resourceTypes";
-import { lastUntil, readSealed, timedFiles } from "../../../backups/loss/files";
-import type { BucketContext, ClusterStorage } from "../../../backups/loss/loss";
-import { remainsIn } from "../../../deploy/removal/record";
-import type { Cluster } from "../../../stack/cluster/cluster";
-import { createdAt, isDeleted, qualifiedName, uidOf } from "../../../stack/cluster/objects";
-import { outputsOf } from "../../../stack/state/resources";
+import { backupFolder } from "../../../config/backups/destination";
+import { objectsSuffix, storagePaths } from "../../../config/backups/objects";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import type { StateResource } from "../../../config/pulumi/state";
+import { resourceType } from "../../../config/resourceTypes";
+import { lastUntil, readSealed, timedFiles } from "../loss/files";
+import type { BucketContext, ClusterStorage } from "../loss/loss";
+import { remainsIn } from "../../stack/state/destruction";
+import type { Cluster } from "../../stack/cluster/cluster";
+import { createdAt, isDeleted, qualifiedName, uidOf } from "../../stack/cluster/objects";
+import { outputsOf } from "../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
 export type SavedObjects = ReadonlyMap<string, readonly JsonObject[]>;

@@ -1,30 +1,30 @@
-import { snapshotHosts } from "../../../../components/apps/backupScripts";
-import { backedUpPaths } from "../../../../components/apps/volumeBackup";
-import { claimPath, dumpPath } from "../../../../components/backup/claims/podScripts";
-import { searchSettings } from "../../../../components/backup/claims/search";
-import { appsIn } from "../../../../config/apps/resolved";
+import { snapshotHosts } from "../../../components/apps/backupScripts";
+import { backedUpPaths } from "../../../components/apps/volumeBackup";
+import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
+import { searchSettings } from "../../../components/backup/claims/search";
+import { appsIn } from "../../../config/apps/resolved";
 import {
   bucketJobName,
   bucketRepository,
   bucketRunMilliseconds,
   presentTag,
-} from "../../../../config/backups/buckets";
-import { backupMark, tenantNamespacesOf } from "../../../../config/backups/claims";
-import { inventoryOf } from "../../../../config/backups/inventory";
-import { type JsonObject, objectAt } from "../../../../config/json";
-import { volumeName } from "../../../../config/planning/appNames";
-import { namespaceOwners } from "../../../../config/planning/installedParts";
-import type { Settings } from "../../../../config/schema";
-import { findClaims } from "../../../backups/data/claims/search";
-import type { Backup } from "../../../backups/data/holder";
-import { nearestBackup } from "../../../backups/data/selection";
-import { timeText } from "../../../backups/data/text";
-import { lastUntil } from "../../../backups/loss/files";
-import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../../../backups/loss/loss";
-import type { LostStore, LostPart, SavedExport, Waiting } from "../../../backups/loss/record";
-import type { Store } from "../../../backups/loss/store";
-import { groupBy } from "../../../base/groupBy";
-import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+} from "../../../config/backups/buckets";
+import { backupMark, tenantNamespacesOf } from "../../../config/backups/claims";
+import { inventoryOf } from "../../../config/backups/inventory";
+import { type JsonObject, objectAt } from "../../../config/json";
+import { volumeName } from "../../../config/planning/appNames";
+import { namespaceOwners } from "../../../config/planning/installedParts";
+import type { Settings } from "../../../config/schema";
+import { findClaims } from "../data/claims/search";
+import type { Backup } from "../data/holder";
+import { nearestBackup } from "../data/selection";
+import { timeText } from "../data/text";
+import { lastUntil } from "../loss/files";
+import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../loss/loss";
+import type { LostStore, LostPart, SavedExport, Waiting } from "../loss/record";
+import type { Store } from "../loss/store";
+import { groupBy } from "../../base/groupBy";
+import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Repositories, Snapshot } from "./repositories";
 import { isSharedClaim } from "./sharedExport";
 import { bucketsOf } from "./stores";

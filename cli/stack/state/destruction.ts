@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { ExportedState, StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
-import { withNewLine } from "../../stack/state/generation";
-import { withResources } from "../../stack/state/stateEdits";
+import { withNewLine } from "./generation";
+import { withResources } from "./stateEdits";
 
 const claimSchema = z.object({
   /** `namespace/name` */

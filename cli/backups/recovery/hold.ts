@@ -1,22 +1,16 @@
-import { databaseSecretSuffix } from "../../../../components/backup/claims/pods";
-import { nodeAnnotation } from "../../../../components/backup/claims/search";
-import { backupLabel } from "../../../../components/backup/names";
-import { recordName } from "../../../../config/backups/restoreRun";
-import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../../config/json";
-import type { Log } from "../../../backups/data/holder";
-import { clusterOf, type DataContext } from "../../../backups/loss/loss";
-import { createIfMissing, type Manifest, manifestOf, patch } from "../../../backups/loss/manifest";
-import {
-  type LostClaim,
-  type Recovery,
-  RestoreRecord,
-  steps,
-  type Waiting,
-} from "../../../backups/loss/record";
-import { Application } from "../../../stack/cluster/application";
-import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../../stack/cluster/objects";
-import { waitUntil } from "../../../stack/cluster/waits";
-import { endEarlierJobs } from "../../../stack/cluster/writingJobs";
+import { databaseSecretSuffix } from "../../../components/backup/claims/pods";
+import { nodeAnnotation } from "../../../components/backup/claims/search";
+import { backupLabel } from "../../../components/backup/names";
+import { recordName } from "../../../config/backups/restoreRun";
+import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/json";
+import type { Log } from "../data/holder";
+import { clusterOf, type DataContext } from "../loss/loss";
+import { createIfMissing, type Manifest, manifestOf, patch } from "../loss/manifest";
+import { type LostClaim, type Recovery, RestoreRecord, steps, type Waiting } from "../loss/record";
+import { Application } from "../../stack/cluster/application";
+import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { waitUntil } from "../../stack/cluster/waits";
+import { endEarlierJobs } from "../../stack/cluster/writingJobs";
 import { enforce, waitsAsWhole } from "./policy";
 import { isSharedClaim } from "./sharedExport";
 

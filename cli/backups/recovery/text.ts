@@ -1,10 +1,10 @@
-import type { Backup } from "../../../backups/data/holder";
-import { ageOf, shortId, timeText } from "../../../backups/data/text";
-import { claimOfVolume } from "../../../backups/loss/loss";
-import type { LostPart, Recovery } from "../../../backups/loss/record";
-import { sizeText } from "../../../base/terminal/amounts";
-import { titledTable } from "../../../base/terminal/table";
-import { nameOf } from "../../../stack/cluster/objects";
+import type { Backup } from "../data/holder";
+import { ageOf, shortId, timeText } from "../data/text";
+import { claimOfVolume } from "../loss/loss";
+import type { LostPart, Recovery } from "../loss/record";
+import { sizeText } from "../../base/terminal/amounts";
+import { titledTable } from "../../base/terminal/table";
+import { nameOf } from "../../stack/cluster/objects";
 import { isWritten } from "./sharedExport";
 
 const nouns: Readonly<Record<LostPart["kind"], string>> = {

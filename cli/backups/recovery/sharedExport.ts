@@ -1,20 +1,20 @@
-import { appsIn } from "../../../../config/apps/resolved";
+import { appsIn } from "../../../config/apps/resolved";
 import {
   exportsOf,
   placeOf,
   savedDirectoriesOf,
   sharedDirectoriesOf,
-} from "../../../../config/apps/shares";
-import { backupMark } from "../../../../config/backups/claims";
-import { type JsonObject, mergeJson, objectAt, textAt } from "../../../../config/json";
-import type { Settings } from "../../../../config/schema";
-import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
-import { sharedClaimName } from "../../../../config/sharedVolume";
-import type { DataContext, Loss } from "../../../backups/loss/loss";
-import { manifestOf, patch } from "../../../backups/loss/manifest";
-import type { LostPart, Recovery, SavedExport, Waiting } from "../../../backups/loss/record";
-import { groupBy } from "../../../base/groupBy";
-import { nameOf, namespaceOf } from "../../../stack/cluster/objects";
+} from "../../../config/apps/shares";
+import { backupMark } from "../../../config/backups/claims";
+import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/json";
+import type { Settings } from "../../../config/schema";
+import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { sharedClaimName } from "../../../config/sharedVolume";
+import type { DataContext, Loss } from "../loss/loss";
+import { manifestOf, patch } from "../loss/manifest";
+import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";
+import { groupBy } from "../../base/groupBy";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 
 /* The NFS exports behind the class `shared`. Each claim of that class counts as a whole export, and no vendor knows its fate. */
 

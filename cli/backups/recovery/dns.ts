@@ -3,11 +3,11 @@ import {
   dnsNamespace,
   dumpSuffix,
   galeraPrimary,
-} from "../../../../components/dns/names";
-import { readSealed, timedFiles } from "../../../backups/loss/files";
-import type { DataContext } from "../../../backups/loss/loss";
-import type { Store } from "../../../backups/loss/store";
-import { namespaceOf } from "../../../stack/cluster/objects";
+} from "../../../components/dns/names";
+import { readSealed, timedFiles } from "../loss/files";
+import type { DataContext } from "../loss/loss";
+import type { Store } from "../loss/store";
+import { namespaceOf } from "../../stack/cluster/objects";
 
 /** With `--binary-mode`, a dump cannot run commands of the client, such as a shell. */
 const client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD exec mariadb --binary-mode -uroot";

@@ -1,16 +1,16 @@
-import { snapshotHosts, volumeDirectory } from "../../../../components/apps/backupScripts";
-import { clientCredentials } from "../../../../components/backup/credentials";
-import { hasOldRepositories } from "../../../../components/backup/pods";
-import { snapshotTags, undoHost } from "../../../../components/backup/series";
-import { repositoriesFolder } from "../../../../config/backups/server";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../../config/json";
-import { bucketFiles } from "../../../backups/data/bucketFiles";
-import type { Backup } from "../../../backups/data/holder";
-import type { BucketContext } from "../../../backups/loss/loss";
-import { backupOfSnapshot, tagsOf, withFailedRuns } from "../../../backups/volumes/snapshots";
-import { groupBy } from "../../../base/groupBy";
-import { once } from "../../../base/once";
-import { queue } from "../../../base/queue";
+import { snapshotHosts, volumeDirectory } from "../../../components/apps/backupScripts";
+import { clientCredentials } from "../../../components/backup/credentials";
+import { hasOldRepositories } from "../../../components/backup/pods";
+import { snapshotTags, undoHost } from "../../../components/backup/series";
+import { repositoriesFolder } from "../../../config/backups/server";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { bucketFiles } from "../data/bucketFiles";
+import type { Backup } from "../data/holder";
+import type { BucketContext } from "../loss/loss";
+import { backupOfSnapshot, tagsOf, withFailedRuns } from "../volumes/snapshots";
+import { groupBy } from "../../base/groupBy";
+import { once } from "../../base/once";
+import { queue } from "../../base/queue";
 
 /** A regular snapshot of restic. */
 export interface Snapshot {
