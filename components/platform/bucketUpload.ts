@@ -97,13 +97,17 @@ export const trustScript = ({ ca }: Pick<BucketSettings, "ca">): string =>
     ? `export RCLONE_CA_CERT="$HOME/bucket-ca.pem"\nprintf %s "$${rootsVariable}" >"$RCLONE_CA_CERT"\n`
     : "";
 
-/** The variables of a container for `bucketFolder` and `trustScript`. `secretName` has the keys of `bucketSecretKeys`. */
-export const bucketEnvironment = (settings: BucketSettings, secretName: string) => [
+/** The variables of a container for `bucketFolder` and `trustScript`. `secretName` has `keys`. */
+export const bucketEnvironment = (
+  settings: BucketSettings,
+  secretName: string,
+  keys: Readonly<Record<keyof typeof bucketSecretKeys, string>> = bucketSecretKeys,
+) => [
   ...Object.entries(publicVariables(settings)).map(([name, value]) => ({ name, value })),
   ...trustVariables(settings),
   ...(["accessKeyId", "secretKey"] as const).map((key) => ({
     name: secretVariables[key],
-    valueFrom: { secretKeyRef: { name: secretName, key: bucketSecretKeys[key] } },
+    valueFrom: { secretKeyRef: { name: secretName, key: keys[key] } },
   })),
 ];
 

@@ -99,7 +99,7 @@ export const monitored = (
   );
 
 /** An upper bound of the hours between two runs of a cron line. */
-function periodHours(cron: string): number {
+export function periodHours(cron: string): number {
   const [day, month, weekday] = cron
     .split(" ")
     .slice(2)

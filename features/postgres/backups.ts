@@ -82,7 +82,7 @@ export const objectStore = (bucket: BucketSettings): PlannedObject => ({
   kind: "ObjectStore",
   // A cluster cannot work without it, and clusters are kept.
   metadata: { name: storeName, namespace, annotations: keepAnnotation },
-  spec: { ...storeSpec(bucket), retentionPolicy: `${bucket.retentionDays}d` },
+  spec: storeSpec(bucket),
 });
 
 const baseBackupSpec = (cluster: string) => ({

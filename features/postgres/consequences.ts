@@ -13,10 +13,11 @@ export const postgresConsequences = (
     {
       path: "postgres.backup",
       wanted: backup,
-      jobs: /:feature:postgres\$.*:ObjectStore::/,
+      // Up to 0.5.0, the plugin deleted.
+      jobs: /:feature:postgres\$.*:(?:ObjectStore|CronJob)::/,
       afterMove:
         "'hybrid up' takes a base backup there; after 'pulumi up', run 'hybrid backup'. Until then, no new moment can be restored",
-      retention: /"retentionPolicy":"(\d+)(d)/,
+      retention: /(?:"retentionPolicy":"|nretention=)(\d+)(d)/,
     },
     resources,
   );

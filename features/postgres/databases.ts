@@ -13,6 +13,8 @@ import {
 /** Has the clusters, and the objects and passwords of all databases. */
 export const namespace = "databases";
 export const sharedCluster = "postgres";
+/** The CronJob that deletes expired backups. */
+export const retentionJob = "retention";
 export const port = 5_432;
 export const cnpgApi = "postgresql.cnpg.io/v1";
 

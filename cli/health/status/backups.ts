@@ -2,7 +2,11 @@ import { ownerLabel } from "../../../config/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
 import { backupNamespace, maintenanceName } from "../../../config/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { databasesOf, namespace as databaseNamespace } from "../../../features/postgres/databases";
+import {
+  databasesOf,
+  namespace as databaseNamespace,
+  retentionJob,
+} from "../../../features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { platformJobs } from "../../backups/jobs";
 import { groupBy } from "../../base/groupBy";
@@ -68,6 +72,8 @@ function subjectOf(
   if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
   if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
     return { owner: namespace, kind: maintenanceName };
+  if (qualifiedName(cronJob) === `${databaseNamespace}/${retentionJob}`)
+    return { owner: namespace, kind: retentionJob };
   const owner = labelOf(cronJob, ownerLabel);
   if (owner === "" || cluster.isOfTenant(namespace)) return undefined;
   return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
@@ -88,7 +94,7 @@ function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[
   const isOld = age > limitSeconds(textAt(cronJob, "spec", "schedule"), cluster.time);
   const state = latest(ends("Failed")) > time ? "failed" : isOld ? "overdue" : "ok";
   // A maintenance that succeeds is no backup.
-  if (subject.kind === maintenanceName && state === "ok") return [];
+  if ([maintenanceName, retentionJob].includes(subject.kind) && state === "ok") return [];
   return [{ ...subject, key: qualifiedName(cronJob), state, ...(time && { time }) }];
 }
 
@@ -135,6 +141,10 @@ function problemOf({ cluster }: StatusContext, found: Found): readonly Problem[]
   if (kind === maintenanceName) {
     const cause = `the check of the backups ${state === "failed" ? "has failed, or has found damage" : "is overdue"}`;
     return [{ ...problem, cause, next: "hybrid doctor --only app-backups" }];
+  }
+  if (kind === retentionJob) {
+    const cause = `the deletion of expired backups ${state === "failed" ? "has failed" : "is overdue"}, so the bucket grows`;
+    return [{ ...problem, cause, next: `kubectl -n ${owner} logs -l 'job-name,!cnpg.io/cluster'` }];
   }
   const what = kind === "snapshot" ? owner : `the ${[kind, name].join(" ").trim()} of ${owner}`;
   const since =
