@@ -127,7 +127,7 @@ export function createProgram(features: Features): StackOutputs {
   const featureSecrets = enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets);
   createLoginJob(`${cluster.name}-vault-login`, settings, featureSecrets, {
     ...inCluster,
-    dependsOn: [vault, ...enabled.components],
+    dependsOn: [vault, ...enabled.components.flatMap((one) => one.neededBy())],
   });
 
   const { hostname } = settings.inference;
@@ -158,11 +158,13 @@ export function createProgram(features: Features): StackOutputs {
   });
   const dependenciesOf: AppArgs["dependenciesOf"] = (resolved) => {
     const used = featuresUsedBy(resolved, settings);
-    return enabled.components.filter(
-      ({ sharedSecrets }, index) =>
-        used[index] === true ||
-        sharedSecrets.some(({ namespace }) => namespace === resolved.app.name),
-    );
+    return enabled.components
+      .filter(
+        ({ sharedSecrets }, index) =>
+          used[index] === true ||
+          sharedSecrets.some(({ namespace }) => namespace === resolved.app.name),
+      )
+      .flatMap((one) => one.neededBy(resolved.app.name));
   };
   const beforeAll = enabled.components.filter(
     (_, index) => settings.features?.[index]?.plan.precedesApps,

@@ -52,7 +52,10 @@ export function createFeatures(
       new FeatureResources(
         `${settings.cluster.name}-${key}`,
         { feature, component, settings, secrets: secrets.features ?? {}, seed, keys, offered },
-        { ...opts, dependsOn: [...opts.dependsOn, ...needed, ...owners] },
+        {
+          ...opts,
+          dependsOn: [...opts.dependsOn, ...needed.flatMap((one) => one.neededBy()), ...owners],
+        },
       ),
     );
   }

@@ -64,6 +64,8 @@ export class FeatureResources extends pulumi.ComponentResource {
   /** The value of the feature's stack output. */
   public readonly outputs: pulumi.Inputs;
   public readonly sharedSecrets: readonly SharedSecret[];
+  /** What an application that uses the feature waits for. Without a name: what all of them do. */
+  public readonly neededBy: (app?: string) => readonly pulumi.Resource[];
 
   public constructor(
     name: string,
@@ -81,8 +83,17 @@ export class FeatureResources extends pulumi.ComponentResource {
     const append = (...created: readonly pulumi.Resource[]): void => {
       if (created.length > 0) dependsOn = [...created];
     };
+    const ofApps = new Map<string | undefined, pulumi.Resource[]>();
     const createInOrder = (objects: readonly PlannedObject[] = []): void => {
-      for (const object of objects) append(new PlannedResource(name, object, child()));
+      for (const object of objects) {
+        const app = plan.onlyFor?.find(
+          ({ kind, name: own }) => kind === object.kind && own === object.metadata.name,
+        )?.app;
+        const options = { parent: this, dependsOn: ofApps.get(app) ?? dependsOn };
+        const resource = new PlannedResource(name, object, options);
+        if (app === undefined) append(resource);
+        else ofApps.set(app, [resource]);
+      }
     };
 
     createInOrder(namespacesOf(plan));
@@ -127,6 +138,8 @@ export class FeatureResources extends pulumi.ComponentResource {
     createInOrder(plan.objects?.map((one) => annotated(one, podAnnotations?.[one.metadata.name])));
     createInOrder(plan.routes?.map((route) => routeObject(route, settings)));
 
+    this.neededBy = (app) =>
+      ofApps.size === 0 ? [this] : [...dependsOn, ...(ofApps.get(app) ?? [])];
     this.sharedSecrets = sharedSecrets;
     this.outputs = { ...plan.outputs, ...outputs };
     this.registerOutputs({

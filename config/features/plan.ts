@@ -159,6 +159,12 @@ export interface Plan {
   readonly releases?: readonly PlannedRelease[];
   /** Created in this order after the releases, and deleted before them. */
   readonly objects?: readonly PlannedObject[];
+  /** The `objects` that one application needs. No other application and no feature waits for them. */
+  readonly onlyFor?: readonly {
+    readonly kind: string;
+    readonly name: string;
+    readonly app: string;
+  }[];
   /** Its webhooks or admission policies see the objects of all applications, so each is deployed after it. */
   readonly precedesApps?: true;
   /** Keys of features that it is created after if they are on. It needs none of them. */

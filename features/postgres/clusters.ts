@@ -93,6 +93,10 @@ export function clustersOf(
   return [...(hasShared ? [shared(own, core, inShared)] : []), ...others];
 }
 
+/** The application whose own instance it is. Nothing else waits for such a cluster. */
+export const appOf = ({ databases: [only] }: Cluster): string | undefined =>
+  only?.site && only.path.endsWith(".database") ? only.app : undefined;
+
 /** A commit waits for one standby. A failover happens only if the new primary has every such commit. */
 const synchronous = { method: "any", number: 1, dataDurability: "required", failoverQuorum: true };
 

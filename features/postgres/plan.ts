@@ -18,7 +18,7 @@ import { onSite } from "../../config/siteLabel";
 import { monitored } from "../monitoring/requests";
 import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
 import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./chart";
-import { type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
+import { appOf, type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
 import { roleConnections } from "./connections";
 import {
   appDatabase,
@@ -189,6 +189,11 @@ export function planPostgres(
   const hasAlerts = enabled?.some(({ key }) => key === "monitoring") ?? false;
   const namespaces = [cloudNativePg.namespace, namespace];
   const restricted = { "pod-security.kubernetes.io/enforce": "restricted" };
+  const objectsOf = (cluster: Cluster): readonly PlannedObject[] => [
+    clusterObject(cluster, own),
+    ...cluster.databases.flatMap((database) => databaseObjects(database, cluster, own)),
+    ...(backup ? [scheduledBackup(cluster.name, backup)] : []),
+  ];
   return {
     namespaces,
     namespaceLabels: Object.fromEntries(namespaces.map((name) => [name, restricted])),
@@ -198,14 +203,12 @@ export function planPostgres(
       release(cloudNativePg, core, { image: { tag: operatorVersion } }),
       ...(backup ? [release(barmanCloud, core, withoutLeader)] : []),
     ],
-    objects: [
-      ...(backup ? [objectStore(backup)] : []),
-      ...clusters.flatMap((cluster) => [
-        clusterObject(cluster, own),
-        ...cluster.databases.flatMap((database) => databaseObjects(database, cluster, own)),
-        ...(backup ? [scheduledBackup(cluster.name, backup)] : []),
-      ]),
-    ],
+    objects: [...(backup ? [objectStore(backup)] : []), ...clusters.flatMap(objectsOf)],
+    onlyFor: clusters.flatMap((cluster) => {
+      const app = appOf(cluster);
+      if (app === undefined) return [];
+      return objectsOf(cluster).map(({ kind, metadata: { name } }) => ({ kind, name, app }));
+    }),
     data: clusters.flatMap((cluster) => dataOf(cluster, own)),
     backups: clusters.map((cluster) => plannedBackup(cluster, backup)),
     asks: monitored(monitoringOf(own, core, clusters), enabled),
