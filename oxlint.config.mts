@@ -163,10 +163,10 @@ const featureRules = [
     ]),
   ),
   // Only the files above import these.
-  forbidImports("features/{monitoring/testAlert,postgres/recovery,postgres/session}.ts", [
-    otherFolders("the parts of a feature's commands", 2, [...core, "cli"]),
-    ...withinFeature(2),
-  ]),
+  forbidImports(
+    "features/{monitoring/testAlert,postgres/archive,postgres/recovery,postgres/session,postgres/source,postgres/target}.ts",
+    [otherFolders("the parts of a feature's commands", 2, [...core, "cli"]), ...withinFeature(2)],
+  ),
   forbidImports("features/*/tests/**", [], [fastCheck]),
 ];
 

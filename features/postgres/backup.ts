@@ -3,14 +3,16 @@ import type { Backup, BackupContext, Holder, HolderSearch } from "../../cli/back
 import { nameOf } from "../../cli/stack/cluster/objects";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { type Json, textAt } from "../../config/json";
-import { barmanApi, folderOf, inPrimary, storeName, storeSpec } from "./backups";
+import { barmanApi, folderOf, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
+import { archiverSize } from "./chart";
 import { type Cluster, clustersOf } from "./clusters";
 import { cnpgApi } from "./databases";
-import { archiveNow, recoveryName, type Source } from "./recovery";
-import { createCopies, dropCopies, swapCopies, withRecovery } from "./restore";
+import { archiveNow, type Source } from "./recovery";
+import { createCopies, dropCopies, rehearse, swapCopies } from "./restore";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
+import { planSource } from "./source";
 
 interface Archive {
   readonly context: BackupContext;
@@ -35,13 +37,27 @@ async function baseBackups(
   });
 }
 
-/** @param cluster lists the databases of this holder; none for the cluster itself */
-function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
+/** A scratch instance holds all databases, the copy of one, and WAL. */
+const scratchBytes = `SELECT sum(bytes) + max(bytes) + pg_size_bytes(current_setting('max_wal_size'))
+  FROM pg_database, pg_database_size(oid) bytes`;
+
+/** @param tested lists the databases of all holders that share their test with this one */
+function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
   const { context, own, bucket, store } = archive;
-  const sourceAt = ({ time }: Backup): Source => ({
-    bucket,
-    time: new Date(time),
-    image: undefined,
+  const cluster = { ...tested, databases: tested.databases.filter(({ app }) => app === owner) };
+  /** @param isBehind the bucket lacks the newest WAL */
+  const sourceAt = async ({ time }: Backup, isBehind = false): Promise<Source> => {
+    const source = await planSource(context, cluster, { bucket }, time);
+    const isEarly = isBehind && Date.parse(source.time) < Date.parse(time);
+    if (source.gap === undefined && !isEarly) return source;
+    throw new Error(
+      `${cluster.name}: can be restored only up to ${source.time}, because ${source.gap ?? "its WAL does not reach the bucket"}. Fix: check the bucket. To accept that time: hybrid app restore ${owner} --only database --at ${source.time}`,
+    );
+  };
+  const testNeeds = async () => ({
+    memoryMiB: cluster.memoryMiB + archiverSize.requestMiB,
+    storageClass: cluster.storage.storageClass,
+    sizeBytes: Number(await new Session(context).sql(cluster.name, [scratchBytes])),
   });
   const flush = async (session: Session): Promise<void> => {
     if (await archiveNow(session, cluster)) return;
@@ -63,15 +79,16 @@ function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
     },
     flush: async (log) =>
       textAt(store, ...window) === "" ? holder.backUp(log) : flush(new Session(context, log)),
+    testNeeds,
     test: async (backup, log) => {
-      const session = new Session(context, log);
-      await archiveNow(session, cluster);
-      await withRecovery(session, cluster, own, sourceAt(backup), async () => {
-        log("reading every table …");
-        await session.kubectl(
-          inPrimary(recoveryName(cluster), "sh", "-c", "pg_dumpall >/dev/null"),
-        );
-      });
+      const needed = Math.ceil((await testNeeds()).sizeBytes / 2 ** 30);
+      const storage = { ...tested.storage, sizeGiB: Math.max(needed, tested.storage.sizeGiB) };
+      await rehearse(
+        new Session(context, log),
+        { ...tested, storage },
+        own,
+        await sourceAt(backup),
+      );
     },
   };
   if (cluster.databases.length === 0) return holder;
@@ -79,8 +96,8 @@ function holderOf(archive: Archive, cluster: Cluster, owner: string): Holder {
     ...holder,
     prepareRestore: async ({ backup, log }) => {
       const session = new Session(context, log);
-      await archiveNow(session, cluster);
-      await createCopies(session, cluster, own, sourceAt(backup));
+      const source = await sourceAt(backup, !(await archiveNow(session, cluster)));
+      await createCopies(session, cluster, own, source);
       return {
         // The archive has the present moment.
         save: () => session.now(cluster.name),
@@ -97,14 +114,11 @@ async function find(context: BackupContext, owner?: string): Promise<readonly Ho
   const own = settings.features?.find(({ key }) => key === "postgres")?.own as Postgres;
   const { backup: bucket } = own;
   const wanted = clustersOf(own, settings)
-    .flatMap((cluster): readonly (readonly [string, Cluster])[] =>
-      cluster.databases.length === 0
-        ? [["postgres", cluster]]
-        : cluster.databases.map((database) => [
-            database.app,
-            { ...cluster, databases: [database] },
-          ]),
-    )
+    .flatMap((cluster): readonly (readonly [string, Cluster])[] => {
+      if (cluster.databases.length === 0) return [["postgres", cluster]];
+      const databases = cluster.databases.filter(({ app }) => app === (owner ?? app));
+      return databases.map(({ app }) => [app, { ...cluster, databases }]);
+    })
     .filter(([name]) => name === (owner ?? name));
   if (bucket === undefined || wanted.length === 0) return [];
   const store = await context.cluster.find(pathOf(barmanApi, "objectstores", storeName));

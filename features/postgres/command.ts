@@ -14,6 +14,7 @@ import { archiveNow, type Source } from "./recovery";
 import { restore } from "./restore";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
+import { planSource } from "./source";
 
 type Invocation = FeatureInvocation<Postgres>;
 type RestoreInvocation = FeatureInvocation<
@@ -47,10 +48,7 @@ function selected(clusters: readonly Cluster[], apps: readonly string[]): readon
     .filter(({ databases }) => databases.length > 0);
 }
 
-function sourceOf(
-  { args: [moment = ""], options, now }: RestoreInvocation,
-  bucket: BucketSettings,
-): Source {
+function sourceOf({ options }: RestoreInvocation, bucket: BucketSettings): Omit<Source, "target"> {
   const { from: prefix = bucket.prefix, image } = options;
   if (image !== undefined && majorVersionOf(image) === undefined) {
     throw new UsageError(
@@ -62,7 +60,7 @@ function sourceOf(
       `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix, or <prefix>/postgres of hybrid:backup`,
     );
   }
-  return { bucket: { ...bucket, prefix }, time: timeOf(moment, now), image };
+  return { bucket: { ...bucket, prefix }, image };
 }
 
 function bucketOf({ backup }: Postgres): BucketSettings {
@@ -95,18 +93,24 @@ export async function restoreDatabases(invocation: RestoreInvocation): Promise<n
   const { own, settings, args, terminal } = invocation;
   const bucket = bucketOf(own);
   const source = sourceOf(invocation, bucket);
+  const until = timeOf(args[0] ?? "", invocation.now)?.toISOString();
   const chosen = selected(clustersOf(own, settings), args.slice(1));
   const session = await openSession(invocation, bucket);
-  const apps = chosen.flatMap(({ databases }) => databases.map(({ app }) => app)).join(", ");
-  const moment = source.time?.toISOString() ?? "the end of the backups";
-  const question = `Restore the data of ${apps} to ${moment}? The current databases stay under other names.`;
+  await invocation.prepare({ tools: ["rclone"] });
+  const plans = [];
+  for (const cluster of chosen) {
+    if (source.bucket.prefix === bucket.prefix) await archiveNow(session, cluster);
+    const planned = await planSource(invocation, cluster, source, until);
+    const apps = cluster.databases.map(({ app }) => app).join(", ");
+    const { time, gap } = planned;
+    const end = gap ? `, without its later rows (${gap})` : ", the end of its backups";
+    plans.push({ cluster, planned, text: `of ${apps} to ${time}${time === until ? "" : end}` });
+  }
+  const question = `Restore the data ${plans.map(({ text }) => text).join(", and ")}? The current databases stay under other names.`;
   if (!(await terminal.confirm(question))) {
     terminal.print("nothing was changed");
     return exitCodes.failure;
   }
-  for (const cluster of chosen) {
-    if (source.bucket.prefix === bucket.prefix) await archiveNow(session, cluster);
-    await restore(session, cluster, own, source);
-  }
+  for (const { cluster, planned } of plans) await restore(session, cluster, own, planned);
   return exitCodes.success;
 }

@@ -76,8 +76,13 @@ export function instancesOf(cluster: ApiObject): ApiObject {
 /** By UID. The status of a cluster has no `observedGeneration`. */
 const appliedGenerations = new Map<string, number>();
 
+/** A drill that runs real instances creates this namespace, and replaces the model. */
+export const realInstances = "real-postgres";
+
 /** A cluster is ready with all its pods. Its users and databases are applied while it is. */
 async function reconcile(client: ApiClient): Promise<void> {
+  const namespaces = await client.list("v1", "Namespace");
+  if (namespaces.some(({ metadata }) => metadata.name === realInstances)) return;
   const ready = new Set<string>();
   const idOf = (object: ApiObject, name: string): string =>
     `${textAt(object, "metadata", "namespace")}/${name}`;

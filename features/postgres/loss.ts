@@ -1,5 +1,5 @@
-import { bucketFiles } from "../../cli/backups/data/bucketFiles";
 import type { Backup, Log } from "../../cli/backups/data/holder";
+import { once } from "../../cli/base/once";
 import { namespaceOf } from "../../cli/stack/cluster/objects";
 import { type BucketContext, clusterOf, type DataContext } from "../../cli/backups/loss/loss";
 import { apply, patch } from "../../cli/backups/loss/manifest";
@@ -7,12 +7,14 @@ import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { waitUntilGone } from "../../cli/stack/cluster/waits";
 import { fieldManager } from "../../config/fieldManager";
 import { type JsonObject, mergeJson, objectAt, valueAt } from "../../config/json";
+import { Archive } from "./archive";
 import { archiverOf, folderOf } from "./backups";
-import { type Cluster, clusterObject, clustersOf } from "./clusters";
-import { cnpgApi, namespace } from "./databases";
-import { archiveNow, awaitRecovery } from "./recovery";
+import { appOf, type Cluster, clusterObject, clustersOf } from "./clusters";
+import { cnpgApi, namespace, sharedCluster } from "./databases";
+import { archiveNow, awaitRecovery, RecoveryError, recoveryFix, releaseDisks } from "./recovery";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
+import { planTarget } from "./target";
 
 /*
  * A lost cluster recovers from its own archive, and continues it on a new timeline. So it keeps its folder, and every
@@ -51,31 +53,34 @@ async function restore(
   context: DataContext,
   cluster: Cluster,
   own: Postgres,
+  { target = {} }: Backup,
   log: Log,
 ): Promise<void> {
   const session = new Session(context, log);
   const { name, parameters } = archiverOf(cluster);
   const found = await context.cluster.find(pathOf(cnpgApi, "clusters", cluster.name));
-  if (valueAt(found, "spec", "bootstrap", "recovery") === undefined) {
+  // An earlier release has begun its recovery without a target.
+  if (valueAt(found, "spec", "bootstrap", "recovery", "recoveryTarget") === undefined) {
     await removeCluster(context, cluster);
     await applyCluster(context, cluster, own, {
       metadata: { annotations: { "cnpg.io/skipEmptyWalArchiveCheck": "enabled" } },
       spec: {
-        bootstrap: { recovery: { source: "backup" } },
+        bootstrap: { recovery: { source: "backup", recoveryTarget: target } },
         externalClusters: [{ name: "backup", plugin: { name, parameters } }],
       },
     });
   }
   log("replaying its archive …");
-  await awaitRecovery(
-    session,
-    cluster.name,
-    "check the bucket with 'hybrid doctor --only copies'",
-  ).catch(async (error: unknown) => {
-    // After Ctrl-C it goes on, and the next run waits for it.
-    if (!context.interruption.aborted) await removeCluster(context, cluster);
-    throw error;
-  });
+  await awaitRecovery(session, cluster.name, recoveryFix(folderOf(cluster), target)).catch(
+    async (error: unknown) => {
+      // After Ctrl-C or a broken connection it goes on, and the next run waits for it.
+      if (error instanceof RecoveryError) {
+        await releaseDisks(session, cluster.name);
+        await removeCluster(context, cluster);
+      }
+      throw error;
+    },
+  );
   // After the first upload, the plugin no longer requires an empty archive.
   if (!(await archiveNow(session, cluster))) {
     throw new Error(
@@ -86,19 +91,15 @@ async function restore(
   await applyAgain(context, cluster);
 }
 
-/** The last upload. WAL without a base backup restores nothing. */
-async function archiveEnd(
-  context: BucketContext,
-  cluster: Cluster,
-  { backup }: Postgres,
-): Promise<readonly Backup[]> {
-  const files = backup ? await bucketFiles(context, backup, "/*/*/*", folderOf(cluster)) : [];
-  return files.some(({ id }) => /^base\/.*\/data\.tar/.test(id)) ? files.slice(-1) : [];
-}
-
 function storeOf(cluster: Cluster, own: Postgres): Store {
   const { name, databases } = cluster;
   const users = databases.map(({ app }) => app);
+  const isIndependent = appOf(cluster) !== undefined;
+  const archiveOf = once(
+    async ({ bucket }: BucketContext) =>
+      own.backup &&
+      Archive.open(bucket.folder(own.backup, { isTransfer: true }), folderOf(cluster)),
+  );
   return {
     name,
     title: `PostgreSQL${users.length > 0 ? ` of ${users.join(", ")}` : ""}`,
@@ -106,15 +107,20 @@ function storeOf(cluster: Cluster, own: Postgres): Store {
     job: `${namespace}/${name}`,
     afterSkip: `${name}: cannot write to its former archive, and WAL fills its disk. Set another hybrid:postgres.backup.prefix, and run 'hybrid up'`,
     isContinuous: true,
+    isDedicated: name !== sharedCluster,
+    isIndependent,
     owns: (claim) => namespaceOf(claim) === namespace && clusterOf(claim) === name,
-    list: (context) => archiveEnd(context, cluster, own),
-    // All users of PostgreSQL follow it. So after a failure it starts empty, and only its own users wait.
+    list: async (context, moment = {}) => {
+      const archive = await archiveOf(context);
+      return [(archive && (await planTarget(archive, moment))) ?? []].flat();
+    },
+    // If all users of PostgreSQL follow it, it starts empty after a failure, so that only its own users wait.
     defers: (object, hasFailed) =>
-      !hasFailed &&
+      (isIndependent || !hasFailed) &&
       object.kind === "Cluster" &&
       object.namespace === namespace &&
       object.name === name,
-    restore: (context, _backup, log) => restore(context, cluster, own, log),
+    restore: (context, backup, log) => restore(context, cluster, own, backup, log),
     reset: async (context) => {
       await applyCluster(context, cluster, own);
       await applyAgain(context, cluster);

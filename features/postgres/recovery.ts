@@ -12,25 +12,24 @@ import { pathOf, type Session } from "./session";
 
 export interface Source {
   readonly bucket: BucketSettings;
-  /** Undefined for the end of the archive. */
-  readonly time: Date | undefined;
+  /** The result of `planTarget`. */
+  readonly target: JsonObject;
   /** That of the cluster at that moment, if it had another major version. */
-  readonly image: string | undefined;
+  readonly image?: string | undefined;
 }
 
 export const recoveryName = ({ name }: Pick<Cluster, "name">): string => `${name}-past`;
 
 function recoveryObjects(
+  name: string,
   cluster: Cluster,
   own: Postgres,
   source: Source,
 ): readonly PlannedObject[] {
-  const name = recoveryName(cluster);
   const metadata = { name, namespace };
   const { image = cluster.image } = source;
   const single = { ...cluster, name, image, instances: 1, databases: [] };
   const object = clusterObject(single, { ...own, backup: undefined });
-  const target = source.time && { recoveryTarget: { targetTime: source.time.toISOString() } };
   const parameters = { barmanObjectName: name, serverName: folderOf({ ...cluster, image }) };
   const spec = objectAt(object as JsonObject, "spec");
   return [
@@ -43,7 +42,7 @@ function recoveryObjects(
         ...spec,
         enableSuperuserAccess: true,
         postgresql: { ...objectAt(spec, "postgresql"), pg_hba: [] },
-        bootstrap: { recovery: { source: "backup", ...target } },
+        bootstrap: { recovery: { source: "backup", recoveryTarget: source.target } },
         externalClusters: [{ name: "backup", plugin: { name: pluginName, parameters } }],
       },
     },
@@ -80,9 +79,15 @@ const obstacleOf = (pod: JsonObject): string =>
 
 const startMinutes = 15;
 
+/** The recovery has ended without its data. */
+export class RecoveryError extends Error {}
+
+export const recoveryFix = (folder: string, target: JsonObject): string =>
+  `check the bucket with 'hybrid doctor --only copies', and repeat the command. If the base backup ${folder}/base/${textAt(target, "backupID")} or a WAL file is damaged, move it out of ${folder} first`;
+
 /**
  * @param source the cluster whose archive it replays
- * @throws Error with the reason for which the recovery has failed
+ * @throws RecoveryError with the reason for which the recovery has failed
  */
 export async function awaitRecovery(
   session: Session,
@@ -103,14 +108,14 @@ export async function awaitRecovery(
     const isRunning = (pod: JsonObject): boolean => textAt(pod, "status", "phase") === "Running";
     if (pods.some(isRunning) && !pods.some(obstacleOf)) activeAt = wait.clock.milliseconds();
     if (wait.clock.milliseconds() - activeAt > startMinutes * 60_000) {
-      throw new Error(
+      throw new RecoveryError(
         `${name}: a pod has not started in ${startMinutes} minutes. Fix: kubectl -n ${namespace} get events`,
       );
     }
     const failed = pods.find((pod) => textAt(pod, "status", "phase") === "Failed");
     if (failed !== undefined) {
       const reason = await errorsOf(session, textAt(failed, "metadata", "name"));
-      throw new Error(`${source}: the recovery failed: ${reason}. Fix: ${fix}`);
+      throw new RecoveryError(`${source}: the recovery failed: ${reason}. Fix: ${fix}`);
     }
     const object = await cluster.ask({ method: "GET", path: pathOf(cnpgApi, "clusters", name) });
     return objectsAt(object, "status", "conditions").some(
@@ -119,15 +124,8 @@ export async function awaitRecovery(
   });
 }
 
-export async function recover(session: Session, cluster: Cluster, own: Postgres, source: Source) {
-  await session.create(...recoveryObjects(cluster, own, source));
-  const fix = `choose a moment that 'kubectl -n ${namespace} describe objectstore backups' covers`;
-  await awaitRecovery(session, recoveryName(cluster), fix, cluster.name);
-}
-
-/** Deletes the temporary cluster with its volume, which the storage class would retain. */
-export async function removeRecovery(session: Session, cluster: Cluster): Promise<void> {
-  const name = recoveryName(cluster);
+/** Lets the disks of a cluster be deleted with their claims. The storage class would retain them. */
+export async function releaseDisks(session: Session, name: string): Promise<void> {
   const { context } = session;
   let claims: readonly JsonObject[] = [];
   // A disk that is created after the deletion of its claim would stay.
@@ -146,6 +144,12 @@ export async function removeRecovery(session: Session, cluster: Cluster): Promis
       spec: { persistentVolumeReclaimPolicy: "Delete" },
     });
   }
+}
+
+/** Deletes a temporary cluster with its volume. */
+export async function removeRecovery(session: Session, name: string): Promise<void> {
+  const { context } = session;
+  await releaseDisks(session, name);
   for (const path of [
     pathOf(cnpgApi, "clusters", name),
     pathOf(barmanApi, "objectstores", name),
@@ -156,5 +160,30 @@ export async function removeRecovery(session: Session, cluster: Cluster): Promis
       `the deletion of ${name}`,
       async () => !(await context.cluster.find(path)),
     );
+  }
+}
+
+/** Runs `work` while a temporary cluster of this name exists. */
+export async function withRecovery(
+  session: Session,
+  {
+    name,
+    cluster,
+    own,
+  }: { readonly name: string; readonly cluster: Cluster; readonly own: Postgres },
+  source: Source,
+  work: () => Promise<void>,
+): Promise<void> {
+  // A killed run leaves it.
+  await removeRecovery(session.uninterrupted, name);
+  try {
+    session.log(`recovering ${cluster.name} in the temporary cluster ${name} …`);
+    await session.create(...recoveryObjects(name, cluster, own, source));
+    const folder = folderOf({ ...cluster, image: source.image ?? cluster.image });
+    await awaitRecovery(session, name, recoveryFix(folder, source.target), cluster.name);
+    await work();
+  } finally {
+    session.log(`deleting ${name} …`);
+    await removeRecovery(session.uninterrupted, name);
   }
 }

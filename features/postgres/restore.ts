@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
+import { messageOf } from "../../config/messageOf";
 import { inPrimary } from "./backups";
 import type { Cluster } from "./clusters";
 import { type Database, majorVersionOf } from "./databases";
-import { recover, recoveryName, removeRecovery, type Source } from "./recovery";
+import { recoveryName, type Source, withRecovery } from "./recovery";
 import type { Postgres } from "./schema";
 import type { Session } from "./session";
 
@@ -30,8 +31,13 @@ PGPASSWORD=$source pg_dump --format=custom "\${@:4}" -h "$1" -U postgres "$2" |
  *
  * @returns the options of pg_dump
  */
-async function prepareExtensions(session: Session, cluster: Cluster, database: Database) {
-  const inPast = (query: string) => session.sql(recoveryName(cluster), [query], database.name);
+async function prepareExtensions(
+  session: Session,
+  past: string,
+  cluster: Cluster,
+  database: Database,
+) {
+  const inPast = (query: string) => session.sql(past, [query], database.name);
   const isOwn = `pg_get_userbyid(extowner) = '${database.name}'`;
   const role = `CASE WHEN ${isOwn} THEN '${copyOf(database)}' ELSE 'NONE' END`;
   const statements = await inPast(
@@ -47,25 +53,30 @@ async function prepareExtensions(session: Session, cluster: Cluster, database: D
   return ["--blobs", ...(await options("--extension", `${isOwn} OR extname = 'plpgsql'`))];
 }
 
-async function copy(session: Session, cluster: Cluster, database: Database): Promise<void> {
-  const [past, target] = [recoveryName(cluster), copyOf(database)];
+/** @param past the temporary cluster @returns false if that lacks the database */
+async function copy(
+  session: Session,
+  past: string,
+  cluster: Cluster,
+  database: Database,
+): Promise<boolean> {
+  session.log(`copying the database of ${database.app} …`);
+  const target = copyOf(database);
   const { name } = database;
   const password = randomBytes(24).toString("hex");
   const creation = `SELECT format('CREATE DATABASE ${target} OWNER ${target} TEMPLATE template0 LOCALE %L', datcollate) FROM pg_database WHERE datname = '${name}'`;
   const [create] = await session.sql(past, [creation]);
-  if (create === undefined) {
-    throw new Error(
-      `${database.app}: had no database at that moment. Fix: choose a later one, or name the other applications`,
-    );
-  }
+  if (create === undefined) return false;
   await session.sql(cluster.name, [`CREATE ROLE ${target} LOGIN PASSWORD '${password}'`, create]);
-  const options = await prepareExtensions(session, cluster, database);
+  const options = await prepareExtensions(session, past, cluster, database);
   const secret = ["get", `secret/${past}-superuser`, "-o=jsonpath={.data.password}"];
   const superuser = Buffer.from(await session.kubectl(secret), "base64").toString();
-  const script = ["bash", "-c", transfer, "-", `${past}-rw`, name, target, ...options];
+  const host = past === cluster.name ? "127.0.0.1" : `${past}-rw`;
+  const script = ["bash", "-c", transfer, "-", host, name, target, ...options];
   await session.kubectl(inPrimary(cluster.name, ...script), `${superuser}\n${password}\n`);
   const handOver = [`REASSIGN OWNED BY ${target} TO ${name}`, `DROP ROLE ${target}`];
   await session.sql(cluster.name, [...handOver, "ANALYZE"], target);
+  return true;
 }
 
 /** Exchanges the names in one transaction. @returns the new name of the former database, unless it was dropped */
@@ -97,26 +108,6 @@ async function swap(session: Session, database: Database): Promise<string | unde
   return former;
 }
 
-/** Runs `work` while the temporary cluster exists. */
-export async function withRecovery(
-  session: Session,
-  cluster: Cluster,
-  own: Postgres,
-  source: Source,
-  work: () => Promise<void>,
-): Promise<void> {
-  // A killed run leaves it.
-  await removeRecovery(session.uninterrupted, cluster);
-  try {
-    session.log(`recovering ${cluster.name} in the temporary cluster ${recoveryName(cluster)} …`);
-    await recover(session, cluster, own, source);
-    await work();
-  } finally {
-    session.log(`deleting ${recoveryName(cluster)} …`);
-    await removeRecovery(session.uninterrupted, cluster);
-  }
-}
-
 export async function dropCopies(session: Session, { name, databases }: Cluster): Promise<void> {
   await session.uninterrupted.sql(name, databases.flatMap(dropCopy));
 }
@@ -131,16 +122,39 @@ export async function createCopies(
   // A killed run leaves them.
   await dropCopies(session, cluster);
   try {
-    await withRecovery(session, cluster, own, source, async () => {
+    const name = recoveryName(cluster);
+    await withRecovery(session, { name, cluster, own }, source, async () => {
       for (const database of cluster.databases) {
-        session.log(`copying the database of ${database.app} …`);
-        await copy(session, cluster, database);
+        if (await copy(session, name, cluster, database)) continue;
+        throw new Error(
+          `${database.app}: had no database at that moment. Fix: choose a later one, or name the other applications`,
+        );
       }
     });
   } catch (error) {
     await dropCopies(session, cluster);
     throw error;
   }
+}
+
+/** Runs the recovery and the copies of a restore within one scratch cluster. */
+export function rehearse(session: Session, cluster: Cluster, own: Postgres, source: Source) {
+  const name = `${cluster.name}-test`;
+  const scratch = { ...cluster, name };
+  return withRecovery(session, { name, cluster, own }, source, async () => {
+    const failures: string[] = [];
+    for (const database of cluster.databases) {
+      await dropCopies(session, scratch);
+      const failure = await copy(session, name, scratch, database).then(
+        (exists) => !exists && `is newer than this backup. Fix: hybrid backup`,
+        (error: unknown) =>
+          `is recovered, but cannot be copied: ${messageOf(error)}. Fix: docs/postgres.md#restore has the limits of the copy`,
+      );
+      session.signal?.throwIfAborted();
+      if (failure) failures.push(`database of ${database.app}: ${failure}`);
+    }
+    if (failures.length > 0) throw new Error(failures.join("\n"));
+  });
 }
 
 /** Puts the copies in the place of their databases, also after Ctrl-C. */

@@ -2,9 +2,10 @@ import { existsSync } from "node:fs";
 import { stringify } from "yaml";
 import { ApiError } from "../../components/kubernetes/connection";
 import { textAt } from "../../config/json";
+import { baseFiles, segmentFile } from "../support/barmanArchive";
 import { exampleInput } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
-import { type CommandInput, runHybrid } from "../support/runHybrid";
+import { type CommandInput, type FakeProgram, runHybrid } from "../support/runHybrid";
 
 afterEach(closeFakes);
 
@@ -26,19 +27,29 @@ const pathOf = (api: string, rest: string): string =>
   `/apis/${api}.cnpg.io/v1/namespaces/databases/${rest}`;
 const past = pathOf("postgresql", "clusters/postgres-past");
 
+const end = "2020-11-22T08:00:00.000Z";
+const archive = { ...baseFiles("2020-11-20T02:41:00Z", 1), ...segmentFile(1, [end]) };
+const rclone: FakeProgram = ([, place = ""]) => ({
+  stdout: JSON.stringify(Object.keys(archive).map((Path) => ({ Path, ModTime: end, Size: 1 }))),
+  bytes: archive[place.replace(/.*-pg18\//, "")] ?? Buffer.of(),
+});
+
 /** A cluster with PostgreSQL, to which the file `kubeconfig` of a project with the stack `main` leads. */
 async function deployed(stack = "main") {
   const fake = await FakeCluster.start({ stack });
   fake.set(pathOf("barmancloud", "objectstores/backups"), {
     spec: { configuration: { destinationPath: "s3://backups/now" } },
   });
+  fake.set("/api/v1/namespaces/databases/secrets/bucket", {
+    data: { accessKeyId: btoa("key-id"), secretKey: btoa("key-secret") },
+  });
   const directory = fakeProject({ "Pulumi.main.yaml": stackFile, kubeconfig: fake.kubeconfig });
   const hybrid = (line: string, given: Partial<CommandInput> = {}) =>
     runHybrid(line, {
       directory,
       onPause: fake.onPause,
-      programs: { kubectl: () => ({}) },
       ...given,
+      programs: { rclone, kubectl: () => ({}), ...given.programs },
     });
   return { fake, hybrid };
 }
@@ -128,12 +139,15 @@ describe("hybrid postgres restore", () => {
   it.each([
     ["2020-11-21", "2020-11-21T23:59:59.999Z"],
     ["2020-11-21T14:30+01:00", "2020-11-21T13:30:00.000Z"],
-    [new Date().toISOString().slice(0, 10), "the end of the backups"],
+    [new Date().toISOString().slice(0, 10), `${end}, the end of its backups`],
   ])("asks about %s, and changes nothing without a yes", async (moment, shown) => {
     const { fake, hybrid } = await deployed();
-    const { code, stdout, calls } = await hybrid(`postgres restore ${moment}`, { input: "no\n" });
+    const { code, stdout } = await hybrid(`postgres restore ${moment}`, {
+      input: "no\n",
+      programs: { kubectl: () => ({ stdout: "0" }) },
+    });
     expect(stdout).toContain(`Restore the data of login-system, wiki to ${shown}?`);
-    expect([code, calls, fake.changes]).toEqual([1, [], []]);
+    expect([code, fake.changes]).toEqual([1, []]);
   });
 
   it.each([

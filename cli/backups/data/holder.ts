@@ -1,4 +1,4 @@
-import type { Json } from "../../../config/json";
+import type { Json, JsonObject } from "../../../config/json";
 import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 
@@ -24,6 +24,10 @@ export interface Backup {
   readonly isIncomplete?: boolean;
   /** The backup is in a repository of 0.2.0 or 0.3.0, from which a restore first copies it. */
   readonly isOld?: boolean;
+  /** Of a moment in an archive: the `recoveryTarget` that reaches it. */
+  readonly target?: JsonObject;
+  /** Why an archive has later data that no recovery reaches: a clause. */
+  readonly gap?: string;
 }
 
 export interface RestoreRequest {
@@ -82,6 +86,12 @@ export interface Holder {
   readonly flush?: (log: Log) => Promise<void>;
   /** Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C. */
   readonly test?: (backup: Backup, log: Log) => Promise<void>;
+  /** The room of the scratch instance of `test`. */
+  readonly testNeeds?: () => Promise<{
+    readonly memoryMiB: number;
+    readonly storageClass: string;
+    readonly sizeBytes: number;
+  }>;
   /** Verifies the backup while the users still run, and changes no data. Absent if a runbook restores it. */
   readonly prepareRestore?: (request: RestoreRequest) => Promise<PreparedRestore>;
   /**

@@ -12,6 +12,8 @@ export const titleOf = (holder: Pick<Holder, "owner" | "kind" | "name">): string
 
 export const timeText = (time: string): string => `${time.slice(0, 16).replace("T", " ")} UTC`;
 
+export const secondsText = (time: string): string => `${time.slice(0, 19).replace("T", " ")} UTC`;
+
 export const ageOf = ({ time }: Backup): string => ageText((Date.now() - Date.parse(time)) / 1_000);
 
 /** The start of a hash, as restic prints it. Other ids stay whole. */

@@ -19,7 +19,7 @@ export interface LostPart {
   readonly name?: string;
   /** Of its backup. */
   readonly time: string;
-  /** The one that the owner has confirmed. A `database` has none, and neither has a part in a plan of 0.4.0. */
+  /** The one that the owner has confirmed. A plan of 0.4.0 has none, and one of 0.5.0 has none for a `database`. */
   readonly backup?: Backup;
   /** If `backup` is incomplete: the last one before it that is not. */
   readonly lastComplete?: Backup;
@@ -52,6 +52,9 @@ export interface Waiting {
 
 export interface LostStore extends Pick<Store, "name" | "title" | "job"> {
   readonly backup?: Backup | undefined;
+  /** The time of its user's files, if it does not return to the `end` of its archive. */
+  readonly until?: string;
+  readonly end?: Backup;
 }
 
 export interface LostClaim extends Manifest {
@@ -95,6 +98,10 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly withoutBackup: readonly string[];
   /** What has a backup and is not restored, each with the reason. */
   readonly leftOut?: readonly string[];
+  /** The namespaces of which a volume or a bucket has survived. */
+  readonly withSurvivors?: readonly string[];
+  /** Where a database and its files are of different times, and how later rows are restored. */
+  readonly databaseNotes?: readonly string[];
   readonly savedExports?: readonly SavedExport[];
   /** The paths of the claims that have opted in to backups. `keepOptIns` marks them again after the last deployment. */
   readonly optedIn?: readonly string[];

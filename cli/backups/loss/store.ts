@@ -12,6 +12,14 @@ export interface ProgramObject {
   readonly isAwaited: boolean;
 }
 
+/** What is wanted of an archive. The times are ISO 8601. */
+export interface Moment {
+  /** By default, its end. */
+  readonly until?: string | undefined;
+  /** A base backup until this time is preferred. */
+  readonly baseUntil?: string | undefined;
+}
+
 /** Data of the platform that returns as a whole, before that of any application. */
 export interface Store {
   /** As `--skip` takes it. */
@@ -24,10 +32,14 @@ export interface Store {
   /** What the owner must do after `--skip`. */
   readonly afterSkip?: string;
   readonly owns: (claim: JsonObject) => boolean;
-  /** Oldest first. */
-  readonly list: (context: BucketContext) => Promise<readonly Backup[]>;
-  /** It returns to its end, and its users to an earlier moment. */
+  /** Oldest first. An archive lists only the closest moment that it reaches. */
+  readonly list: (context: BucketContext, moment?: Moment) => Promise<readonly Backup[]>;
+  /** It has an archive, from which each user can return to a moment of its own. */
   readonly isContinuous?: true;
+  /** It has the data of only one user, so it can return to an earlier moment as a whole. */
+  readonly isDedicated?: boolean;
+  /** No object of the program but those of its user follows it, so it is restored beside all other data. */
+  readonly isIndependent?: boolean;
   /** Whether the program must not create an object yet. @param hasFailed its restore has, in this run */
   readonly defers?: (object: ProgramObject, hasFailed: boolean) => boolean;
   /** Can be repeated. */

@@ -49,6 +49,8 @@ export interface NamespacePlan {
   readonly waiting?: Waiting | undefined;
   readonly withoutBackup: readonly string[];
   readonly leftOut: readonly string[];
+  /** Whether one of its volumes or its bucket has survived. */
+  readonly hasSurvivors?: boolean;
   /** The last backup of each of its claims of the NFS export. */
   readonly shared: readonly Pick<SavedExport, "namespace" | "part">[];
 }
@@ -130,17 +132,16 @@ class Planner {
   }
 
   /** A client can create and delete a bucket without Kubernetes, so the last run of the backup tells which exist. */
-  public async buckets(isLost: boolean, anchor?: Backup): Promise<readonly LostPart[]> {
+  public async buckets(anchor?: Backup): Promise<readonly LostPart[]> {
     const all = await this.series("bucket");
     const last = this.chosen({ kind: "bucket" }, all, anchor);
-    if (last === undefined) return isLost ? this.#lacks({ kind: "bucket" }) : [];
+    if (last === undefined) return this.#lacks({ kind: "bucket" });
     const { tags = [] } = all.find(({ backup }) => backup === last.backup) ?? {};
     const present = tags.flatMap((tag) =>
       tag.startsWith(presentTag) ? tag.slice(presentTag.length) : [],
     );
     const saved = groupBy(all, ({ path }) => path.replace(/.*\//, ""));
-    for (const name of present)
-      if (isLost && !saved.has(name)) this.#lacks({ kind: "bucket", name });
+    for (const name of present) if (!saved.has(name)) this.#lacks({ kind: "bucket", name });
     return [...saved].flatMap(([name, series]) => {
       const isCurrent = ({ backup }: Snapshot): boolean => {
         const age = Date.parse(last.time) - Date.parse(backup.time);
@@ -148,10 +149,8 @@ class Planner {
           age >= 0 && (present.length > 0 ? present.includes(name) : age < bucketRunMilliseconds)
         );
       };
-      if (series.some(isCurrent)) {
-        const part = this.chosen({ kind: "bucket", name }, series, anchor);
-        return part ? { ...part, ...(!isLost && { survives: true }) } : [];
-      }
+      if (series.some(isCurrent))
+        return this.chosen({ kind: "bucket", name }, series, anchor) ?? [];
       this.leftOut.push(
         `bucket ${name} of ${this.name}: is not in the backup of ${timeText(last.time)}`,
       );
@@ -243,18 +242,7 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     const isSaved = saved.some((one) => one.name === part.name);
     parts.push(...(await planner.claim(part, isSaved, anchor())));
   }
-  if (isBucketLost) parts.push(...(await planner.buckets(true, anchor())));
-  const time = isMatched
-    ? (parts[0]?.time ?? (stores.length > 0 ? loss.at : undefined))
-    : undefined;
-  if (time !== undefined && hasBucket && !isBucketLost)
-    parts.push(...(await planner.buckets(false, anchor())));
-  if (time !== undefined && hasDatabase)
-    parts.push({
-      kind: "database",
-      time: parts[0]?.time ?? time,
-      ...(stores.length === 0 && { survives: true }),
-    });
+  if (isBucketLost) parts.push(...(await planner.buckets(anchor())));
 
   const shared: NamespacePlan["shared"][number][] = [];
   for (const claim of all.filter(isSharedClaim).map(nameOf)) {
@@ -268,5 +256,6 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   const jobs = hasBucket ? [`${buckets.namespace}/${bucketJobName(name)}`] : [];
   const waits = parts.length + awaited.length > 0;
   const waiting = waits ? { name, parts, stores: awaited, isMatched, jobs } : undefined;
-  return { waiting, withoutBackup, leftOut, shared };
+  const hasSurvivors = lost.length < claims.length || (hasBucket && !isBucketLost);
+  return { waiting, withoutBackup, leftOut, shared, hasSurvivors };
 }

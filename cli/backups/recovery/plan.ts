@@ -33,6 +33,9 @@ export interface PlanOptions {
   readonly deployedApps?: readonly string[] | undefined;
 }
 
+const skipText = (name: string): string =>
+  `. To start ${name} without its data, add --skip ${name}`;
+
 /** @throws Error with the problem of each namespace whose backups cannot be used */
 async function planNamespaces(
   names: readonly string[],
@@ -42,8 +45,7 @@ async function planNamespaces(
   const problems: string[] = [];
   const plans = names.map((name) =>
     planNamespace(name, facts).catch(async (error: unknown) => {
-      if (!skipped.includes(name))
-        problems.push(`${messageOf(error)}. To start ${name} without its data, add --skip ${name}`);
+      if (!skipped.includes(name)) problems.push(messageOf(error) + skipText(name));
       const repositories = { names: [], snapshots: () => Promise.resolve([]) };
       const { waiting, shared } = await planNamespace(name, { ...facts, repositories });
       const empty = { name, parts: [], stores: [], isMatched: false, jobs: [] };
@@ -62,7 +64,7 @@ const ownersIn = (settings: Settings): readonly string[] => [
   ...tenantNamespacesOf(settings),
 ];
 
-/** Decides what returns from which backup. It only reads the bucket. */
+/** Decides what returns from which backup, before `matchDatabases`. It only reads the bucket. */
 export async function planRecovery(
   context: BucketContext,
   loss: Loss,
@@ -78,10 +80,13 @@ export async function planRecovery(
         ({ name, owns }) => wanted.includes(name) && areLost(loss, storage.claims.filter(owns)),
       )
       .map(async (store) => {
-        const last = lastUntil(await store.list(context), store.isContinuous ? undefined : at);
-        // The size of the last file is not that of an archive.
-        const backup = last && store.isContinuous ? { id: last.id, time: last.time } : last;
-        return { ...store, backup };
+        const { name, isContinuous } = store;
+        const backups = await store.list(context, { baseUntil: at }).catch((error: unknown) => {
+          context.interruption.throwIfAborted();
+          if (skipped.includes(name)) return [];
+          throw new Error(messageOf(error) + skipText(name), { cause: error });
+        });
+        return { ...store, backup: isContinuous ? backups[0] : lastUntil(backups, at) };
       }),
   );
   const isOfStore = (claim: JsonObject): boolean => all.some(({ owns }) => owns(claim));
@@ -115,9 +120,10 @@ export async function planRecovery(
     volumes,
     objects: storage.backup?.id,
     stores: stores
-      .filter(({ backup }) => backup !== undefined || !isNewCluster)
+      .filter(({ name, backup }) => backup !== undefined || !isNewCluster || skipped.includes(name))
       .map(({ name, title, job, backup }) => ({ name, title, job, backup })),
     waiting,
+    withSurvivors: kept.filter((_, index) => plans[index]?.hasSurvivors),
     namespaces: storage.namespaces
       .filter((one) => used.includes(nameOf(one)))
       .map((one) => manifestOf(one, "namespaces")),

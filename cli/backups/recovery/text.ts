@@ -89,6 +89,7 @@ const listed = (title: string, lines: readonly string[] = []): string =>
 /** For the plan and for the result. Empty if everything returns. */
 export const notRestoredText = (recovery: Recovery): string =>
   [
+    listed("Databases and their files", recovery.databaseNotes),
     exportsText(recovery, false),
     listed("Has a backup, and is not restored", recovery.leftOut),
     listed("Lost, and without a backup", recovery.withoutBackup),

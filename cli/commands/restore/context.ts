@@ -13,7 +13,7 @@ import type { BucketContext } from "../../backups/loss/loss";
 import { UsageError } from "../../base/command/exitCodes";
 import { maximumTime, parseTime } from "../../base/time";
 import { type NodeContext, openNodes } from "../../deploy/nodes/context";
-import { indented, type UpContext } from "../../deploy/up/context";
+import { canAsk, indented, type UpContext } from "../../deploy/up/context";
 import type { Invocation } from "../../stack/command";
 import { extended, type StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
@@ -118,6 +118,13 @@ export function bucketContextOf(
   };
   return extended(run, { identity: age && ageKeyPair(age).identity, repositoryKeys });
 }
+
+/** What decides the moments of the databases. */
+export const momentOptionsOf = (run: RestoreRun) => ({
+  target: run.settings,
+  skipped: run.options.skip,
+  confirm: canAsk(run) ? run.terminal.confirm : undefined,
+});
 
 /** The nodes and the cluster of the state as it is now. */
 export const nodesOf = (run: RestoreRun): Promise<NodeContext> =>

@@ -14,7 +14,7 @@ import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
 import { unlock } from "../../stack/state/lock";
-import { bucketContextOf, nodesOf, type RestoreRun } from "./context";
+import { bucketContextOf, momentOptionsOf, nodesOf, type RestoreRun } from "./context";
 import { engineDeployer } from "./data/deployer";
 import { holdBack } from "../../backups/recovery/hold";
 import { type DataResult, restoreData } from "./data/run";
@@ -80,7 +80,7 @@ async function bringBack(
   journal: RestoreJournal,
   tenure: Tenure,
 ): Promise<DataResult> {
-  const { progress, options } = run;
+  const { progress } = run;
   const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
   const hold = async (): Promise<void> => {
     const context = await dataContextOf(run, tenure);
@@ -105,7 +105,7 @@ async function bringBack(
   const context = await dataContextOf(run, tenure);
   if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
   const deployer = engineDeployer(run, plan);
-  const result = await restoreData(context, deployer, { progress, skipped: options.skip });
+  const result = await restoreData(context, deployer, { progress, ...momentOptionsOf(run) });
   if (result.failures.length === 0) await recordReboundClaims(run, recovery.volumes);
   return result;
 }

@@ -2,6 +2,7 @@ import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
 import { stackNames } from "../../../config/stackNames";
 import { readJournal, writeJournal } from "../../backups/loss/journal";
+import { acceptGaps, matchDatabases } from "../../backups/recovery/moments";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
@@ -11,6 +12,7 @@ import { labStack } from "../../stack/selectStack";
 import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
+  momentOptionsOf,
   openStack,
   type RestoreInvocation,
   type RestoreRun,
@@ -133,9 +135,15 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     return reportNoLoss(opened, found);
   }
   const planned = await openStack(target);
-  const proposed = await askAboutExport(planned, found.journal);
+  let proposed = await askAboutExport(planned, found.journal);
   refuseIdleExport(planned, proposed);
   const notes = [...found.notes, ...checkSkipped(proposed.recovery, options.skip)];
+  if (proposed.recovery.id !== proposed.follows) {
+    const bucket = extended(opened, { identity: undefined });
+    const recovery = await matchDatabases(bucket, proposed.recovery, momentOptionsOf(planned));
+    await acceptGaps(recovery, momentOptionsOf(planned));
+    proposed = { ...proposed, recovery };
+  }
   planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }));
   await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,

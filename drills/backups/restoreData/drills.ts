@@ -6,6 +6,7 @@ import { Progress } from "../../../cli/base/terminal/progress";
 import { Wait } from "../../../cli/base/wait";
 import type { Deployer } from "../../../cli/commands/restore/data/deployer";
 import { holdBack } from "../../../cli/backups/recovery/hold";
+import { matchDatabases } from "../../../cli/backups/recovery/moments";
 import { planRecovery } from "../../../cli/backups/recovery/plan";
 import { restoreData } from "../../../cli/commands/restore/data/run";
 import { formerStorage, liveStorage } from "../../../cli/backups/recovery/storage";
@@ -83,7 +84,9 @@ async function compare(
 }
 
 async function begin(data: DataContext, loss: Loss): Promise<Recovery> {
-  const recovery = await planRecovery(data, loss);
+  const recovery = await matchDatabases(data, await planRecovery(data, loss), {
+    confirm: () => Promise.resolve(true),
+  });
   console.log(recoveryText(recovery));
   await holdBack(data, recovery, console.log);
   return recovery;

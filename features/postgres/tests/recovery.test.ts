@@ -1,7 +1,6 @@
 import type { JsonObject } from "../../../config/json";
 import { closeFakes, deployedProject, FakeCluster } from "../../../tests/support/fakeCluster";
 import { fakeContext, fakeMachine } from "../../../tests/support/runHybrid";
-import type { Cluster } from "../clusters";
 import { cnpgApi } from "../databases";
 import { awaitRecovery, removeRecovery } from "../recovery";
 import { pathOf, Session } from "../session";
@@ -57,7 +56,7 @@ it.each<[string, JsonObject, readonly string[]]>([
   fake.set(claim, own, { metadata: { annotations } });
   fake.set("/api/v1/persistentvolumes/disk", {});
   interruption.abort();
-  await removeRecovery(session.uninterrupted, { name: "main" } as Cluster);
+  await removeRecovery(session.uninterrupted, "main-past");
   expect(fake.changes).toEqual([...patches, "DELETE clusters/main-past"]);
 });
 

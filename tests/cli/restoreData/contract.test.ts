@@ -55,7 +55,6 @@ describe("the backup of each part", () => {
     expect(partsIn(recovery, "wiki")).toMatchObject([
       { kind: "volumes", claims: ["data"], backup: { id: idOf(large), time: night } },
       { kind: "bucket", name: "app-wiki", backup: { id: idOf(near) } },
-      { kind: "database", time: night },
     ]);
     const text = recoveryText(recovery);
     expect(text).toMatch(

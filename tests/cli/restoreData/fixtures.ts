@@ -11,6 +11,7 @@ import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
+import { type ArchiveFiles, baseFiles, segmentFile } from "../../support/barmanArchive";
 import { exampleInput } from "../../support/examples";
 import { fakeContext, ran } from "../../support/runHybrid";
 
@@ -73,7 +74,17 @@ const usual: Repositories = {
   "_repositories/blog": [snapshot("claim", "/volumes/content")],
 };
 
+/** Its commits are at 02:50, at 06:00 and in the morning. */
+export const archive: ArchiveFiles = {
+  ...baseFiles("2026-11-21T02:41:00Z", 2),
+  ...segmentFile(2, ["2026-11-21T02:50:00Z"]),
+  ...segmentFile(3, ["2026-11-21T06:00:00Z"]),
+  ...segmentFile(4, [morning]),
+};
+
 export interface BucketChoice {
+  /** Of each cluster of PostgreSQL. */
+  readonly archive?: ArchiveFiles;
   readonly settings?: Settings;
   /** By their folders. They replace the usual ones of the same name. */
   readonly repositories?: Repositories;
@@ -89,12 +100,18 @@ export interface BucketChoice {
 export function bucketWith(choice: BucketChoice = {}): BucketContext {
   const { settings = settingsWith([wiki]), missing = /^$/, code = 0, unreadable = /^$/ } = choice;
   const repositories = { ...usual, ...choice.repositories };
+  const archives = new Map<string, Buffer>(
+    ["postgres", "wiki-db"].flatMap((cluster) =>
+      Object.entries(choice.archive ?? archive).map(
+        ([name, bytes]) => [`postgres/${cluster}-pg18/${name}`, bytes] as const,
+      ),
+    ),
+  );
   const files: readonly (readonly [string, string])[] = [
     ["vault/2026-11-20T02-47-00Z.snap", morning],
     ["vault/2026-11-21T02-47-00Z.snap", night],
     ["vault/2999-01-01T00-00-00Z.snap", night],
-    ["postgres/postgres-pg18/base/1/data.tar.gz", night],
-    ["postgres/postgres-pg18/wals/1/2.gz", morning],
+    ...[...archives.keys()].map((name) => [name, morning] as const),
     ...Object.entries(repositories).flatMap(([name, all]) =>
       all.map((one) => [`volumes/${name}/snapshots/${textAt(one, "id")}`, morning] as const),
     ),
@@ -113,6 +130,8 @@ export function bucketWith(choice: BucketChoice = {}): BucketContext {
       });
     }
     const folder = place.replace(/^store:backups\/(old\/)?/, "").replace(/\/?$/, "/");
+    const bytes = archives.get(folder.slice(0, -1));
+    if (bytes) return ran({}).then((result) => ({ ...result, bytes }));
     const listed = files
       .filter(([name]) => name.startsWith(folder) && !missing.test(name))
       .map(([name, time]) => ({ Path: name.slice(folder.length), ModTime: time, Size: 1 }))

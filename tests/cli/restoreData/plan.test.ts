@@ -13,12 +13,12 @@ describe("the plan of the data", () => {
   it("restores every part after the loss of everything, and lists what has opted out", async () => {
     const recovery = await planRecovery(bucketWith(), everything);
     expect(partsOf(recovery)).toEqual({
-      wiki: "postgres, volumes, bucket app-wiki, database",
+      wiki: "postgres, volumes, bucket app-wiki",
       "tenant-alice": "Kubernetes objects, volume files, database db-shop",
       blog: "volume content",
     });
     expect(recovery.withoutBackup).toEqual(["volume cache of wiki", "volume cache of blog"]);
-    expect(recoveryText(recovery)).toMatch(/wiki +database +2026-11-21 03:13 UTC/);
+    expect(recoveryText(recovery)).toMatch(/wiki +volumes +2026-11-21 03:13 UTC/);
     expect(recoveryText(recovery)).toMatch(/PostgreSQL of wiki +2026-11-21 09:00 UTC/);
   });
 
@@ -33,9 +33,9 @@ describe("the plan of the data", () => {
     expect(stores[0]?.backup?.id).toBe(id);
   });
 
-  it("sets a surviving database and bucket back to the lost volumes, and leaves Vault to its replicas", async () => {
+  it("leaves a surviving bucket as it is, and Vault to its replicas", async () => {
     const recovery = await planRecovery(bucketWith(), lossOf(/^wiki|openbao-1/, false));
-    expect(partsOf(recovery)).toEqual({ wiki: "volumes, bucket app-wiki back, database back" });
+    expect(partsOf(recovery)).toEqual({ wiki: "volumes" });
     expect(recovery.stores).toEqual([]);
   });
 
@@ -64,7 +64,7 @@ describe("the plan of the data", () => {
     const storage = { namespaces: [], databases: [], claims: [] };
     const loss = { isNewCluster: true, storage, lostClaims: [], volumes: [] };
     expect(partsOf(await planRecovery(bucketWith(), loss))).toEqual({
-      wiki: "postgres, volumes, bucket app-wiki, database",
+      wiki: "postgres, volumes, bucket app-wiki",
     });
   });
 

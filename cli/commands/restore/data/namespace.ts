@@ -126,7 +126,7 @@ export class NamespaceRestore {
     return [`${title}: restored from ${shortId(backup.id)} of ${timeText(backup.time)}${lack}`];
   }
 
-  /** For a database, and for a plan of 0.4.0. Undefined for a bucket of a tenant that is newer than its last backup. */
+  /** For a plan of an earlier release. Undefined for a bucket of a tenant that is newer than its last backup. */
   async #backupOf(part: LostPart, holder: Holder): Promise<Backup | undefined> {
     const { at } = this.record.recovery;
     const anchor = this.waiting.isMatched ? this.#anchor : undefined;

@@ -1,9 +1,7 @@
 import { messageOf } from "../../../../config/messageOf";
 import { forEachHolder, type Task } from "../../../backups/data/each";
-import type { Backup, Log } from "../../../backups/data/holder";
+import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";
-import { timeText } from "../../../backups/data/text";
-import { lastUntil } from "../../../backups/loss/files";
 import { RestoreLease } from "../../../backups/loss/lease";
 import type { DataContext } from "../../../backups/loss/loss";
 import {
@@ -15,6 +13,7 @@ import {
   storeStep,
   type Waiting,
 } from "../../../backups/loss/record";
+import type { MomentOptions } from "../../../backups/recovery/moments";
 import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
@@ -26,9 +25,10 @@ import { enforce } from "../../../backups/recovery/policy";
 import { keepOptIns } from "../../../backups/recovery/sharedExport";
 import { featureNamespaces, isDeferred, type Stage } from "./stages";
 import { storesOf } from "../../../backups/recovery/stores";
+import { currentBackup, type CurrentBackup } from "./storeBackup";
 import { restoreObjects } from "./tenantObjects";
 
-export interface DataOptions {
+export interface DataOptions extends Pick<MomentOptions, "confirm"> {
   readonly progress: Progress;
   /** The stores and namespaces that start without the data that they still lack. */
   readonly skipped: readonly string[];
@@ -89,14 +89,18 @@ class DataRestore {
     const deploy = (): Promise<void> =>
       this.#attempt("", () => this.#deploy("deploying the platform", "storage"));
     await deploy();
-    for (const lost of record.stores)
-      await this.options.progress.phase(`restoring ${lost.title}`, () => this.#store(lost));
-    await this.#namespaces(({ parts }) => parts.length === 0);
+    const beside = await this.#stores();
+    const awaitedBy = ({ stores }: Waiting): readonly Promise<unknown>[] =>
+      stores
+        .filter((name) => !record.has(storeStep(name)))
+        .flatMap((name) => beside.get(name) ?? []);
+    await this.#namespaces((one) => one.parts.length + awaitedBy(one).length === 0);
     for (const namespace of featureNamespaces(deployer.objects, this.#held)) {
       await deploy();
       await this.#namespaces(({ name }) => name === namespace);
     }
-    if (record.waiting.length > 0) await deploy();
+    const late = record.waiting.filter((one) => awaitedBy(one).length > 0);
+    if (record.waiting.length > late.length) await deploy();
     // `hybrid app restore` finds only the claims that have opted in.
     await keepOptIns(this.context, record.recovery);
     // The start after the last data is that of `run`.
@@ -104,10 +108,36 @@ class DataRestore {
     const start = (): Promise<unknown> =>
       this.#starts(async () => hasWork() && this.#start()).catch(() => undefined);
     void start();
-    await this.#namespaces(
-      () => true,
-      () => void start(),
-    ).finally(start);
+    const restore = (isDue: (one: Waiting) => boolean): Promise<void> =>
+      this.#namespaces(isDue, () => void start());
+    const afterStore = async (waiting: Waiting): Promise<void> => {
+      await Promise.all(awaitedBy(waiting));
+      // Its claims and Jobs follow its store.
+      if (waiting.parts.length > 0) await this.#starts(deploy);
+      await restore((one) => one === waiting);
+    };
+    const all = [restore((one) => !late.includes(one)), ...late.map(afterStore)];
+    await Promise.allSettled([...all, ...beside.values()]);
+    await Promise.all(all).finally(start);
+  }
+
+  /** @returns by name, the ends of the independent stores, which may still be restored */
+  async #stores(): Promise<ReadonlyMap<string, Promise<unknown>>> {
+    const { context, record, options } = this;
+    // All questions precede the first status line.
+    const due = new Map<LostStore, CurrentBackup>();
+    for (const lost of record.stores) {
+      await this.#attempt(lost.name, async () => {
+        due.set(lost, await currentBackup(context, record, lost, options));
+      });
+    }
+    const beside = new Map<string, Promise<unknown>>();
+    for (const [{ name, title }, current] of due) {
+      const end = options.progress.phase(`restoring ${title}`, () => this.#store(name, current));
+      if (current.store?.isIndependent) beside.set(name, Promise.allSettled([end]));
+      else await end;
+    }
+    return beside;
   }
 
   /** Starts and publishes all that waits for no data. */
@@ -183,36 +213,12 @@ class DataRestore {
     options.progress.say(`  ${name}: ${isSkipped ? "skipped" : "done"}`);
   }
 
-  /** The owner may have moved a damaged backup away. @throws Error unless an earlier run has named its predecessor */
-  async #offer(name: string, { time }: Backup): Promise<void> {
-    const step = `offered.${name}.${Date.parse(time)}`;
-    if (this.record.has(step)) return;
-    const offer = `${name}: the backup of the plan is gone. Fix: put it back into the bucket. Otherwise the next run restores that of ${timeText(time)}`;
-    // The failures are listed only at the end, which this run may not reach.
-    this.options.progress.say(`  ${offer}`);
-    await this.record.finish(step);
-    throw new Error(offer);
-  }
-
-  #store({ name, backup }: LostStore): Promise<void> {
-    const { context, record } = this;
-    const store = storesOf(context.settings).find((one) => one.name === name);
-    const isSkipped = this.options.skipped.includes(name);
+  #store(name: string, { store, backup, notes }: CurrentBackup): Promise<void> {
+    const { context, record, options } = this;
     return this.#attempt(name, async (log) => {
-      if (!record.recovery.isNewCluster && (isSkipped || backup === undefined))
-        await store?.reset?.(context, log);
-      const notes = isSkipped && store?.afterSkip ? [store.afterSkip] : [];
-      if (!isSkipped && backup !== undefined) {
-        const last = store && lastUntil(await store.list(context), backup.time);
-        if (last && last.id !== backup.id && !store.isContinuous) {
-          await this.#offer(name, last);
-          notes.push(
-            `${name}: the backup of the plan is gone, so it has that of ${timeText(last.time)}`,
-          );
-        }
-        await store?.restore(context, last ?? backup, log);
-      }
-      await this.#release(name, storeStep(name), notes, isSkipped);
+      if (backup !== undefined) await store?.restore(context, backup, log);
+      else if (!record.recovery.isNewCluster) await store?.reset?.(context, log);
+      await this.#release(name, storeStep(name), notes, options.skipped.includes(name));
     });
   }
 

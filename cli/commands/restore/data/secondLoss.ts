@@ -78,6 +78,11 @@ export function withUnfinished(
     ),
     stores: unique([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
+    // A disk that the first restore has created is no survivor.
+    withSurvivors: (next.withSurvivors ?? []).filter(
+      (name) => waiting.every((one) => one.name !== name) || earlier.withSurvivors?.includes(name),
+    ),
+    databaseNotes: earlier.databaseNotes ?? [],
     namespaces: withWaiting(earlier.namespaces, next.namespaces),
     // A cluster that survives replaces the volumes of these claims, and that of the export must stay.
     claims: withWaiting(

@@ -1,0 +1,139 @@
+import { gunzipSync } from "node:zlib";
+import { once } from "../../cli/base/once";
+import type { Folder } from "../../cli/stack/bucket/bucket";
+import { parseLsn, recordsOf, segmentBytes, systemOf, type WalRecord } from "./wal";
+
+export interface Segment {
+  readonly path: string;
+  readonly timeline: number;
+  /** Its first LSN. */
+  readonly start: number;
+}
+
+/** A complete base backup. It needs the WAL from `start` to `end`. */
+export interface Base {
+  readonly id: string;
+  readonly system: string;
+  readonly timeline: number;
+  readonly start: number;
+  readonly end: number;
+  /** Of its end. */
+  readonly time: number;
+}
+
+/** The WAL that leads to the end of one timeline. Each recovery and each failover begins a new one. */
+export interface Timeline {
+  readonly id: number;
+  /** Undefined for the first one of the archive. */
+  readonly parent: number | undefined;
+  /** Where it leaves its parent. */
+  readonly start: number;
+  /** Itself or an ancestor. */
+  readonly at: (lsn: number) => number;
+  /** In their order, with those of the ancestors. Some can be missing. */
+  readonly segments: readonly Segment[];
+}
+
+function segmentOf(path: string): readonly Segment[] {
+  const [, ...parts] = /^wals\/\w+\/([\dA-F]{8})([\dA-F]{8})([\dA-F]{8})\.gz$/.exec(path) ?? [];
+  const [timeline, high = 0, low = 0] = parts.map((part) => parseInt(part, 16));
+  return timeline ? [{ path, timeline, start: high * 2 ** 32 + low * segmentBytes }] : [];
+}
+
+/** Barman's folder of one cluster. A file that is listed and cannot be read is an error, never a gap. */
+export class Archive {
+  /** Newest first, as are the timelines. */
+  public readonly baseIds: readonly string[];
+  public readonly timelineIds: readonly number[];
+  readonly #segments: readonly Segment[];
+
+  private constructor(
+    private readonly bucket: Pick<Folder, "call">,
+    public readonly name: string,
+    private readonly paths: readonly string[],
+  ) {
+    this.baseIds = paths
+      .flatMap((path) => /^base\/(\w+)\/data\.tar/.exec(path)?.[1] ?? [])
+      .filter((id) => paths.includes(`base/${id}/backup.info`))
+      .toSorted()
+      .toReversed();
+    this.#segments = paths.flatMap(segmentOf).toSorted((a, b) => a.start - b.start);
+    this.timelineIds = [...new Set(this.#segments.map((one) => one.timeline))].sort(
+      (a, b) => b - a,
+    );
+  }
+
+  public static async open(bucket: Pick<Folder, "call" | "files">, name: string): Promise<Archive> {
+    const paths = (await bucket.files("/*/**", name)).map(({ path }) => path);
+    return new Archive(bucket, name, paths);
+  }
+
+  /** Undefined for one that has failed or still runs. */
+  public readonly base = once(async (id: string): Promise<Base | undefined> => {
+    const text = (await this.#read(`base/${id}/backup.info`)).toString();
+    const field = (key: string): string => new RegExp(`^${key}=(.*)$`, "m").exec(text)?.[1] ?? "";
+    if (["STARTED", "FAILED"].includes(field("status"))) return undefined;
+    const [start, end] = [parseLsn(field("begin_xlog")), parseLsn(field("end_xlog"))];
+    const [timeline, time] = [Number(field("timeline")), Date.parse(field("end_time"))];
+    if (Number.isNaN(start + end + time)) throw this.#damaged(`base/${id}/backup.info`);
+    return { id, system: field("systemid"), timeline, start, end, time };
+  });
+
+  public readonly timeline = once(async (id: number): Promise<Timeline> => {
+    const path = `wals/${id.toString(16).toUpperCase().padStart(8, "0")}.history.gz`;
+    const history = this.paths.includes(path) ? (await this.#read(path)).toString() : "";
+    const ends = [...history.matchAll(/^(\d+)\t(\S+)/gm)].map(([, parent, lsn = ""]) => ({
+      parent: Number(parent),
+      lsn: parseLsn(lsn),
+    }));
+    const at = (lsn: number): number =>
+      ends[ends.findLastIndex((end) => end.lsn <= lsn) + 1]?.parent ?? id;
+    // The segment in which a timeline begins is a copy of its parent's up to there.
+    const segments = this.#segments.filter(
+      ({ timeline, start }) => timeline === at(start + segmentBytes - 1),
+    );
+    return { id, parent: ends.at(-1)?.parent, start: ends.at(-1)?.lsn ?? 0, at, segments };
+  });
+
+  public async systemOf(segment: Segment): Promise<string> {
+    return systemOf(await this.#wal(segment));
+  }
+
+  /** The complete records that begin in one of some segments. */
+  public async records(segments: readonly Segment[], index: number): Promise<readonly WalRecord[]> {
+    const end = (segments[index]?.start ?? 0) + segmentBytes;
+    const both = segments.slice(index, index + 2).filter(({ start }) => start <= end);
+    const wal = await Promise.all(both.map((one) => this.#wal(one)));
+    return [...recordsOf(wal)].filter(({ lsn }) => lsn < end);
+  }
+
+  async #wal({ path }: Segment): Promise<Buffer> {
+    const wal = await this.#read(path);
+    if (wal.length !== segmentBytes) throw this.#damaged(path);
+    return wal;
+  }
+
+  readonly #download = once((path: string) => this.bucket.call("cat", `${this.name}/${path}`));
+
+  async #read(path: string): Promise<Buffer> {
+    const { bytes } = await this.#download(path);
+    // rclone takes a file that S3 refuses for an empty folder.
+    if (bytes.length === 0) {
+      throw new Error(
+        `${this.name}/${path}: the bucket lists this file, but has not served it. Fix: check the bucket, and repeat the command`,
+      );
+    }
+    try {
+      const limits = { chunkSize: segmentBytes + 1, maxOutputLength: segmentBytes };
+      return path.endsWith(".gz") ? gunzipSync(bytes, limits) : bytes;
+    } catch {
+      throw this.#damaged(path);
+    }
+  }
+
+  #damaged(path: string): Error {
+    return new Error(
+      `${this.name}/${path}: is damaged. Fix: move the file out of ${this.name} in the bucket, and repeat the command`,
+    );
+  }
+}

@@ -1,0 +1,45 @@
+import type { Backup } from "../../cli/backups/data/holder";
+import type { StackContext } from "../../cli/stack/context";
+import { textAt } from "../../config/json";
+import { Archive } from "./archive";
+import { bucketSecret, folderOf } from "./backups";
+import type { Cluster } from "./clusters";
+import type { Source } from "./recovery";
+import { pathOf } from "./session";
+import { planTarget } from "./target";
+
+/**
+ * Plans a recovery in a cluster that runs. It reads the bucket with the key of that cluster, so it needs no passphrase.
+ *
+ * @param until by default, the end of the archive
+ * @throws Error unless a base backup precedes that moment
+ */
+export async function planSource(
+  context: Pick<StackContext, "cluster" | "bucket">,
+  cluster: Cluster,
+  { bucket, image = cluster.image }: Omit<Source, "target">,
+  until: string | undefined,
+): Promise<Source & Backup> {
+  const path = pathOf("v1", "secrets", bucketSecret.name);
+  const secret = await context.cluster.ask({ method: "GET", path });
+  const valueOf = (key: string): string =>
+    Buffer.from(textAt(secret, "data", key), "base64").toString();
+  const keys = { accessKeyId: valueOf("accessKeyId"), secretKey: valueOf("secretKey") };
+  const name = folderOf({ ...cluster, image });
+  const archive = await Archive.open(
+    context.bucket.folder(bucket, { keys, isTransfer: true }),
+    name,
+  );
+  const found = await planTarget(archive, { until });
+  const place = `${bucket.bucket}/${bucket.prefix}/${name}`;
+  if (found?.target === undefined)
+    throw new Error(
+      `${place}: has no base backup. Fix: check the folder, or run 'hybrid postgres backup'`,
+    );
+  if (until !== undefined && Date.parse(found.time) > Date.parse(until)) {
+    throw new Error(
+      `${place}: has no base backup before ${until}. Fix: choose ${found.time} or a later moment`,
+    );
+  }
+  return { ...found, target: found.target, bucket, image };
+}
