@@ -5,6 +5,14 @@ TOOLS_postgres := $(BIN)/cloudnative-pg .tools/postgres/cloudnative-pg.yaml
 TOOLS_barman := .tools/postgres/barman.zip .tools/postgres/plugin-barman-cloud.yaml \
 	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
 
+# The programs of the drill `restore-databases`, which runs no container of PostgreSQL.
+POSTGRES_SERVER := .tools/postgres/server
+TOOLS_postgres-server := $(POSTGRES_SERVER)/bin/postgres .tools/postgres/barman.zip
+
+$(POSTGRES_SERVER)/bin/postgres:
+	@$(STEP) postgres "installing PostgreSQL" "$(AGAIN)" tools/condaForge.sh "$(CURDIR)/$(POSTGRES_SERVER)" \
+		"$(CURDIR)/$(POSTGRES_SERVER)" postgresql=18 pgvector python=3.12 boto3 psycopg2
+
 # The operator needs newer Kubernetes libraries than tools/controllers has.
 $(BIN)/cloudnative-pg: tools/cloudnative-pg/go.mod tools/cloudnative-pg/go.sum | go
 	@$(STEP) cloudnative-pg "building cloudnative-pg (minutes, once)" "$(AGAIN)" \

@@ -19,7 +19,7 @@ import {
   restic,
   storedObjects,
 } from "../../grounds/daemons/volumes/bucket";
-import type { Fault } from "./faultyProxy";
+import type { Fault } from "../../grounds/daemons/volumes/faultyProxy";
 import { programsOf, project } from "../../grounds/daemons/volumes/kubelet";
 import { commands, type Context, pages, write } from "./owner";
 import type { VolumeStage } from "./stage";

@@ -29,7 +29,7 @@ import { converse, hybridOf, types } from "../../harness/hybrid";
 import { type Finished } from "../../../lab/lab";
 import { recordApps } from "../../../tests/support/recordApps";
 import { password } from "../../grounds/secrets";
-import { FaultyProxy } from "./faultyProxy";
+import { FaultyProxy } from "../../grounds/daemons/volumes/faultyProxy";
 import { nodeName, startKubelet } from "../../grounds/daemons/volumes/kubelet";
 
 /** Schedules must not start a Job during the drill. */

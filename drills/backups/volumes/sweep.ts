@@ -19,7 +19,7 @@ import {
   storedObjects,
 } from "../../grounds/daemons/volumes/bucket";
 import { password } from "../../grounds/secrets";
-import { type Answer, answers, type Fault } from "./faultyProxy";
+import { type Answer, answers, type Fault } from "../../grounds/daemons/volumes/faultyProxy";
 import type { Context } from "./owner";
 import {
   app,

@@ -1,3 +1,4 @@
+import { once } from "../../../cli/base/once";
 import { type JsonObject, objectsAt, textAt } from "../../../config/json";
 import type { Drill } from "../../../drills/harness/drill";
 import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
@@ -6,8 +7,10 @@ import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import {
   appBackups,
   bucketHost,
+  bucketPort,
   startBucket,
 } from "../../../drills/grounds/daemons/volumes/bucket";
+import { FaultyProxy } from "../../../drills/grounds/daemons/volumes/faultyProxy";
 import { namespace } from "../databases";
 import {
   apps,
@@ -85,9 +88,15 @@ async function removeAndAdd(context: Context): Promise<void> {
   context.check("its data", await wiki("SELECT title FROM pages"), "Ärger");
 }
 
+export const bucketProxy = once(() => new FaultyProxy(bucketPort + 1, bucketPort));
+
 export async function serveBucket({ stage }: Context): Promise<void> {
   const server = await stage.authority.sign({ subject: "CN=bucket", names: [bucketHost] });
-  await startBucket({ cert: server.certificatePem, key: server.privateKeyPem }, drillAddress);
+  await startBucket(
+    { cert: server.certificatePem, key: server.privateKeyPem },
+    drillAddress,
+    bucketProxy().port,
+  );
 }
 
 /** Each instance restarts with the container of the plugin. */

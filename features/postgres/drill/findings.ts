@@ -7,7 +7,7 @@ import type { StackContext } from "../../../cli/stack/context";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
 import { run } from "../../../config/processes";
 import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
-import { plainEndpoint } from "../../../drills/grounds/daemons/volumes/bucket";
+import { withPlainBucket } from "./plainBucket";
 import doctor from "../doctor";
 import { fakeContext } from "../../../tests/support/runHybrid";
 import { settingsOf } from "../../../drills/grounds/program";
@@ -28,14 +28,10 @@ export async function findingsOf(context: Context, subject: string): Promise<rea
     administrator: () => Promise.resolve({ cluster: new Cluster(servers, parts) } as Administrator),
     state: Object.assign(fakeContext().state, { outputs: () => Promise.resolve({ kubeconfig }) }),
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),
-    run: (name, args, { variables = {} } = {}) => {
-      // Only pods resolve the name of the bucket.
-      const own = Object.entries(variables).map(
-        ([key, value]) => [key, key.endsWith("_ENDPOINT") ? plainEndpoint : value] as const,
-      );
+    run: withPlainBucket((name, args, { variables } = {}) => {
       const { PATH, KUBECACHEDIR } = process.env;
-      return run(name, args, { env: { PATH, KUBECACHEDIR, ...Object.fromEntries(own) } });
-    },
+      return run(name, args, { env: { PATH, KUBECACHEDIR, ...variables } });
+    }),
   });
   const findings = await Promise.all([...doctor, copies].map((check) => check.run(parts)));
   servers.close();

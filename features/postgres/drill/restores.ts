@@ -47,7 +47,7 @@ async function toMoment(context: Context): Promise<void> {
   const declined = await hybrid(context, "no", "restore", moment, "chat-bot");
   context.check("after the answer no", [declined.code, await bot(notes)], [1, "newer"]);
   const tooEarly = await hybrid(context, "yes", "restore", "2020-01-01T00:00Z", "chat-bot");
-  const isExplained = tooEarly.output.includes("no target backup found");
+  const isExplained = tooEarly.output.includes("has no base backup before");
   context.check("before the first backup", [isExplained, await bot(notes)], [true, "newer"]);
 
   const { code, output } = await hybrid(context, "yes", "restore", moment, "chat-bot");

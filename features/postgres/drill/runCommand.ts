@@ -5,6 +5,7 @@ import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { appBackups } from "../../../drills/grounds/daemons/volumes/bucket";
 import { otherBackup, sectionsWith } from "../../../drills/grounds/realNode/postgres/deployment";
 import { settingsOf } from "../../../drills/grounds/program";
+import { withPlainBucket } from "./plainBucket";
 
 /* `hybrid feature postgres` with the settings of the drill, which has no stack. */
 
@@ -13,6 +14,6 @@ const backup = process.argv.includes("--other-stack") ? otherBackup : appBackups
 
 command((interruption) => {
   const context = contextOfKubeconfig(process.env["KUBECONFIG"] ?? "", { interruption });
-  const input = { args: ["postgres", ...words], options: {} };
+  const input = { args: ["postgres", ...words], options: {}, run: withPlainBucket(context.run) };
   return run(extended(context, { ...input, settings: settingsOf(sectionsWith({ backup })) }));
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
+import { images as coreImages } from "../../../../catalog/images";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../../config/json";
 import { root } from "../../../../config/root";
 import { onSite } from "../../../../config/siteLabel";
@@ -83,7 +84,13 @@ export const operators = ["cloudnative-pg", "plugin-barman-cloud"];
 
 /** The nodes of the example `hybrid` that run workloads. */
 export const options = {
-  images: [postgresImage, formerImage, archiverImage, ...operators.map(operatorImage)],
+  images: [
+    postgresImage,
+    formerImage,
+    archiverImage,
+    { name: coreImages.rclone, conda: ["rclone"] },
+    ...operators.map(operatorImage),
+  ],
   hostnames: [bucketHost],
   nodes: [
     { name: "vps-0", labels: onSite("vps") },

@@ -4,13 +4,14 @@ import { runOnRealNode } from "../../../../drills/grounds/realNode/run";
 import { formerImage, options } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { connections } from "./connections";
 import { withoutReserve, withReserve } from "./fullDisk";
+import { loss } from "./loss";
 import { move } from "./move";
 import { psql } from "./psql";
 import { nodeName } from "./stack";
 
 /*
  * `node start.js features/postgres/drill/oneNode/main.ts [--logs <directory>]`. Each part needs those before it, except for
- * `--only psql` and `--only move`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ * `--only psql`, `--only lost` and `--only move`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
 // kubectl would leave its cache in the home directory.
@@ -33,5 +34,5 @@ const oneNode = {
 };
 
 runOnRealNode(__filename, oneNode, (stage) =>
-  runDrills(stage, [withoutReserve, withReserve, connections, psql, move]),
+  runDrills(stage, [withoutReserve, withReserve, connections, psql, loss, move]),
 );

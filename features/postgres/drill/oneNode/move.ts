@@ -40,7 +40,7 @@ async function serveNas(): Promise<string> {
   return root.certificatePem;
 }
 
-function backupContextOf({ stage }: Context, settings: Settings): BackupContext {
+export function backupContextOf({ stage }: Context, settings: Settings): BackupContext {
   return extended(contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal }), {
     settings,
     secrets: () => Promise.resolve({ backupAccessKeyId: "drill", backupSecretKey: "drill" }),

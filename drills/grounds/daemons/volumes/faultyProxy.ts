@@ -1,15 +1,32 @@
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 
-const errorCodes = { 403: "AccessDenied", 404: "NoSuchKey", 429: "SlowDown", 500: "InternalError" };
+const errorCodes = {
+  403: "AccessDenied",
+  404: "NoSuchKey",
+  429: "SlowDown",
+  500: "InternalError",
+  503: "ServiceUnavailable",
+};
 
 /** `nothing` closes the connection without an answer, and `half` after a part of the answer. */
 export const answers = [403, 404, 429, 500, "nothing", "half"] as const;
 
 /** `silence` keeps the connection open, and never answers. restic and rclone wait for minutes. */
-export type Answer = (typeof answers)[number] | "silence";
+export type Answer = (typeof answers)[number] | 503 | "silence";
 
 /** Chooses the answer to a request, such as `GET /drill/key`. Undefined passes it on. */
-export type Fault = (line: string) => Answer | undefined;
+export type Fault = (line: string, userAgent: string) => Answer | undefined;
+
+/** Fails Barman's reads of the WAL in a folder, from its download of one segment on. @param download 1 for the first */
+export function replayFault(folder: string, download: number, answer: Answer): Fault {
+  const downloads = new Set<string>();
+  return (line, userAgent) => {
+    const isRead = /^(GET|HEAD)/.test(line) && decodeURIComponent(line).includes(`/${folder}/wals`);
+    if (!isRead || !userAgent.includes("Boto")) return undefined;
+    if (/^GET .*\/\w{24}\.gz$/.test(line)) downloads.add(line);
+    return downloads.size >= download ? answer : undefined;
+  };
+}
 
 /** Stands before an S3 server, and fails the requests that a drill chooses. */
 export class FaultyProxy {
@@ -23,6 +40,7 @@ export class FaultyProxy {
   public constructor(
     public readonly port: number,
     private readonly serverPort: number,
+    private readonly hosts = { own: "127.0.0.1", server: "127.0.0.1" },
   ) {
     createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (incoming, response) => {
       if (this.delayMilliseconds === 0) this.#answer(incoming, response);
@@ -30,7 +48,7 @@ export class FaultyProxy {
         setTimeout(() => {
           this.#answer(incoming, response);
         }, this.delayMilliseconds);
-    }).listen(port, "127.0.0.1");
+    }).listen(port, hosts.own);
   }
 
   public async during<T>(fault: Fault, work: () => Promise<T>): Promise<T> {
@@ -45,7 +63,7 @@ export class FaultyProxy {
 
   #answer(incoming: IncomingMessage, response: ServerResponse): void {
     const { method, url: path, headers } = incoming;
-    const answer = this.#fault(`${method} ${path}`);
+    const answer = this.#fault(`${method} ${path}`, headers["user-agent"] ?? "");
     if (answer === "nothing") return void response.destroy();
     if (answer === "silence") return void this.#unanswered.push(response);
     if (typeof answer === "number") {
@@ -53,7 +71,7 @@ export class FaultyProxy {
       incoming.resume().on("end", () => response.writeHead(answer).end(body));
       return;
     }
-    const target = { host: "127.0.0.1", port: this.serverPort, method, path, headers };
+    const target = { host: this.hosts.server, port: this.serverPort, method, path, headers };
     const forwarded = request({ ...target, agent: false }, (result) => {
       response.writeHead(result.statusCode ?? 502, result.headers);
       result.on("data", (chunk: Buffer) => (this.downloaded += chunk.length));
