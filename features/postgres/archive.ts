@@ -132,8 +132,9 @@ export class Archive {
   }
 
   #damaged(path: string): Error {
+    const others = path.includes(".history") ? " and all WAL that begins with its number" : "";
     return new Error(
-      `${this.name}/${path}: is damaged. Fix: move the file out of ${this.name} in the bucket, and repeat the command`,
+      `${this.name}/${path}: is damaged. Fix: move the file${others} out of ${this.name} in the bucket, and repeat the command`,
     );
   }
 }

@@ -6,7 +6,7 @@ import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { waitUntilGone } from "../../cli/stack/cluster/waits";
 import { fieldManager } from "../../config/fieldManager";
-import { type JsonObject, mergeJson, objectAt, valueAt } from "../../config/json";
+import { deepEqual, type JsonObject, mergeJson, objectAt, valueAt } from "../../config/json";
 import { Archive } from "./archive";
 import { archiverOf, folderOf } from "./backups";
 import { appOf, type Cluster, clusterObject, clustersOf } from "./clusters";
@@ -59,8 +59,10 @@ async function restore(
   const session = new Session(context, log);
   const { name, parameters } = archiverOf(cluster);
   const found = await context.cluster.find(pathOf(cnpgApi, "clusters", cluster.name));
-  // An earlier release has begun its recovery without a target.
-  if (valueAt(found, "spec", "bootstrap", "recovery", "recoveryTarget") === undefined) {
+  const begun = valueAt(found, "spec", "bootstrap", "recovery", "recoveryTarget");
+  // A recovery that has ended has added a timeline to the archive.
+  const hasEnded = begun !== undefined && valueAt(begun, "targetTLI") !== target["targetTLI"];
+  if (!hasEnded && !deepEqual(begun, target)) {
     await removeCluster(context, cluster);
     await applyCluster(context, cluster, own, {
       metadata: { annotations: { "cnpg.io/skipEmptyWalArchiveCheck": "enabled" } },
@@ -82,7 +84,9 @@ async function restore(
     },
   );
   // After the first upload, the plugin no longer requires an empty archive.
-  if (!(await archiveNow(session, cluster))) {
+  // A later recovery must not end in that segment: if its download fails, PostgreSQL takes the former timeline's.
+  for (let segment = 0; segment < 2; segment += 1) {
+    if (await archiveNow(session, cluster)) continue;
     throw new Error(
       `${cluster.name}: its WAL does not reach the bucket. Fix: hybrid doctor --only postgres`,
     );

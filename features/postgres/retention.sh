@@ -21,6 +21,16 @@ function seconds(text,   zone) {
   gsub(/[-:]/, " ", text)
   return mktime(text) - zone * 3600
 }
+function number(wal,   at, sum) {
+  wal = substr(wal, 10, 8) substr(wal, 24)
+  for (at = 1; at <= 10; at++) sum = sum * 16 + index("123456789ABCDEF", substr(wal, at, 1))
+  return sum
+}
+function isComplete(id,   n) {
+  for (n = number(first[id]); n <= number(last[id]); n++)
+    if (!hasWal[sprintf("%s%08X%08X", substr(first[id], 1, 9), int(n / 256), n % 256)]) return 0
+  return hasData[id]
+}
 { files[NR] = $0 }
 /^base\/[^\/]*\/backup.info$/ {
   read($0)
@@ -39,7 +49,7 @@ END {
   if (failed) exit 1
   for (i = count; i > 0 && !anchor; i--) {
     id = ids[i]
-    if (!hasData[id] || !hasWal[first[id]] || !hasWal[last[id]] || ended[id] > now + 3600) continue
+    if (!isComplete(id) || ended[id] > now + 3600) continue
     if (!newest) newest = later = id
     if (owner[id] != owner[newest]) continue
     if (first[id] < restored || ended[later] - ended[id] > __PAUSE_DAYS__ * 86400) exit
@@ -63,7 +73,7 @@ END {
 END
 expire() {
   rm -rf catalog && mkdir catalog &&
-    rclone lsf --recursive --files-only "$1" >listed &&
+    rclone lsf --recursive --files-only --min-size 1b "$1" >listed &&
     rclone copy --include '/base/*/backup.info' --include '/wals/*.history.gz' "$1" catalog &&
     find catalog -name '*.gz' -exec gunzip {} + &&
     sort listed | awk -F / -v days="${retention%d}" -v now="$(date +%s)" -f expired.awk >expired || return

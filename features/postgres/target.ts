@@ -49,7 +49,9 @@ async function* replaysOf(archive: Archive, timeline: Timeline): AsyncGenerator<
   let known = last.start + segmentBytes;
   for (const id of archive.baseIds) {
     const base = await archive.base(id);
-    if (base?.system !== system || timeline.at(base.end - 1) !== base.timeline) continue;
+    if (base?.system !== system) continue;
+    if (timeline.id === archive.timelineIds[0] && base.timeline > timeline.id) known = Infinity;
+    if (timeline.at(base.end - 1) !== base.timeline) continue;
     known = Math.max(known, base.end);
     const first = base.start - (base.start % segmentBytes);
     const segments = timeline.segments

@@ -6,7 +6,8 @@ import { lsnText, segmentBytes } from "../../features/postgres/wal";
 export type ArchiveFiles = Readonly<Record<string, Buffer>>;
 
 const hex = (number: number): string => number.toString(16).toUpperCase().padStart(8, "0");
-const walName = (number: number, timeline: number): string => hex(timeline) + hex(0) + hex(number);
+const walName = (number: number, timeline: number): string =>
+  hex(timeline) + hex(number >> 8) + hex(number % 256);
 const recordBytes = 40;
 const emptyPages = gzipSync(Buffer.alloc(segmentBytes - 8_192));
 
@@ -36,15 +37,15 @@ export function segmentFile(
 
 export const baseIdOf = (time: string): string => time.replaceAll(/[-:]/g, "").slice(0, 15);
 
-/** A base backup that needs one segment. */
+/** A base backup that needs `length` segments. */
 export function baseFiles(
   time: string,
   segment: number,
-  { timeline = 1, systemid = 1, status = "DONE" } = {},
+  { timeline = 1, systemid = 1, status = "DONE", length = 1 } = {},
 ): ArchiveFiles {
   const [wal, lsn] = [walName(segment, timeline), lsnAt(segment, 0)];
   const ended = `${time.slice(0, 19).replace("T", " ")}.000000+00:00`;
-  const info = `begin_wal=${wal}\nbegin_xlog=${lsn}\nend_time=${ended}\nend_wal=${wal}\nend_xlog=${lsn}\nstatus=${status}\nsystemid=${systemid}\ntimeline=${timeline}\n`;
+  const info = `begin_wal=${wal}\nbegin_xlog=${lsn}\nend_time=${ended}\nend_wal=${walName(segment + length - 1, timeline)}\nend_xlog=${lsn}\nstatus=${status}\nsystemid=${systemid}\ntimeline=${timeline}\n`;
   return {
     [`base/${baseIdOf(time)}/backup.info`]: Buffer.from(info),
     [`base/${baseIdOf(time)}/data.tar.gz`]: Buffer.from("data"),

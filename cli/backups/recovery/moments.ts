@@ -1,5 +1,6 @@
 import { appsIn } from "../../../config/apps/resolved";
 import { inheritedBackupsOf, placeOf, sharedDirectoriesOf } from "../../../config/apps/shares";
+import { messageOf } from "../../../config/messageOf";
 import type { Settings } from "../../../config/schema";
 import type { Backup } from "../data/holder";
 import { secondsText } from "../data/text";
@@ -36,7 +37,7 @@ interface Match {
   readonly store?: LostStore;
   /** Any other database is copied from a temporary instance. */
   readonly part?: LostPart;
-  readonly note?: string;
+  readonly notes?: readonly string[];
 }
 
 async function match(
@@ -58,38 +59,39 @@ async function match(
     ? !lost.backup
     : stores.length > 0 || recovery.withoutBackup.includes(store.title);
   if (until === undefined || isSettled) return {};
-  const differs = (time: string | undefined, reason: string): Match =>
-    files === undefined
-      ? {}
-      : {
-          note: `${name}: its restored files are of ${secondsText(files)}, and its database is of ${time ? secondsText(time) : "now"}. ${reason}`,
-        };
+  const wanted = `${files ? "its restored files are of" : "--at names"} ${secondsText(until)}`;
+  const differs = (time: string | undefined, reason: string): readonly string[] => [
+    `${name}: ${wanted}, and its database is of ${time ? secondsText(time) : "now"}. ${reason}`,
+  ];
   const command = (time: string): string => `hybrid postgres restore ${time} ${name}`;
+  const offer = `To restore the database to the first time: ${command(until)}`;
   const end = lost?.end ?? lost?.backup;
   if (shares.includes(undefined) || recovery.withSurvivors?.includes(name))
-    return differs(end?.time, "Its other files have survived, so the database does not go back");
-  const [backup] = await store.list(context, { until });
-  const isLater = backup !== undefined && Date.parse(backup.time) > Date.parse(until);
+    return { notes: differs(end?.time, `It has files that stay as they are. ${offer}`) };
+  const offset = ({ time }: Backup): number => Date.parse(time) - Date.parse(until);
+  const listed = store.list(context, { until });
   if (lost === undefined || end === undefined) {
-    if (backup === undefined || isLater || backup.gap)
-      return differs(undefined, "The archive does not have the time of the files");
-    const question = `The database of ${name} has survived. Restore it to ${secondsText(until)}, the time of its files? Its present data is saved.`;
-    const part = { kind: "database", time: until, survives: true } as const;
-    if (await confirm?.(question)) return { part: { ...part, backup: { id: until, time: until } } };
-    return differs(undefined, `To restore it to the time of the files: ${command(until)}`);
-  }
-  if (backup === undefined)
-    throw new Error(
-      `${store.name}: its archive is gone. Fix: check the bucket, and repeat the command`,
+    const obstacle = await listed.then(
+      ([one]) => (one && offset(one) <= 0 ? one.gap : "The archive has no earlier base backup"),
+      messageOf,
     );
-  const reason = `The archive has no ${isLater ? "earlier base backup" : "later commit"}`;
-  const { note } =
-    Date.parse(backup.time) === Date.parse(until) ? {} : differs(backup.time, backup.gap ?? reason);
-  if (backup.id === end.id) return note ? { note } : {};
-  if (!store.isDedicated)
-    return { part: { kind: "database", time: backup.time, backup }, ...(note && { note }) };
-  const later = `${name}: its database has later rows, until ${secondsText(end.time)}. To restore them: ${command(end.time)}`;
-  return { store: { ...lost, backup, until, end }, note: [note ?? [], later].flat().join("\n") };
+    context.interruption.throwIfAborted();
+    const question = `The database of ${name} has survived. Restore it to ${secondsText(until)}, the time of its files? Its present data is saved.`;
+    if (obstacle !== undefined || !(await confirm?.(question)))
+      return { notes: differs(undefined, obstacle ?? offer) };
+    const backup = { id: until, time: until };
+    return { part: { kind: "database", time: until, backup, survives: true } };
+  }
+  const [backup = end] = await listed;
+  const reason = `The archive has no ${offset(backup) > 0 ? "earlier base backup" : "later commit"}`;
+  const notes = offset(backup) === 0 ? [] : differs(backup.time, backup.gap ?? reason);
+  // From an earlier timeline, one failed download would let PostgreSQL reuse the number of a later one, and overwrite it.
+  const isNewest = backup.target?.["targetTLI"] === end.target?.["targetTLI"];
+  const isEnd = isNewest && backup.id === end.id;
+  if (!store.isDedicated || !isNewest)
+    return { notes, ...(!isEnd && { part: { kind: "database", time: backup.time, backup } }) };
+  const later = `${name}: its archive has later rows, until ${secondsText(end.time)}. To restore them before they expire: ${command(end.time)}`;
+  return { store: { ...lost, backup, until, end }, notes: isEnd ? notes : [...notes, later] };
 }
 
 /** Completes a plan whose files are decided. It only reads the bucket. */
@@ -112,7 +114,7 @@ export async function matchDatabases(
     matches.push(found);
     waiting.push(found.part ? { ...one, parts: [...one.parts, found.part] } : one);
   }
-  const notes = matches.flatMap(({ note }) => note?.split("\n") ?? []);
+  const notes = matches.flatMap((one) => one.notes ?? []);
   return {
     ...recovery,
     waiting,
@@ -123,14 +125,14 @@ export async function matchDatabases(
   };
 }
 
-/** @throws Error unless the owner accepts that a recovery ends early. `--yes` does not */
+/** @throws Error unless the owner accepts that a recovery ends at another time. `--yes` does not */
 export async function acceptEarlyEnd(
   title: string,
-  { time, gap = "its archive ends earlier than in the plan" }: Backup,
+  { time, gap }: Backup,
   confirm: MomentOptions["confirm"],
 ): Promise<void> {
-  const cause = `${title}: can be restored only up to ${secondsText(time)}, because ${gap}.`;
-  if (await confirm?.(`${cause} Restore it without its later rows?`)) return;
+  const cause = `${title}: can be restored only up to ${secondsText(time)}, because ${gap ?? "its archive has lost files since the plan"}.`;
+  if (await confirm?.(`${cause} Restore it to that time?`)) return;
   throw new Error(
     `${cause} Fix: put the missing files back into the bucket, or accept that time in a terminal, without --yes`,
   );

@@ -221,7 +221,11 @@ async function propose(
   const continued =
     unfinished &&
     (data.lostClaims.length > 0 ? withUnfinished(planned, unfinished) : unfinished.recovery);
-  const recovery = { ...(continued ?? planned), firstId: earlier?.firstId ?? earlier?.id };
+  const recovery = {
+    ...(continued ?? planned),
+    firstId: earlier?.firstId ?? earlier?.id,
+    databaseNotes: earlier?.databaseNotes ?? [],
+  };
   return {
     journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
     edits: { ...edits, changes },

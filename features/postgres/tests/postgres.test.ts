@@ -15,6 +15,7 @@ import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
+import { ProgramGraph } from "../../../tests/support/programGraph";
 import { postgres } from "..";
 import { operatorVersion } from "../chart";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../requests";
@@ -242,4 +243,21 @@ describe("a major upgrade of the shared cluster", () => {
 it("the drill builds the operator that the program installs", () => {
   const module = readFileSync(path.join(root, "tools/cloudnative-pg/go.mod"), "utf8");
   expect(module).toContain(`cloudnative-pg/cloudnative-pg v${operatorVersion}`);
+});
+
+it("lets only its application wait for an instance at home", async () => {
+  const apps = Object.entries({ photos: atHome, films: atHome, wiki: "postgres" }).map(
+    ([name, database]) => ({ ...wiki, name, database }),
+  );
+  const { requests } = await recordStack({ ...exampleInput("hybrid"), apps }, features);
+  const graph = new ProgramGraph(requests.filter(({ kind }) => kind === "inputs"));
+  const awaitedBy = ({ name }: { readonly name: string }): readonly string[] =>
+    [...graph.dependencyNames(graph.one("App", `hybrid-app-${name}`))].flatMap(
+      (one) =>
+        /\/(\w+)$/
+          .exec(one)
+          ?.slice(1)
+          .filter((last) => /photos|films/.test(last)) ?? [],
+    );
+  expect(apps.map(awaitedBy)).toEqual([["photos"], ["films"], []]);
 });

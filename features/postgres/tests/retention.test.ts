@@ -67,6 +67,7 @@ it.each<[string, ArchiveFiles, readonly number[]]>([
   ["400 days without power, 30 days ago", aged([440, 430, 30, 15, 0]), [440, 430]],
   ["base backups of the future", aged([20, 10, -10, -30]), []],
   ["base backups whose WAL is missing", { ...old, ...without(aged([15, 0]), /^wals/) }, []],
+  ["a base backup with a gap", { ...regular, ...aged([31], { length: 17 }) }, [50]],
   ["failed base backups", { ...old, ...aged([15, 0], { status: "FAILED" }) }, []],
   ["new data under the same name", { ...old, ...aged([30, 15, 0], { systemid: 2 }) }, []],
   [
@@ -88,7 +89,7 @@ it.each([
   },
 );
 
-it("fails and deletes nothing if a file of the catalogue is not served", () => {
-  const files = { ...regular, [`base/${baseIdOf(ago(40))}/backup.info`]: Buffer.of() };
+it("fails and deletes nothing if a file of the catalogue has no text", () => {
+  const files = { ...regular, [`base/${baseIdOf(ago(40))}/backup.info`]: Buffer.from("\n") };
   expect(expire(files)).toEqual({ code: 1, deleted: [] });
 });

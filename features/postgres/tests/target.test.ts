@@ -99,9 +99,12 @@ describe("a missing segment", () => {
     expect(await plan(cut, at(4))).not.toHaveProperty("gap");
   });
 
-  it("is a gap at the end if a later base backup needs it", async () => {
-    expect(await plan({ ...files, ...baseFiles(at(9), 7) })).toHaveProperty("gap");
-  });
+  it.each([1, 2])(
+    "is a gap at the end if a later base backup of the timeline %d needs it",
+    async (timeline) => {
+      expect(await plan({ ...files, ...baseFiles(at(9), 7, { timeline }) })).toHaveProperty("gap");
+    },
+  );
 
   it("of each base backup is an error, not an empty archive", async () => {
     await expect(plan(without(files, /[13]\.gz/))).rejects.toThrow("lacks the WAL of each");

@@ -9,7 +9,7 @@ import { withLostExport } from "../../../cli/backups/recovery/sharedExport";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { currentBackup } from "../../../cli/commands/restore/data/storeBackup";
 import { sharedClaimName } from "../../../config/sharedVolume";
-import { baseFiles, without } from "../../support/barmanArchive";
+import { baseFiles, historyFile, lsnAt, segmentFile, without } from "../../support/barmanArchive";
 import {
   archive,
   type BucketChoice,
@@ -86,6 +86,36 @@ it.each([
   const { parts, text } = await plan({}, lossOf(/^(wiki|seaweedfs)/, false), options);
   expect(parts?.endsWith("database back")).toBe(goesBack);
   expect(text.includes(`hybrid postgres restore ${night} wiki`)).toBe(!goesBack);
+});
+
+it("leaves a surviving database as it is if its archive is unusable", async () => {
+  const choice = { archive: without(archive, /^wals/) };
+  const { text } = await plan(choice, lossOf(/^(wiki|seaweedfs)/, false), answer(true));
+  expect(text).toContain("its database is of now. postgres-pg18: lacks the WAL");
+});
+
+it("archives from no earlier timeline, but copies the database from there", async () => {
+  const forked = {
+    ...archive,
+    ...historyFile(2, `1\t${lsnAt(2, 0)}\tbefore`),
+    ...segmentFile(2, [morning], 2),
+  };
+  const { store, parts } = await plan(
+    { settings: settingsWith([withInstance]), archive: forked },
+    everything,
+  );
+  expect([parts, store?.backup?.target?.["targetTLI"]]).toEqual([
+    "wiki-db, volumes, database",
+    "2",
+  ]);
+});
+
+it("keeps the time of the files for an archive that may still grow", async () => {
+  const { store } = await plan(
+    { settings: settingsWith([withInstance]), archive: cut },
+    everything,
+  );
+  expect(store?.until).toBe(night);
 });
 
 describe("with files on a share", () => {

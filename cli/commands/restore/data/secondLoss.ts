@@ -82,7 +82,6 @@ export function withUnfinished(
     withSurvivors: (next.withSurvivors ?? []).filter(
       (name) => waiting.every((one) => one.name !== name) || earlier.withSurvivors?.includes(name),
     ),
-    databaseNotes: earlier.databaseNotes ?? [],
     namespaces: withWaiting(earlier.namespaces, next.namespaces),
     // A cluster that survives replaces the volumes of these claims, and that of the export must stay.
     claims: withWaiting(

@@ -34,12 +34,14 @@ export async function currentBackup(
   if (backup === undefined)
     throw new Error(`${name}: has no base backup any more. Fix: put one back into the bucket`);
   const { id, time, gap } = backup;
-  if (id === planned.id) return { store, backup, notes: [] };
+  if (id === planned.id || (time === planned.time && gap === undefined))
+    return { store, backup, notes: [] };
   const step = `offered.${name}.${Date.parse(time)}`;
   if (store.isContinuous) {
     // A plan of an earlier release has the time of the last upload, and no target.
     const isEarly = gap !== undefined || (planned.target !== undefined && time < planned.time);
-    if (isEarly && !record.has(step)) await acceptEarlyEnd(title, backup, confirm);
+    const isLate = time > planned.time && Date.parse(time) > Date.parse(until ?? time);
+    if ((isEarly || isLate) && !record.has(step)) await acceptEarlyEnd(title, backup, confirm);
     await record.finish(step);
     const note = `${name}: its archive has changed since the plan, so it is restored to ${secondsText(time)}`;
     return { store, backup, notes: [note] };
