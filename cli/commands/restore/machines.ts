@@ -2,8 +2,9 @@ import type { Connection } from "../../../components/kubernetes/connection";
 import { recoveryVariable } from "../../../config/keys/recoveryRun";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
-import type { Plan, PlannedResource } from "../../deploy/guard/plan";
+import { isReplacedOrDeleted, type Plan, type PlannedResource } from "../../deploy/guard/plan";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
+import { canAsk } from "../../deploy/up/context";
 import { guardPlan } from "../../deploy/up/guard";
 import { previewDeployment, refreshMovedVms } from "../../deploy/up/preview";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
@@ -29,25 +30,43 @@ export async function checkedPlan(run: RestoreRun, isGuarded: boolean): Promise<
   if (await refreshMovedVms(run, preview)) preview = await previewDeployment(run);
   const { plan, report } = preview;
   if (plan === undefined) throw new Error(`${report}\nThe preview failed.`);
-  const guard = guardPlan(run.directory, plan, new Date().toISOString());
-  if (isGuarded && guard.isRefused) throw new Error(guard.text);
+  if (isGuarded) await guardRestore(run, plan);
   return plan;
+}
+
+/** A removal needs an answer or an override, as in `hybrid up`, which refuses to run until the restore has ended. */
+export async function guardRestore(run: RestoreRun, plan: Plan): Promise<void> {
+  const judge = (asks: boolean) =>
+    guardPlan(run.directory, plan, new Date().toISOString(), asks, "hybrid restore");
+  if (!judge(false).isRefused) return;
+  const { isRefused, text, question } = judge(canAsk(run));
+  if (isRefused) throw new Error(text);
+  await run.terminal.requireConsent(`${question} this to the stack ${run.stack}?`, run.consent);
+}
+
+const isDue = (resource: PlannedResource): boolean =>
+  isOfMachines(resource) && resource.action !== "delete";
+
+/**
+ * The options that limit a deployment to the machines. With `--target`, the engine fails at each pending deletion that
+ * depends on a target. A deletion can need the Kubernetes API, so `--exclude` leaves it to a later deployment.
+ */
+export function machineScope({ resources }: Plan): readonly string[] {
+  const others = resources.filter((resource) => !isDue(resource));
+  if (!others.some(isReplacedOrDeleted))
+    return resources.filter(isDue).flatMap(({ urn }) => ["--target", urn]);
+  // The patterns also match the objects that a preview without a cluster does not show.
+  const urns = others.filter(({ type }) => !type.startsWith("kubernetes:")).map(({ urn }) => urn);
+  const patterns = ["urn:pulumi:*::*::kubernetes:**", "**$kubernetes:**"];
+  return [...patterns, ...urns].flatMap((urn) => ["--exclude", urn]);
 }
 
 /** Creates the missing machines, and lets them join. @returns whether there was anything to do */
 export async function createMachines(run: RestoreRun, plan: Plan): Promise<boolean> {
   const { progress, interruption } = run;
-  const resources = plan.resources.filter(
-    (resource) => isOfMachines(resource) && resource.action !== "delete",
-  );
-  if (resources.every(({ action }) => action === "same")) return false;
+  if (plan.resources.filter(isDue).every(({ action }) => action === "same")) return false;
   interruption.throwIfAborted();
-  const args = [
-    "up",
-    "--yes",
-    "--skip-preview",
-    ...resources.flatMap(({ urn }) => ["--target", urn]),
-  ];
+  const args = ["up", "--yes", "--skip-preview", ...machineScope(plan)];
   const result = await progress.phase("creating the machines", () => runEngine(run, args));
   if (result.code !== 0) throw new Error(engineFailure("up", result, run));
   return true;

@@ -57,6 +57,7 @@ export function guardPlan(
   plan: Plan,
   today: string,
   canAsk = false,
+  command = "hybrid up",
 ): GuardResult {
   const verdict = applyOverrides(violations(plan, today), overridesOf(directory), today);
   const hasEntries = verdict.refused.some(({ parts }) => parts !== undefined);
@@ -79,7 +80,7 @@ export function guardPlan(
   ];
   const overrides = overrideEntries({ ...verdict, refused }, today).map(indented);
   const onTerminal =
-    hasEntries && !canAsk ? "run 'hybrid up' on a terminal and without --yes, or " : "";
+    hasEntries && !canAsk ? `run '${command}' on a terminal and without --yes, or ` : "";
   const advice = `Fix: undo the change. To accept it instead, ${onTerminal}add this to ${overridesFile}, with a reason:`;
   const entries = changedEntries(plan);
   const isOverridden = ({ resource }: EntryChange): boolean =>
