@@ -25,6 +25,8 @@ export interface LostPart {
   readonly lastComplete?: Backup;
   /** Of `volumes`: the claims to write. Any other has survived, or is newer than the backup and starts empty. */
   readonly claims?: readonly string[];
+  /** Of `volumes`: the stack file lacks the application. Only the preview tells whether `custom/` declares it. */
+  readonly isUndeclared?: true;
   /** A claim of the class `shared`, whose export the owner has called lost. Files there are neither replaced nor deleted. */
   readonly isShared?: true;
   /** With `isShared`: the server and the path. */

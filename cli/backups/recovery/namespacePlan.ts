@@ -111,7 +111,9 @@ class Planner {
     const found = await snapshot.claimsAmong(saved);
     for (const claim of saved.filter((one) => !found.includes(one)))
       this.#lacks({ kind: "claim", name: claim }, ": is newer than the backup");
-    return found.length > 0 ? [{ ...part, claims: found }] : [];
+    return found.length > 0
+      ? [{ ...part, claims: found, ...(!app && { isUndeclared: true }) }]
+      : [];
   }
 
   /** A claim, or a cluster of CloudNativePG, that no application declares. */

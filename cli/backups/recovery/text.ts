@@ -100,10 +100,11 @@ export const notRestoredText = (recovery: Recovery): string =>
 /** What returns, from which backup. */
 export function recoveryText(recovery: Recovery): string {
   const { stores, waiting, volumes } = recovery;
-  const rows = (hasSurvived: boolean): readonly (readonly string[])[] =>
+  const rows = (hasSurvived: boolean, isUndeclared?: true): readonly (readonly string[])[] =>
     waiting.flatMap(({ name, parts }) =>
       parts
         .filter(({ survives = false }) => survives === hasSurvived)
+        .filter((part) => part.isUndeclared === isUndeclared)
         .map((part) => rowOf(name, part)),
     );
   const ofStores = stores.flatMap(({ name, title, backup }) =>
@@ -111,6 +112,10 @@ export function recoveryText(recovery: Recovery): string {
   );
   return [
     ...titledTable("Restored from its backup", [...ofStores, ...rows(false)]),
+    ...titledTable(
+      "Is not in the stack file, and is restored only if custom/ declares it",
+      rows(false, true),
+    ),
     ...titledTable(
       "Has survived, and is restored to match its application; its present data is saved",
       rows(true),

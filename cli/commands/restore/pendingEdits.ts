@@ -42,7 +42,7 @@ export function pendingEditsOf(
     ...names.filter((name) => !deployed.includes(name)).map((name) => `${name} is added`),
     ...[...new Set([...deployed, ...withVolumes.map(({ name }) => name)])]
       .filter((name) => !names.includes(name))
-      .map((name) => `${name} is removed, and its data not restored, unless custom/ declares it`),
+      .map((name) => `${name} is removed, unless custom/ declares it`),
     ...versionLines(changes),
   ];
 }

@@ -48,7 +48,7 @@ describe("the edits since the last deployment", () => {
     const resources = ["wiki", "same", "blog"].flatMap((name) => deployed(app(name)));
     expect(pendingEditsOf(settings, resources, recovery)).toEqual([
       "shop is added",
-      "blog is removed, and its data not restored, unless custom/ declares it",
+      "blog is removed, unless custom/ declares it",
       "wiki 1.0.0 → 2.0.0",
     ]);
   });

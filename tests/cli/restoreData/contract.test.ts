@@ -207,6 +207,9 @@ describe("what is not written", () => {
       "Has a backup, and is not restored\n  wiki: is not in the stack file",
     );
     expect(partsOf(await planned("wiki"))).toEqual({ wiki: "volumes" });
+    const pending = recoveryText(await planned("wiki"));
+    expect(pending).toMatch(/restored only if custom\/ declares it\n +wiki +volumes/);
+    expect(pending).not.toContain("Restored from its backup");
   });
 
   it("has a repository of which a new cluster knows no claim", async () => {
