@@ -181,5 +181,10 @@ export function sheetSources(client: BucketClient, sheet: Sheet): readonly Desti
     return remoteDestinations(client, { remote, keep: { count: 1, days: 0 } });
   const folder = { bucket, endpoint, region, prefix: `${prefix}/state`, ...(ca && { ca }) };
   const settings = { ...folder, cron: "", retentionDays: 0 };
-  return [bucketDestination(client, { settings, keys: { accessKeyId, secretKey } })];
+  const fix =
+    "check the sheet for typing errors. If its key is revoked, a new key of this bucket is enough:\n" +
+    "write it on the sheet as accessKeyId and secretKey, and run the command with that sheet";
+  return [
+    bucketDestination(client, { settings, keys: { accessKeyId, secretKey } }, undefined, fix),
+  ];
 }

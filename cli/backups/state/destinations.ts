@@ -26,8 +26,9 @@ export const bucketDestination = (
   client: BucketClient,
   bucket: KeyedFolder,
   signal?: AbortSignal,
+  keyFix?: string,
 ): Destination => ({
-  store: Remote.ofBucket(client, bucket, signal),
+  store: Remote.ofBucket(client, bucket, signal, keyFix),
   keep: { count: 10, days: bucket.settings.retentionDays },
 });
 

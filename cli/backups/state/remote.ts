@@ -33,6 +33,10 @@ const listOptions = [
   "*/*/*{.age,--descent-}*",
 ];
 
+/** S3 also answers 403 to a client whose clock is wrong. */
+const isKeyRefused = ({ reason }: RcloneError): boolean =>
+  /status ?code: 40[13]\b/i.test(reason) && !reason.includes("RequestTimeTooSkewed");
+
 /** The backups of the state in a folder. Its methods throw BackupError. */
 export class Remote {
   private constructor(
@@ -40,6 +44,8 @@ export class Remote {
     private readonly folder: Folder,
     /** The cluster can write to the bucket of `hybrid:backup`, so only authenticated backups count there. */
     public readonly isBucket: boolean,
+    /** The fix for a key that the bucket refuses. */
+    private readonly keyFix?: string,
   ) {}
 
   /** @param root `gdrive:backups`, `/srv/backups` @param signal ends its requests. Ctrl-C does not */
@@ -51,9 +57,15 @@ export class Remote {
     client: BucketClient,
     { settings, ...key }: Pick<KeyedFolder, "settings"> & Partial<KeyedFolder>,
     signal: AbortSignal | null = null,
+    keyFix?: string,
   ): Remote {
     const root = `${settings.endpoint.replace(/\/+$/, "")}/${settings.bucket}/${settings.prefix}`;
-    return new Remote(root, client.folder(settings, { ...key, signal, isTransfer: true }), true);
+    return new Remote(
+      root,
+      client.folder(settings, { ...key, signal, isTransfer: true }),
+      true,
+      keyFix,
+    );
   }
 
   /** The backups of all stacks, oldest first. */
@@ -108,6 +120,12 @@ export class Remote {
   readonly #fail = (error: unknown): never => {
     if (!(error instanceof RcloneError))
       throw error instanceof UnavailableError ? new BackupError(error.message) : error;
+    if (this.keyFix !== undefined && isKeyRefused(error)) {
+      const code = /\b([A-Z][a-z]+){2,}(?<!StatusCode)(?=: )/.exec(error.reason)?.[0];
+      throw new BackupError(
+        `the bucket '${this.root}' refuses the key${code ? `, got ${code}` : ""}.\nFix: ${this.keyFix}`,
+      );
+    }
     const [kind, fix] = this.isBucket
       ? ["bucket", "check its endpoint, name, region and key"]
       : [

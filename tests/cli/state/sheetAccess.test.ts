@@ -115,6 +115,30 @@ async function fetchWith(corrections: Partial<Sheet>): Promise<void> {
 const restore = (words = "", input = "") =>
   hybrid(`restore --stack prod --into absent ${words}`.trim(), input);
 
+describe("a sheet whose key the bucket refuses", () => {
+  const refused = async (stderr: string): Promise<string> => {
+    const programs = { rclone: () => ({ code: 1, stderr }) };
+    return (await runHybrid("restore", { directory, input: formatSheet(printed), programs }))
+      .stderr;
+  };
+
+  it.each([
+    "error in ListJSON: InvalidAccessKeyId: The key does not exist.\n\tstatus code: 403, request id: 1",
+    "operation error S3: ListObjectsV2, https response error StatusCode: 403, RequestID: 1, api error InvalidAccessKeyId: The key does not exist.",
+  ])("needs only a new key after %j", async (error) => {
+    const text = await refused(error);
+    expect(text).toMatch(/refuses the key, got InvalidAccessKeyId.\n.*a new key .* is enough/);
+    expect(text).not.toContain("403");
+  });
+
+  it.each(["RequestTimeTooSkewed: status code: 403", "status code: 503"])(
+    "is not the diagnosis of %j",
+    async (error) => {
+      expect(await refused(error)).toContain(error);
+    },
+  );
+});
+
 describe("a sheet with another access than the stack file", () => {
   it("gives 'state restore' its new key", async () => {
     await fetchWith({ secretKey: "new-key" });
