@@ -92,6 +92,7 @@ interface Case {
   readonly failing?: string;
   readonly failures?: readonly string[];
   readonly cluster?: BackupCluster;
+  readonly shares?: readonly Holder[];
 }
 
 /** Restores an application that has a database and a bucket. Each step records the replicas that it sees. */
@@ -148,6 +149,7 @@ async function restored({ name = "wiki", answers, failing, failures = [], ...giv
       backupAt("k3", "02T08:59"),
       backupAt("k4", "02T09:30", true),
     ]),
+    ...(given.shares ?? []),
   ];
   const machine = fakeMachine({ isTerminal: answers !== undefined, input: "replace\n" });
   const context = cluster.context(machine);
@@ -356,6 +358,27 @@ it.each([
   const wish = { at: "latest", all: false, only: [], ...given };
   const { parts } = await choose(holders, wish, { log: () => undefined });
   expect(parts.map((part) => part.holder.name)).toEqual(names);
+});
+
+it("ends --all with the command for each export that can have a backup", async () => {
+  const lists = {
+    films: () => Promise.resolve([backupAt("s1", "01T04:00"), backupAt("s2", "02T04:00")]),
+    unread: () => Promise.reject(new Error("503")),
+    unsaved: () => Promise.resolve([]),
+  };
+  const { output, error } = await restored({
+    options: { all: true, replace: true, at: "a1", stack: "prod" },
+    shares: Object.entries(lists).map(([name, list]) =>
+      holder("wiki", "volumes", { name, list, isExport: true, prepareRestore: jest.fn() }),
+    ),
+  });
+  const start =
+    "not restored: its shared directories. For the whole export: hybrid app restore wiki --stack prod --volume";
+  expect([error, ...output.split("\n").slice(-2)]).toEqual([
+    "",
+    `${start} films --at s1`,
+    `${start} unread`,
+  ]);
 });
 
 it("refuses --all for an application that has only the NFS export", async () => {

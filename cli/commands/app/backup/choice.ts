@@ -29,6 +29,8 @@ export interface RestoreChoice {
   readonly only: readonly string[];
   /** What a script has not asked for. */
   readonly omitted: readonly Holder[];
+  /** The NFS exports that stay as they are. */
+  readonly shares: readonly Holder[];
 }
 
 export interface Chooser {
@@ -136,10 +138,8 @@ export async function choose(
       `${single.owner}: has only the shared directories, which other applications can use too. Fix: to restore the whole export, give --volume ${shellWord(single.name ?? "")}`,
     );
   }
-  for (const { name = "" } of holders.filter(isLeft))
-    log(
-      `The shared directories stay as they are. To restore them instead: --volume ${shellWord(name)}`,
-    );
+  const shares = holders.filter(isLeft);
+  if (shares.length > 0) log("The shared directories stay as they are.");
   const all = holders
     .filter((one) => !isLeft(one))
     .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
@@ -178,5 +178,5 @@ export async function choose(
   }
   if (parts.length === 0) throw new Error("cancelled; nothing was changed");
   const only = parts.map(({ holder }) => exactWord(holder, all));
-  return { parts, flags: flagsOf(all, parts, wish), only, omitted };
+  return { parts, flags: flagsOf(all, parts, wish), only, omitted, shares };
 }

@@ -5,12 +5,14 @@ import { volumeName } from "../../../../config/planning/appNames";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Holder } from "../../../backups/data/holder";
 import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
+import { nearestBackup } from "../../../backups/data/selection";
 import { partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
 import { Workloads } from "../../../backups/data/workloads";
 import { RestoreLease } from "../../../backups/loss/lease";
 import { partStep, RestoreRecord } from "../../../backups/loss/record";
 import { appsWithBackups, appVolumes, volumeHolder } from "../../../backups/volumes/volumes";
 import { refuseSeveral } from "../../../base/command/exitCodes";
+import { shellWord } from "../../../base/terminal/shell";
 import type { Terminal } from "../../../base/terminal/terminal";
 import { Application } from "../../../stack/cluster/application";
 import type { Invocation } from "../../../stack/command";
@@ -102,6 +104,20 @@ async function recordParts(app: Application, { parts }: RestoreChoice): Promise<
   app.log(`Its pods wait for the restore of the cluster. Next: hybrid restore`);
 }
 
+/** The command for each export with a backup. It has no `--replace`, because other applications can use the export. */
+async function shareLines(command: string, { parts: [first], shares }: RestoreChoice) {
+  const lines: string[] = [];
+  for (const { name = "", list } of shares) {
+    const backups = await list(() => undefined).catch(() => undefined);
+    if (backups?.length === 0) continue;
+    const nearest = backups && first && nearestBackup(backups, first.backup);
+    lines.push(
+      `not restored: its shared directories. For the whole export: ${command} --volume ${shellWord(name)}${nearest ? ` --at ${shortId(nearest.id)}` : ""}`,
+    );
+  }
+  return lines;
+}
+
 /** The holders besides the volumes of an application. */
 type FindOthers = (invocation: Invocation<AppRestoreOptions>) => Promise<FoundHolders>;
 
@@ -161,11 +177,12 @@ async function restore(
   });
   const isWhole = volume === undefined || choice.parts.every(({ holder }) => !own.includes(holder));
   if (isWhole && !files.areKept) await recordParts(app, choice);
-  if (choice.omitted.length === 0) return 0;
   const id = shortId(choice.parts[0]?.backup.id ?? "");
-  log(
-    `not restored: its ${choice.omitted.map(partOf).join(" and its ")}. For the whole application: ${command} --at ${id} --replace --all`,
-  );
+  if (choice.omitted.length > 0)
+    log(
+      `not restored: its ${choice.omitted.map(partOf).join(" and its ")}. For the whole application: ${command} --at ${id} --replace --all`,
+    );
+  if (volume === undefined) for (const line of await shareLines(command, choice)) log(line);
   return 0;
 }
 
