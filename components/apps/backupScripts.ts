@@ -1,3 +1,4 @@
+import { scriptFile } from "../../config/kubernetes/scriptFile";
 import { listSnapshotsScript } from "../backup/client";
 import { refusalCode, restoreMarker } from "../backup/names";
 import { downloads, readPacks } from "../backup/reading";
@@ -249,17 +250,30 @@ const restoreMountPoint = `saved=$(saved_as "$volume")
     { chown "\${saved% *}" "$volume" && chmod "$(printf %o $((bits & 511 | bits >> 12 & 3072 | bits >> 11 & 512)))" "$volume"; } 2>/dev/null ||
     [ "$(id -u)" != 0 ] || echo "The top of the volume \${volume##*/} keeps its owner: the storage refuses the change"`;
 
+const restoreVolumes = (download: string, unmark: string): string =>
+  forEachVolume(`${markVolume}
+  ${download} restore ${ofVolume} "$@"
+  ${placeCopies}
+  ${restoreMountPoint}
+  sync -f "$volume"
+  ${unmark}`);
+
 /**
  * Keeps existing files. With OVERWRITE=always, makes the volumes identical to the snapshot. With ONLY_EMPTY, it writes
  * to no volume that has files, unless they are from an interrupted restore.
  */
 export const restoreScript = `${start}
-${stays}${forEachVolume(`${markVolume}
-  download restore ${ofVolume} "$@"
-  ${placeCopies}
-  ${restoreMountPoint}
-  sync -f "$volume"
-  rm -f "$marker"`)}`;
+${stays}${restoreVolumes("download", 'rm -f "$marker"')}`;
+
+/**
+ * The same without the files that are damaged in the backup. It then prints `lost <count>`, and `lost <path>` for the
+ * first ones. Their volume keeps its marker for another attempt. A damaged copy of a database still fails.
+ */
+export const salvageScript = `${start}
+${stays}
+${scriptFile(__dirname, "salvage.sh")}${restoreVolumes("salvage", 'grep -q "^$volume/" /tmp/lost || rm -f "$marker"')}
+[ ! -s /tmp/lost ] || { sort -u /tmp/lost | wc -l; sort -u /tmp/lost | sed -n 1,20p; } | sed 's/^/lost /'
+`;
 
 /** Restores into a scratch volume, and then prints what `compareScript` does. */
 export const testScript = `${restoreScript}${compareVolumes}`;

@@ -39,6 +39,8 @@ export interface RestoreRequest {
   readonly isAfterLoss?: boolean;
   /** An earlier command has verified this backup, and has begun to write it. */
   readonly isContinued?: boolean;
+  /** Of volumes: `write` restores the intact files of a damaged backup, and then throws LostFilesError. */
+  readonly salvages?: boolean;
   readonly log: Log;
 }
 

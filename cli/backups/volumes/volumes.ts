@@ -1,6 +1,5 @@
 import {
   compareScript,
-  restoreScript,
   saveScript,
   testScript,
   verifyScript,
@@ -26,6 +25,7 @@ import { shortId } from "../data/text";
 import { refuseUnfinishedJob } from "../data/unfinishedJob";
 import { fetchOldSnapshot } from "../server/oldRepository";
 import { bucketFix, listSnapshots, saveSnapshot } from "./snapshots";
+import { writeFiles } from "./writeFiles";
 
 /* The volumes of an application. Its CronJobs `backup` and `restore` are the templates of all Jobs. */
 
@@ -132,7 +132,7 @@ export const filesFix = (owner: string, { id }: Backup): string =>
 
 async function prepareRestore(
   app: Application,
-  { backup, volume, isAfterLoss, isContinued }: RestoreRequest,
+  { backup, volume, isAfterLoss, isContinued, salvages }: RestoreRequest,
 ): Promise<PreparedRestore> {
   const template = await app.cronJob("restore");
   const claims = selectClaims(claimsOfCronJob(template), volume);
@@ -152,15 +152,15 @@ async function prepareRestore(
     compare: () => compareFiles(app, target, "the volumes"),
     save: () => save(app, target),
     write: async (replaces, restoreId) => {
-      await runStep(app, {
+      const step: JobStep = {
         ...target,
         title: "restoring the volumes",
-        script: restoreScript,
         writes: { targets: claims, restoreId },
         givesUp: true,
         variables: { ...variables, ...writeVariables(replaces, restoreId, isAfterLoss) },
         fix: `${writeFix} enlarge the volume in the stack file${isAfterLoss ? filesFix(app.name, backup) : ""}`,
-      });
+      };
+      await writeFiles(app, step, salvages);
     },
   };
 }

@@ -117,7 +117,7 @@ function failureText(again: string, { failures }: DataResult): string {
     ...failures.map(({ name, cause }) =>
       indented(`${name || "the deployment"}:\n${indented(cause)}`),
     ),
-    `Fix: correct the cause, and run '${again}'${skippable ? `. To start one without its data, add --skip ${skippable}` : ""}`,
+    `Fix: correct the cause, and run '${again}'${skippable ? `. To start one without the data that it lacks, add --skip ${skippable}` : ""}`,
   ].join("\n");
 }
 

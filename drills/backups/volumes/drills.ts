@@ -10,6 +10,7 @@ import { damage } from "./damage";
 import { isolation } from "./isolation";
 import { resticProgram } from "../../grounds/daemons/volumes/kubelet";
 import { besideOthers, slowLine, stall } from "./longBackups";
+import { lostFiles } from "./lostFiles";
 import { afterLoss, interruptedKeep, onePass, mountPoint } from "./onePass";
 import { commands, type Context, filesOf, pages, write } from "./owner";
 import { recorded } from "./recorded";
@@ -136,6 +137,7 @@ export const longDrills = [
   kindsOfDamage,
   ...sweeps,
   afterLoss,
+  lostFiles,
   interruptedKeep,
   mountPoint,
 ];

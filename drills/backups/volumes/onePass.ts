@@ -55,20 +55,21 @@ export async function dataStep(
   isAfterLoss = true,
 ): Promise<string> {
   const own = stage.application(app);
-  const request = { backup: { id, time: "" }, isAfterLoss, log: own.log };
+  const request = { backup: { id, time: "" }, isAfterLoss, salvages: isAfterLoss, log: own.log };
   const prepared = await volumeHolder(own, app).prepareRestore?.(request);
   return (await prepared?.write(true).then(() => "", messageOf)) ?? "no restore";
 }
 
 /** Runs the script of a restore beside the cluster. @param volumes by name, directories in place of its claims */
-function startScript(
+export function startScript(
   context: Context,
   variables: Readonly<Record<string, string>>,
   changes: Json = {},
   volumes: Readonly<Record<string, string>> = {},
+  script = restoreScript,
 ) {
   const pod = objectAt(mergeJson(podOfCronJob(context, app, "restore"), changes));
-  const { child, logFile } = start(context, app, pod, restoreScript, variables, volumes);
+  const { child, logFile } = start(context, app, pod, script, variables, volumes);
   const ended = once(child, "exit").then(([code]) => ({
     code: code as number | null,
     log: readFileSync(logFile, "utf8"),

@@ -1,5 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import type { Backup } from "../../../cli/backups/data/holder";
+import * as searches from "../../../cli/backups/data/searches";
 import { type Recovery, RestoreRecord, steps } from "../../../cli/backups/loss/record";
 import type { ProgramObject } from "../../../cli/backups/loss/store";
 import { Progress } from "../../../cli/base/terminal/progress";
@@ -7,13 +8,18 @@ import { dnsStore } from "../../../cli/backups/recovery/dns";
 import { type DataResult, restoreData } from "../../../cli/commands/restore/data/run";
 import { writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
 import { extended } from "../../../cli/stack/context";
-import { listScript } from "../../../components/apps/backupScripts";
+import { listScript, salvageScript } from "../../../components/apps/backupScripts";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { closeFakes } from "../../support/fakeCluster";
-import { BackupCluster, bucket, scriptOf, wiki } from "../backups/cluster";
+import { BackupCluster, bucket, holder, scriptOf, wiki } from "../backups/cluster";
 
 /* The order and the record of the data step. The drills `restore-whole` and `restore-data` run the real programs. */
+
+jest.mock("../../../cli/backups/data/searches", () => ({
+  __esModule: true,
+  ...jest.requireActual<object>("../../../cli/backups/data/searches"),
+}));
 
 afterEach(closeFakes);
 
@@ -241,4 +247,45 @@ describe("an application whose confirmed backup is gone", () => {
       ]);
     },
   );
+});
+
+describe("an application with damaged files in its backup", () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  async function damaged(write = jest.fn(() => Promise.resolve())) {
+    const waiting = recovery.waiting.slice(0, 1).map((one) => ({
+      ...one,
+      isMatched: true,
+      parts: [...one.parts, { kind: "database", time } as const],
+    }));
+    const own = await start({ ...recovery, waiting });
+    const prepareRestore = () => Promise.resolve({ save: () => Promise.resolve(time), write });
+    const holders = [holder("photos", "database", { isContinuous: true, prepareRestore })];
+    jest.spyOn(searches, "findHolders").mockResolvedValue({ holders, failures: [] });
+    own.cluster.run = (pod) =>
+      scriptOf(pod) === salvageScript ? "lost 3\nlost /volumes/data/$1 \u001B[2Ja.jpg" : "";
+    return { ...own, write, cause: (await own.restore()).failures[0]?.cause };
+  }
+
+  it("gets its other parts, and starts only with the offered --skip", async () => {
+    const { cause, write, created, restore } = await damaged();
+    expect(cause).toMatch(/^photos: .*\n {2}volume data: \/\$1 a.jpg\n {2}and 2 more\n/);
+    expect(cause).toMatch(/without these files: hybrid restore --stack \w+ --skip photos$/);
+    expect((await restore()).failures).toHaveLength(1);
+    expect([write.mock.calls.length, created.has("Deployment photos")]).toEqual([1, false]);
+    const { failures, notes } = await restore(undefined, ["photos"]);
+    expect([failures, created.has("HTTPRoute photos")]).toEqual([[], true]);
+    expect(notes.join()).toContain("lacks data");
+  });
+
+  it("starts without --skip once the backup is intact", async () => {
+    const { cause, cluster, restore } = await damaged();
+    cluster.run = () => "";
+    expect([typeof cause, (await restore()).failures]).toEqual(["string", []]);
+  });
+
+  it("gets no such offer while another part fails", async () => {
+    const { cause } = await damaged(jest.fn(() => Promise.reject(new Error("no archive"))));
+    expect([cause?.includes("no archive"), cause?.includes("--skip")]).toEqual([true, false]);
+  });
 });

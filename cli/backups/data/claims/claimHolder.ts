@@ -1,4 +1,4 @@
-import { restoreScript, verifyScript } from "../../../../components/apps/backupScripts";
+import { verifyScript } from "../../../../components/apps/backupScripts";
 import { type ClaimAccess, claimPod, nobody } from "../../../../components/backup/claims/pods";
 import {
   claimBackupScript,
@@ -13,10 +13,11 @@ import {
   objectsAt,
   valueAt,
 } from "../../../../config/json";
-import { runStep } from "../../../stack/cluster/job";
+import { type JobStep, runStep } from "../../../stack/cluster/job";
 import { claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";
+import { writeFiles } from "../../volumes/writeFiles";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
 import { regularOf } from "../selection";
 import { anotherBackup, listSeries, saveForUndo, type TaggedBackup } from "../series";
@@ -113,6 +114,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     log,
     isAfterLoss = false,
     isContinued,
+    salvages,
   }: RestoreRequest): Promise<PreparedRestore> {
     const app = jobs.app(log);
     const claim = await existingClaim(log);
@@ -157,14 +159,14 @@ export function claimHolder(jobs: ClaimJobs): Holder {
           fix: bucketFix,
         }),
       write: async (replaces, restoreId) => {
-        await runStep(app, {
+        const step: JobStep = {
           ...target,
           writes: { targets: [name], restoreId },
           variables: { ...variables, ...writeVariables(replaces, restoreId, isAfterLoss) },
           title: `restoring ${name}`,
-          script: restoreScript,
           fix: `${writeFix} enlarge the claim${isAfterLoss ? `${filesFix(namespace, backup)} --volume ${name}` : ""}`,
-        });
+        };
+        await writeFiles(app, step, salvages);
       },
     };
   }

@@ -15,6 +15,7 @@ import type { DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, partStep, RestoreRecord, type Waiting } from "../../../backups/loss/record";
 import { volumeHolder } from "../../../backups/volumes/volumes";
+import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
@@ -32,6 +33,8 @@ interface Source {
 export class NamespaceRestore {
   /** The backup that gives the time of the other parts. */
   #anchor: Backup | undefined;
+  /** The parts that are written without their damaged files. They stay unfinished, so the next run tries again. */
+  readonly #losses = new Map<LostPart, readonly string[]>();
 
   /** @param inTurn runs the recoveries of databases one at a time: each needs a temporary cluster */
   public constructor(
@@ -74,14 +77,17 @@ export class NamespaceRestore {
             void written.push(...(await this.#restore(part, source)));
           await (source.holder.isContinuous ? this.inTurn(work) : work());
         }
-        await record.finish(partStep(waiting.name, part), written);
+        if (!this.#losses.has(part)) await record.finish(partStep(waiting.name, part), written);
       } catch (error) {
         if (waiting.isMatched || context.interruption.aborted) throw error;
         failures.push(messageOf(error));
       }
     }
     if (failures.length > 0) throw new Error(failures.join("\n"));
-    return notes;
+    if (this.#losses.size === 0) return notes;
+    const when = waiting.exportsOf?.length ? ", once its shared directories are restored" : "";
+    const offer = `Its other data is restored. To start ${waiting.name} without these files${when}: hybrid restore --stack ${context.stack} --skip ${waiting.name}`;
+    throw new LostFilesError([...this.#losses.values(), offer].flat().join("\n"));
   }
 
   /** @returns what the owner must know */
@@ -90,12 +96,13 @@ export class NamespaceRestore {
     const backup = part.backup ?? (await this.#backupOf(part, holder));
     if (backup === undefined) return [`${title}: had no backup`];
     this.#anchor ??= backup;
+    const another = `choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> ${isShared ? `--volume ${part.name ?? ""}` : "--replace --all"}`;
+    const lists: string[] = [];
     const explain = (error: unknown): never => {
       if (this.context.interruption.aborted || error instanceof JobGoesOnError) throw error;
-      throw new Error(
-        `${messageOf(error)}\nIf this backup is damaged or gone, choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> ${isShared ? `--volume ${part.name ?? ""}` : "--replace --all"}`,
-        { cause: error },
-      );
+      throw new Error(`${messageOf(error)}\nIf this backup is damaged or gone, ${another}`, {
+        cause: error,
+      });
     };
     for (const volume of volumes ?? [undefined]) {
       const isAfterLoss = !survives && !isShared;
@@ -103,7 +110,7 @@ export class NamespaceRestore {
       // Nothing of an export is replaced, so its backup needs no verification.
       const isContinued = isShared === true || this.record.has(step);
       const prepared = await holder
-        .prepareRestore?.({ backup, volume, log, isAfterLoss, isContinued })
+        .prepareRestore?.({ backup, volume, log, isAfterLoss, isContinued, salvages: true })
         .catch(explain);
       if (prepared === undefined) throw new Error(`${title}: no command restores it`);
       try {
@@ -114,11 +121,17 @@ export class NamespaceRestore {
           ]);
         }
         const { id, firstId = id } = this.record.recovery;
-        await prepared.write(!isShared, isShared ? firstId : id).catch(explain);
+        await prepared
+          .write(!isShared, isShared ? firstId : id)
+          .catch((error: unknown) =>
+            error instanceof LostFilesError ? lists.push(error.message) : explain(error),
+          );
       } finally {
         await prepared.cleanUp?.();
       }
     }
+    const advice = `All backups share the data of an unchanged file. For an earlier version, ${another}`;
+    if (lists.length > 0) this.#losses.set(part, [...lists, advice]);
     if (holder.isContinuous) return [];
     const lack = backup.isIncomplete
       ? `. That is incomplete, after a failed run or a repair: 'hybrid backups ${holder.owner}' lists the others`

@@ -14,6 +14,7 @@ import {
   type Waiting,
 } from "../../../backups/loss/record";
 import type { MomentOptions } from "../../../backups/recovery/moments";
+import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
@@ -191,7 +192,8 @@ class DataRestore {
       });
     } catch (error) {
       this.context.interruption.throwIfAborted();
-      this.#failures.set(name, [...lines.slice(-quotedLines), messageOf(error)].join("\n"));
+      const quoted = error instanceof LostFilesError ? [] : lines.slice(-quotedLines);
+      this.#failures.set(name, [...quoted, messageOf(error)].join("\n"));
       progress.say(`  ${name || "the deployment"}: FAILED; the others continue`);
     }
   }
