@@ -20,14 +20,8 @@ import { refuseDuringDestruction } from "../../stack/state/destruction";
 import { without } from "../../deploy/removal/stateEdits";
 import { canAsk } from "../../deploy/up/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
-import {
-  bucketContextOf,
-  nodesOf,
-  openStack,
-  refuseRestore,
-  type RestoreRun,
-  timeLimitOf,
-} from "./context";
+import { bucketContextOf } from "../../backups/recovery/context";
+import { nodesOf, openStack, refuseRestore, type RestoreRun, timeLimitOf } from "./context";
 import { planRecovery } from "../../backups/recovery/plan";
 import { disksAfter, unboundNote, withUnfinished } from "./data/secondLoss";
 import { formerStorage, liveStorage } from "../../backups/recovery/storage";

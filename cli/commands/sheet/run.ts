@@ -7,7 +7,7 @@ import { replaceFile } from "../../base/files/newFile";
 import type { Invocation } from "../../stack/command";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { identityFile } from "../../stack/passphrase";
-import { collectSheet } from "./collect";
+import { collectSheet } from "../../backups/sheet/collect";
 
 export async function run(
   invocation: Invocation<{ readonly save: boolean; readonly identity: string | undefined }>,

@@ -1,5 +1,6 @@
 import type { Recovery } from "../../../cli/backups/loss/record";
-import { bucketContextOf, type RestoreRun } from "../../../cli/commands/restore/context";
+import { bucketContextOf } from "../../../cli/backups/recovery/context";
+import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { pendingEditsOf } from "../../../cli/commands/restore/pendingEdits";
 import { proposalText } from "../../../cli/commands/restore/proposal";
 import { foreignLan } from "../../../cli/commands/restore/requirements";

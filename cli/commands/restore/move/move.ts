@@ -8,14 +8,8 @@ import { fullKey } from "../../../../config/stackKeys";
 import { databasesOf } from "../../../../features/postgres/databases";
 import { saltOfStackFile } from "../../../stack/passphrase";
 import { StackSecrets } from "../../../stack/project/stackSecrets";
-import {
-  bucketContextOf,
-  openStack,
-  refuseRestore,
-  type RestoreRun,
-  timeLimitOf,
-  usePassphrase,
-} from "../context";
+import { bucketContextOf } from "../../../backups/recovery/context";
+import { openStack, refuseRestore, type RestoreRun, timeLimitOf, usePassphrase } from "../context";
 import { planRecovery } from "../../../backups/recovery/plan";
 import { formerStorage } from "../../../backups/recovery/storage";
 import { disksOfNewCluster } from "../disks";

@@ -2,17 +2,13 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { canonicalRoots } from "../../../config/certificates/roots";
 import { decodeText } from "../../../config/yamlText";
-import type { Sheet } from "../../backups/sheet/sheet";
-import {
-  authenticationKeyOf,
-  passphrasesOf,
-  matchingPassphrase,
-} from "../../backups/state/authentication";
-import type { StateSource } from "../../backups/state/backUp";
-import { stackSettings } from "../../backups/state/destinations";
-import { readIdentities } from "../../backups/state/encryption";
-import { hybridSource } from "../../backups/state/hybridSource";
-import { stateBucketOf } from "../../backups/state/stackBucket";
+import type { Sheet } from "./sheet";
+import { authenticationKeyOf, passphrasesOf, matchingPassphrase } from "../state/authentication";
+import type { StateSource } from "../state/backUp";
+import { stackSettings } from "../state/destinations";
+import { readIdentities } from "../state/encryption";
+import { hybridSource } from "../state/hybridSource";
+import { stateBucketOf } from "../state/stackBucket";
 import { UsageError } from "../../base/command/exitCodes";
 import { saltOfStackFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";
