@@ -1,4 +1,8 @@
+import { existsSync } from "node:fs";
 import path from "node:path";
+import { vaultNamespace } from "../../components/vault/names";
+import { objectsJob } from "../../config/backups/objects";
+import { backupNamespace } from "../../config/backups/server";
 import { type JsonObject, objectsAt, textAt } from "../../config/json";
 
 /* The pods of restic and of the backup server, which `drills/grounds/daemons/volumes/kubelet.ts` runs for the drills that ask for it. */
@@ -6,9 +10,33 @@ import { type JsonObject, objectsAt, textAt } from "../../config/json";
 export const isRealPod = (pod: JsonObject): boolean =>
   objectsAt(pod, "spec", "containers").some(({ name }) => name === "restic" || name === "rclone");
 
+export const isTask = (pod: JsonObject): boolean =>
+  textAt(pod, "spec", "restartPolicy") !== "Always";
+
 /** A real pod that ends. Its processes give its status, while that of a real server is simulated. */
-export const isRealTask = (pod: JsonObject): boolean =>
-  isRealPod(pod) && textAt(pod, "spec", "restartPolicy") !== "Always";
+export const isRealTask = (pod: JsonObject): boolean => isRealPod(pod) && isTask(pod);
 
 /** If this file exists in the directory of a lab, its supervisor leaves the real tasks to the drill. */
 export const realPodsFile = (directory: string): string => path.join(directory, "real-pods");
+
+/** The same for the tasks of `isWithVault`. */
+export const realVaultFile = (directory: string): string => path.join(directory, "real-vault");
+
+const isIn = (pod: JsonObject, namespace: string): boolean =>
+  textAt(pod, "metadata", "namespace") === namespace;
+
+export const isVaultServer = (pod: JsonObject): boolean =>
+  isIn(pod, vaultNamespace) && textAt(pod, "metadata", "labels", "component") === "server";
+
+/** The pods that `drills/backups/restoreWhole/vault.ts` runs. */
+export const isWithVault = (pod: JsonObject): boolean =>
+  isVaultServer(pod) ||
+  (isIn(pod, vaultNamespace) && isTask(pod)) ||
+  (isIn(pod, backupNamespace) && textAt(pod, "spec", "serviceAccountName") === objectsJob);
+
+/** Selects the pods whose status the drill of a lab reports. */
+export function realTasksOf(directory: string): (pod: JsonObject) => boolean {
+  const hasRestic = existsSync(realPodsFile(directory));
+  const hasVault = existsSync(realVaultFile(directory));
+  return (pod) => isTask(pod) && ((hasRestic && isRealPod(pod)) || (hasVault && isWithVault(pod)));
+}

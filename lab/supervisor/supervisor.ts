@@ -12,7 +12,7 @@ import { type TimingProfile, timings } from "../controlPlane/timing";
 import { runControllers } from "../kubernetes/controllers";
 import { WatchedClient } from "../kubernetes/watchedClient";
 import { Kubelets } from "../nodes/kubelets";
-import { isRealTask, realPodsFile } from "../nodes/realPods";
+import { realTasksOf } from "../nodes/realPods";
 import { simulatedPods } from "../nodes/simulatedPods";
 import type { Changes } from "./changes";
 import { identityOf } from "./processIdentity";
@@ -163,7 +163,7 @@ export class Supervisor {
     this.#running = { client, controllers, kubelets: new Kubelets(client, timing) };
     this.#phase = "ready";
     const { signal: ending } = controllers;
-    const pods = simulatedPods(existsSync(realPodsFile(directory)) ? isRealTask : undefined);
+    const pods = simulatedPods(realTasksOf(directory));
     Promise.all([
       runControllers(client, [pods], { signal: ending, say }),
       runOperators?.(client, ending),

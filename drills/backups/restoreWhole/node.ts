@@ -24,7 +24,7 @@ import { WatchedClient } from "../../../lab/kubernetes/watchedClient";
 import type { Lab } from "../../../lab/lab";
 import { isRealPod, realPodsFile } from "../../../lab/nodes/realPods";
 import { readStatus } from "../../../lab/supervisor/status";
-import { realPods, serveLogs } from "../../grounds/daemons/volumes/kubelet";
+import { type MorePods, realPods, serveLogs } from "../../grounds/daemons/volumes/kubelet";
 
 const disks = `${podDirectory}/disks`;
 
@@ -91,6 +91,8 @@ export class HomeNode {
   public readonly readLogs = new Set<string>();
   /** Called once for each simulated pod, when it has a node. */
   public onStart: (pod: ApiObject) => Promise<void> = () => Promise.resolve();
+  /** Called once for each cluster. */
+  public morePods: ((client: ApiClient, kubeconfig: string) => MorePods) | undefined;
   #cluster: { readonly client: WatchedClient; readonly power: AbortController } | undefined;
 
   private constructor(private readonly lab: Lab) {}
@@ -154,6 +156,7 @@ export class HomeNode {
     const sources = {
       objectsIn: (namespace: string) => objectsIn(direct, namespace),
       mountClaim: (pod: ApiObject, claim: string) => this.mount(pod, claim),
+      more: this.morePods?.(direct, kubeconfig),
     };
     const seen = new Set<string>();
     const reconcile = async (): Promise<void> => {

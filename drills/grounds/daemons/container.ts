@@ -90,6 +90,8 @@ export interface ContainerPlan {
   /** Directories of the volumes that the drill fills itself, by name. */
   readonly volumes?: Readonly<Record<string, string>>;
   readonly logFile: string;
+  /** It gets a network of its own, with only a loopback interface. */
+  readonly isIsolated?: boolean;
 }
 
 /** Starts a container with its command, variables, user and mounts. SIGKILL ends all of its processes. */
@@ -132,6 +134,8 @@ export function startContainer(plan: ContainerPlan): ChildProcess {
   const log = openSync(logFile, "a");
   // The outer shell stays root: the kernel forgets --kill-child for a process that changes its user.
   const isolated = ["--mount", "--uts", "--pid", "--kill-child", "sh", "-c", '"$@"; exit $?', "sh"];
+  if (plan.isIsolated)
+    isolated.push("unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh");
   return spawn(
     "unshare",
     [...isolated, "sh", "-c", enter, "sh", user, ...mounts, "--", ...command],

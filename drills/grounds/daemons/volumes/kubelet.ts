@@ -3,6 +3,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { createServer, type ServerOptions } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { images } from "../../../../catalog/images";
+import { flavors, imageOf } from "../../../../components/vault/flavors";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
 import { messageOf } from "../../../../config/messageOf";
 import { onSite } from "../../../../config/siteLabel";
@@ -15,7 +16,7 @@ import { type Controller, runControllers } from "../../../../lab/kubernetes/cont
 import { volumes } from "../../../../lab/kubernetes/volumes";
 import { WatchedClient } from "../../../../lab/kubernetes/watchedClient";
 import { Kubelets } from "../../../../lab/nodes/kubelets";
-import { isRealPod, isRealTask } from "../../../../lab/nodes/realPods";
+import { isRealPod, isRealTask, isTask } from "../../../../lab/nodes/realPods";
 import { simulatedPods } from "../../../../lab/nodes/simulatedPods";
 
 export const resticProgram = "../restic/bin/restic";
@@ -40,6 +41,10 @@ export const programsOf = (image: string): Readonly<Record<string, string>> =>
   ({
     [images.restic]: { restic: programOf(resticProgram), jq: "/usr/bin/jq" },
     [images.rclone]: { rclone: rcloneProgram },
+    [imageOf(flavors.openbao)]: { bao: programOf("bao") },
+    [images.age]: Object.fromEntries(
+      ["age", "bash", "curl", "jq"].map((name) => [name, `/usr/bin/${name}`]),
+    ),
     [images.python]: { python3: "/usr/bin/python3" },
   })[image] ?? {};
 
@@ -55,26 +60,47 @@ export function project(directory: string, object: Json | undefined): string {
 
 export const configMapDirectory = (name: string): string => `${podDirectory}/configmap-${name}`;
 
+export interface PreparedPod {
+  readonly spec: JsonObject;
+  /** The files of volumes, by the name of the volume. */
+  readonly files?: Readonly<Record<string, JsonObject>>;
+  /** Further variables of each container. */
+  readonly env?: readonly JsonObject[];
+  readonly isIsolated?: boolean;
+}
+
+/** Real pods besides those of `isRealPod`. */
+export interface MorePods {
+  readonly selects: (pod: JsonObject) => boolean;
+  readonly prepare: (pod: ApiObject) => Promise<PreparedPod>;
+}
+
 /** What the volumes and variables of real pods refer to. */
 export interface PodSources {
   /** The Secrets of a namespace, with `stringData`, and its ConfigMaps. */
   readonly objectsIn: (namespace: string) => Promise<readonly JsonObject[]>;
   /** The directory of a claim that a pod mounts. Default: `claimDirectory`. */
   readonly mountClaim?: (pod: ApiObject, claim: string) => Promise<string>;
+  readonly more?: MorePods | undefined;
 }
 
 /** Runs the containers of a pod one after the other, until one fails. @returns the status of the last one */
 async function runPod(
   pod: ApiObject,
-  { objectsIn, mountClaim }: PodSources,
+  { objectsIn, mountClaim, more }: PodSources,
   deletion: AbortSignal,
 ): Promise<JsonObject> {
   const { name } = pod.metadata;
   const namespace = textAt(pod, "metadata", "namespace");
   const objects = await objectsIn(namespace);
-  const spec = objectAt(pod, "spec");
+  const prepared: PreparedPod = more?.selects(pod)
+    ? await more.prepare(pod)
+    : { spec: objectAt(pod, "spec") };
+  const { spec, files = {}, env = [], isIsolated = false } = prepared;
   const directoryOf = (volume: JsonObject): readonly [string, string][] => {
     const own = `${podDirectory}/${name}-${textAt(volume, "name")}`;
+    const data = files[textAt(volume, "name")];
+    if (data) return [[textAt(volume, "name"), project(own, { data })]];
     const configMap = textAt(volume, "configMap", "name");
     const secret = objects.find(
       (one) =>
@@ -90,8 +116,10 @@ async function runPod(
   const mounted = Object.fromEntries(objectsAt(spec, "volumes").flatMap(directoryOf));
   for (const volume of objectsAt(spec, "volumes")) {
     const claim = textAt(volume, "persistentVolumeClaim", "claimName");
-    if (claim !== "" && mountClaim) mounted[textAt(volume, "name")] = await mountClaim(pod, claim);
+    if (claim !== "" && mountClaim)
+      mounted[textAt(volume, "name")] = await mountClaim({ ...pod, spec }, claim);
   }
+  const main = textAt(objectsAt(spec, "containers")[0], "name");
   let status = {};
   for (const container of ["initContainers", "containers"].flatMap((key) => objectsAt(spec, key))) {
     deletion.throwIfAborted();
@@ -102,7 +130,8 @@ async function runPod(
       objects,
       logFile: logOf(name),
       pod: spec,
-      container: { ...container, command },
+      container: { ...container, command, env: [...env, ...objectsAt(container, "env")] },
+      isIsolated,
       programs: programsOf(image),
       volumes: mounted,
     });
@@ -116,7 +145,7 @@ async function runPod(
       file.startsWith(podDirectory) && existsSync(file) ? readFileSync(file, "utf8") : "";
     const state = { terminated: { exitCode: code ?? 137, message } };
     const containerStatuses = [
-      { name: "restic", image, imageID: "", ready: false, restartCount: 0, state },
+      { name: main, image, imageID: "", ready: false, restartCount: 0, state },
     ];
     status = { phase: code === 0 ? "Succeeded" : "Failed", containerStatuses };
     if (code !== 0) break;
@@ -156,7 +185,7 @@ export function realPods(
       return { phase: "Failed" };
     });
   const start = async (pod: ApiObject, deletion: AbortSignal): Promise<void> => {
-    if (isRealTask(pod)) {
+    if (isTask(pod)) {
       await report(pod, { phase: "Running" });
       await report(pod, await run(pod, deletion));
       return;
@@ -167,7 +196,9 @@ export function realPods(
     }
   };
   const reconcile = async (watched: ApiClient): Promise<void> => {
-    const pods = (await watched.list("v1", "Pod")).filter(isRealPod);
+    const pods = (await watched.list("v1", "Pod")).filter(
+      (pod) => isRealPod(pod) || sources.more?.selects(pod),
+    );
     powerFailure.throwIfAborted();
     const wanted = pods.filter(
       (pod) => !("deletionTimestamp" in pod.metadata) && textAt(pod, "spec", "nodeName") !== "",
@@ -179,7 +210,7 @@ export function realPods(
       started.set(uidOf(pod), deletion);
       void start(pod, deletion.signal);
     }
-    for (const pod of pods.filter((one) => isRealTask(one) && "deletionTimestamp" in one.metadata))
+    for (const pod of pods.filter((one) => isTask(one) && "deletionTimestamp" in one.metadata))
       await client.delete(referenceTo(pod), { isForced: true });
   };
   return { name: "restic", reconcile };
