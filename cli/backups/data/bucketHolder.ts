@@ -10,7 +10,7 @@ import { bucketJobName } from "../../../config/backups/buckets";
 import type { Json } from "../../../config/json";
 import { printable } from "../../base/terminal/printable";
 import { Application } from "../../stack/cluster/application";
-import { runStep } from "../../stack/cluster/job";
+import { claimsOfCronJob, runStep } from "../../stack/cluster/job";
 import { bucketFix } from "../volumes/snapshots";
 import type { BackupContext, Holder, Log, PreparedRestore, RestoreRequest } from "./holder";
 import { anotherBackup, listSeries, saveForUndo } from "./series";
@@ -105,6 +105,11 @@ export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boo
         givesUp: true,
       });
     },
+    // A staging claim has the size of all buckets.
+    testNeeds: async ({ sizeBytes = 0 }) =>
+      claimsOfCronJob(await template()).length > 0
+        ? []
+        : { memoryMiB: 0, storageClass: "", sizeBytes },
     test: async (backup, log) => {
       await runStep(app(log), {
         template: await template(),

@@ -61,6 +61,16 @@ export interface PreparedRestore {
   readonly cleanUp?: () => Promise<void>;
 }
 
+/** The room of one scratch volume and its pod. */
+export interface TestNeeds {
+  readonly memoryMiB: number;
+  /** Empty for the system disk of a node. */
+  readonly storageClass: string;
+  readonly sizeBytes: number;
+  /** A claim on the same disk, as `<namespace>/<name>`. */
+  readonly beside?: string;
+}
+
 export type HolderKind = "volumes" | "database" | "bucket" | "snapshot";
 
 /** Data that is backed up and restored as one. Its errors state the cause and the fix. */
@@ -88,12 +98,10 @@ export interface Holder {
   readonly flush?: (log: Log) => Promise<void>;
   /** Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C. */
   readonly test?: (backup: Backup, log: Log) => Promise<void>;
-  /** The room of the scratch instance of `test`. */
-  readonly testNeeds?: () => Promise<{
-    readonly memoryMiB: number;
-    readonly storageClass: string;
-    readonly sizeBytes: number;
-  }>;
+  /** The room that `test` needs; of several, one at a time. It first deletes what a killed test has left there. */
+  readonly testNeeds?: (backup: Backup, log: Log) => Promise<TestNeeds | readonly TestNeeds[]>;
+  /** What `test` shows, if that is less than `restored and verified`. */
+  readonly testResult?: string;
   /** Verifies the backup while the users still run, and changes no data. Absent if a runbook restores it. */
   readonly prepareRestore?: (request: RestoreRequest) => Promise<PreparedRestore>;
   /**

@@ -3,12 +3,14 @@ import { backupMark } from "../../../config/backups/claims";
 import { type Json, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { parseQuantity } from "../../../config/quantity";
+import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
 import { annotationOf, claimNamesOf, nameOf } from "../../stack/cluster/objects";
 import { removeAndWait } from "../../stack/cluster/waits";
 import { claimInUse, volumesOf } from "../leftovers/volumes";
+import type { TestNeeds } from "./holder";
 
 /** The name is always the same, so that the next test finds what a killed one has left. */
 export const scratchClaim = "hybrid--backup-test";
@@ -18,7 +20,7 @@ const gibibyte = 2 ** 30;
 const creationSeconds = 120;
 
 /** Deletes the claim and its disk, which the storage class would retain. */
-async function removeScratchVolume(context: Application): Promise<void> {
+export async function removeScratchVolume(context: Application): Promise<void> {
   const path = context.path("core", `persistentvolumeclaims/${scratchClaim}`);
   const disks = () => volumesOf(context, context.name, (claim) => claim === scratchClaim);
   // A disk that is created after the deletion of its claim would stay.
@@ -47,19 +49,42 @@ export interface ScratchRequest {
   readonly like: string;
   /** The size of the files that the volume must hold. By default, it is as large as `like`. */
   readonly sizeBytes?: number | undefined;
+  /** Replaces the class `shared`, whose volumes are the live NFS export. */
+  readonly homeClass?: string | undefined;
 }
 
-function claimLike(original: Json, sizeBytes = Infinity): Json {
-  const limit = parseQuantity(textAt(original, "spec", "resources", "requests", "storage"));
+async function diskFor(app: Application, { like, sizeBytes, homeClass }: ScratchRequest) {
+  const path = app.path("core", `persistentvolumeclaims/${like}`);
+  const spec = objectAt(await app.cluster.ask({ method: "GET", path }), "spec");
+  const storageClass = textAt(spec, "storageClassName");
+  const limit = parseQuantity(textAt(spec, "resources", "requests", "storage")) ?? gibibyte;
+  if (storageClass !== sharedStorageClass) return { storageClass, limit };
+  // The claim of an export does not state its size.
+  return { storageClass: homeClass ?? "", limit: sizeBytes === undefined ? limit : Infinity };
+}
+
+/** For `Holder.testNeeds`. The scheduler checks the small request of restic. */
+export async function scratchNeeds(app: Application, request: ScratchRequest): Promise<TestNeeds> {
+  await removeScratchVolume(app);
+  const { storageClass, limit } = await diskFor(app, request);
+  const sizeBytes = Math.min(limit, request.sizeBytes ?? limit);
+  return { memoryMiB: 0, storageClass, sizeBytes, beside: `${app.name}/${request.like}` };
+}
+
+async function claimFor(app: Application, request: ScratchRequest): Promise<Json> {
+  const [{ storageClass, limit }, { sizeBytes = Infinity }] = [
+    await diskFor(app, request),
+    request,
+  ];
   // Small files need more room than their size.
-  const sizeGiB = Math.ceil(Math.min(limit ?? gibibyte, 2 * sizeBytes + gibibyte) / gibibyte);
+  const sizeGiB = Math.ceil(Math.min(limit, 2 * sizeBytes + gibibyte) / gibibyte);
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
     metadata: { name: scratchClaim, annotations: { [backupMark]: "false" } },
     spec: {
       accessModes: ["ReadWriteOnce"],
-      storageClassName: textAt(original, "spec", "storageClassName"),
+      storageClassName: storageClass,
       resources: { requests: { storage: `${sizeGiB}Gi` } },
     },
   };
@@ -68,7 +93,7 @@ function claimLike(original: Json, sizeBytes = Infinity): Json {
 /** Runs `work` with an empty claim. Afterwards its disk is gone, also after a failure or Ctrl-C, unless its Job goes on. */
 export async function withScratchVolume(
   app: Application,
-  { like, sizeBytes }: ScratchRequest,
+  request: ScratchRequest,
   work: (claim: string) => Promise<unknown>,
 ): Promise<void> {
   const { name, cluster, log } = app;
@@ -76,11 +101,11 @@ export async function withScratchVolume(
   const wait = new Wait(app.wait.clock, interruption, log);
   const uninterrupted = new Application({ cluster, wait, interruption }, name, log);
   const path = app.path("core", "persistentvolumeclaims");
-  const original = await cluster.ask({ method: "GET", path: `${path}/${like}` });
+  const claim = await claimFor(app, request);
   await removeScratchVolume(uninterrupted);
   app.interruption.throwIfAborted();
   const [outcome] = await Promise.allSettled([
-    cluster.create(path, claimLike(original, sizeBytes)).then(() => work(scratchClaim)),
+    cluster.create(path, claim).then(() => work(scratchClaim)),
   ]);
   if (outcome.status === "rejected" && outcome.reason instanceof JobGoesOnError)
     throw outcome.reason;

@@ -59,17 +59,21 @@ export async function testBackups(
   const task: Task<string> = {
     title: "testing",
     width: 1,
-    work: async ({ owner, list, test }, log) => {
+    work: async ({ owner, kind, list, test, testResult = "restored and verified" }, log) => {
       const backups = await list(log);
       if (backups.length === 0)
         throw new Error(`it has no backup yet. Fix: hybrid backup ${owner}`);
       const backup = selectBackup(backups, at);
       await test?.(backup, log);
-      return [shortId(backup.id), timeText(backup.time), sizeText(backup.sizeBytes)]
-        .filter(Boolean)
-        .join(", ");
+      const details = [
+        kind !== "snapshot" && shortId(backup.id),
+        timeText(backup.time),
+        sizeText(backup.sizeBytes),
+        backup.isIncomplete && "incomplete",
+      ];
+      return `${testResult} (${details.filter(Boolean).join(", ")})`;
     },
-    done: (titles, backup) => `${titles}: restored and verified (${backup})`,
+    done: (titles, result) => `${titles}: ${result}`,
   };
   const tested = isId(at) ? await withId(holders, at, progress, interruption) : holders;
   return forEachHolder(tested, task, progress, interruption);

@@ -35,6 +35,7 @@ export class RestoreLease {
     private readonly subject: string,
     namespace: string,
     private readonly name: string,
+    private readonly activity = "restores it",
   ) {
     this.#leases = `/apis/coordination.k8s.io/v1/namespaces/${encodeURIComponent(namespace)}/leases`;
   }
@@ -53,13 +54,33 @@ export class RestoreLease {
     work: (cluster: Cluster) => Promise<Result>,
   ): Promise<Result> {
     const lease = new RestoreLease(context, namespace, namespace, `${recordName}-data`);
+    return lease.#during(work);
+  }
+
+  /** For `hybrid backup --test`, whose scratch objects have fixed names. */
+  public static duringTest<Result>(
+    context: ClusterWork,
+    stack: string,
+    work: (cluster: Cluster) => Promise<Result>,
+  ): Promise<Result> {
+    return new RestoreLease(
+      context,
+      stack,
+      recordNamespace,
+      "hybrid-backup-test",
+      "tests its backups",
+    ).#during(work);
+  }
+
+  async #during<Result>(work: (cluster: Cluster) => Promise<Result>): Promise<Result> {
+    const { context } = this;
     try {
-      await lease.#acquire();
+      await this.#acquire();
     } catch (error) {
       if (!hasStatus(error, 403, 404)) throw error;
       return work(context.cluster);
     }
-    return work(lease.guarding(context.cluster)).finally(() => lease.release());
+    return work(this.guarding(context.cluster)).finally(() => this.release());
   }
 
   /** The same cluster, whose writes first check the lease. */
@@ -97,7 +118,7 @@ export class RestoreLease {
         first ??= { sign, at: wait.clock.milliseconds() };
         if (sign !== first.sign) {
           throw new LeaseError(
-            `${this.subject}: another command restores it, on ${printable(`${host} (pid ${pid})`)}. Fix: wait for its end, or stop it with Ctrl-C`,
+            `${this.subject}: another command ${this.activity}, on ${printable(`${host} (pid ${pid})`)}. Fix: wait for its end, or stop it with Ctrl-C`,
           );
         }
         if (wait.clock.milliseconds() - first.at < durationSeconds * 1_000) return new NotYet();

@@ -3,11 +3,12 @@ import { objectsSuffix, storagePaths } from "../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
+import { scratchClaim } from "../data/scratchVolume";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";
 import type { BucketContext, ClusterStorage } from "../loss/loss";
 import { remainsIn } from "../../stack/state/destruction";
 import type { Cluster } from "../../stack/cluster/cluster";
-import { createdAt, isDeleted, qualifiedName, uidOf } from "../../stack/cluster/objects";
+import { createdAt, isDeleted, nameOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { outputsOf } from "../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
@@ -36,7 +37,9 @@ function storageIn(objects: SavedObjects): ClusterStorage {
     (objects.get(path) ?? []).filter((one) => !isDeleted(one));
   return {
     namespaces: at(storagePaths.namespaces),
-    claims: at(storagePaths.claims).filter((claim) => textAt(claim, "spec", "volumeName") !== ""),
+    claims: at(storagePaths.claims).filter(
+      (claim) => textAt(claim, "spec", "volumeName") !== "" && nameOf(claim) !== scratchClaim,
+    ),
     databases: at(storagePaths.databases),
   };
 }

@@ -6,6 +6,7 @@ import { accountTokenFile, jobDirectories } from "../../../components/vault/init
 import { initializationCommand } from "../../../components/vault/initializationScript";
 import { accounts, vaultClientLabel, vaultNamespace } from "../../../components/vault/names";
 import { snapshotSpec } from "../../../components/vault/snapshots";
+import type { BucketSettings } from "../../../config/bucketSchema";
 import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/json";
 import { placementOf } from "../../../config/planning/placement";
 import { topologyOf } from "../../../config/planning/topology";
@@ -24,24 +25,46 @@ import { endJobs } from "./hold";
 const pods = `/api/v1/namespaces/${vaultNamespace}/pods`;
 const byHand =
   "follow docs/runbooks/vault.md#restore-a-snapshot, then run the command with --skip vault";
-const directory = "/snapshot";
+export const snapshotDirectory = "/snapshot";
 
 /** The request returns before the restore. Its end revokes the token, which the snapshot does not have. */
+export const restoreFunctions = ({
+  binary,
+}: Pick<
+  Flavor,
+  "binary"
+>): string => `retry() { for attempt in $(seq 150); do "$@" && return; sleep 2; done; echo "$1: no result after 5 minutes"; return 1; }
+is_restored() { ${binary} token lookup 2>&1 | grep -q 'Code: 403'; }`;
+
+export const loadCommand = ({ binary }: Pick<Flavor, "binary">): string =>
+  `${binary} operator raft snapshot restore -force ${snapshotDirectory}/restored`;
+
+export const downloadScript = (bucket: BucketSettings, file: string): string =>
+  `${trustScript(bucket)}rclone copyto ${shellWord(`${bucketFolder(bucket)}/${file}`)} ${snapshotDirectory}/restored`;
+
 const restoreScript = ({ binary, variablePrefix }: Flavor): string => `set -eu
-retry() { for attempt in $(seq 150); do "$@" && return; sleep 2; done; echo "$1: no result after 5 minutes"; return 1; }
+${restoreFunctions({ binary })}
 log_in() {
   unset ${variablePrefix}_TOKEN
   ${variablePrefix}_TOKEN=$(${binary} write -field=token auth/kubernetes/login role=admin jwt=@${accountTokenFile}) &&
     export ${variablePrefix}_TOKEN
 }
-is_restored() { ${binary} token lookup 2>&1 | grep -q 'Code: 403'; }
 replicates() { [ "$(${binary} operator raft autopilot state | grep 'Last Index' | sort -u | wc -l)" = 1 ]; }
 retry log_in
-${binary} operator raft snapshot restore -force ${directory}/restored
+${loadCommand({ binary })}
 retry is_restored
 retry log_in
 retry replicates
 ${binary} token revoke -self >/dev/null`;
+
+/** For `runStep`. */
+export function templateOf(name: string, labels: JsonObject, spec: object): Json {
+  const template = { metadata: { labels }, spec: spec as Json };
+  return {
+    metadata: { name },
+    spec: { jobTemplate: { spec: { activeDeadlineSeconds: 3_600, template } } },
+  };
+}
 
 async function runPod(
   context: DataContext,
@@ -50,15 +73,10 @@ async function runPod(
   spec: object,
   script: string,
 ): Promise<void> {
-  const pod = { metadata: { labels: { ...vaultClientLabel, ...backupLabel } }, spec: spec as Json };
-  const template = {
-    metadata: { name: "vault-restore" },
-    spec: { jobTemplate: { spec: { activeDeadlineSeconds: 3_600, template: pod } } },
-  };
   const app = new Application(context, vaultNamespace, log);
   await runStep(app, {
     title,
-    template,
+    template: templateOf("vault-restore", { ...vaultClientLabel, ...backupLabel }, spec),
     script,
     fix: `run the command again, or ${byHand}`,
     givesUp: true,
@@ -81,7 +99,7 @@ async function configure(context: DataContext, log: Log): Promise<void> {
 }
 
 /** The pod of a snapshot in reverse: rclone downloads, and the administrator restores. */
-function restorePod(
+export function restorePod(
   flavor: Flavor,
   settings: Settings,
   bucket: NonNullable<Settings["vault"]["snapshots"]>,
@@ -94,14 +112,13 @@ function restorePod(
     "template",
     "spec",
   );
-  const download = `${trustScript(bucket)}rclone copyto ${shellWord(`${bucketFolder(bucket)}/${file}`)} ${directory}/restored`;
   return {
     ...spec,
     serviceAccountName: accounts.admin,
     initContainers: objectsAt(spec, "containers").map((one) => ({
       ...one,
       name: "download",
-      command: ["/bin/sh", "-c", download],
+      command: ["/bin/sh", "-c", downloadScript(bucket, file)],
     })),
     containers: objectsAt(spec, "initContainers").map((one) => ({ ...one, name: "restore" })),
   };

@@ -30,7 +30,10 @@ type Place = Pick<StackContext, "directory" | "terminal">;
 
 /** Downloads and authenticates the backup that a sheet leads to. It writes nothing. @throws BackupError */
 export async function fetchArchive(
-  { bucket, terminal: { print: log } }: Pick<StackContext, "bucket" | "terminal">,
+  {
+    bucket,
+    terminal: { print: log },
+  }: Pick<StackContext, "bucket"> & { readonly terminal: Pick<Place["terminal"], "print"> },
   { sheet, at, file }: Omit<FetchRequest, "replaces">,
 ): Promise<Archive> {
   const { project, stack, passphrase, authenticationKey } = sheet;

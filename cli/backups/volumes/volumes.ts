@@ -19,8 +19,9 @@ import type {
   Log,
   PreparedRestore,
   RestoreRequest,
+  TestNeeds,
 } from "../data/holder";
-import { withScratchVolume } from "../data/scratchVolume";
+import { scratchNeeds, withScratchVolume } from "../data/scratchVolume";
 import { shortId } from "../data/text";
 import { refuseUnfinishedJob } from "../data/unfinishedJob";
 import { fetchOldSnapshot } from "../server/oldRepository";
@@ -80,8 +81,9 @@ export const testClaim = (
   claim: string,
   { id, sizeBytes }: Backup,
   stepFor: (scratch: string) => Promise<Pick<JobStep, "template" | "claims" | "fix">>,
+  homeClass?: string,
 ): Promise<void> =>
-  withScratchVolume(app, { like: claim, sizeBytes }, async (scratch) => {
+  withScratchVolume(app, { like: claim, sizeBytes, homeClass }, async (scratch) => {
     const lines = await runStep(app, {
       ...(await stepFor(scratch)),
       variables: { SNAPSHOT: id, OVERWRITE: "always", REQUIRED: "1" },
@@ -221,6 +223,12 @@ export const appVolumes: HolderSearch = {
   find: async (context, owner) =>
     (await appsWithBackups(context, owner)).map((name) => ({
       ...volumeHolder(context, name),
+      testNeeds: async ({ sizeBytes }, log) => {
+        const [app, needs] = [new Application(context, name, log), [] as TestNeeds[]];
+        for (const like of claimsOfCronJob(await app.cronJob("restore")))
+          needs.push(await scratchNeeds(app, { like, sizeBytes }));
+        return needs;
+      },
       test: (backup, log) => test(new Application(context, name, log), backup),
     })),
 };

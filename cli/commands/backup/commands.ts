@@ -1,7 +1,6 @@
 import { failedOf, forEachHolder, type HolderOutcome, ownersOf } from "../../backups/data/each";
 import { gapLines, notDeployed } from "../../backups/data/gaps";
-import { takeBackups, testBackups } from "../../backups/data/take";
-import { titleOf } from "../../backups/data/text";
+import { takeBackups } from "../../backups/data/take";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { listDocument, listScreen } from "./list";
@@ -15,7 +14,7 @@ const failureLines = ({ failures }: Scope): readonly string[] =>
   failures.map((cause) => `cannot look for ${cause}`);
 
 /** @param verb such as `backed up` @param again the command without its names */
-function conclude(
+export function conclude(
   scope: Scope,
   { args: names, progress }: Command,
   outcomes: readonly HolderOutcome<unknown>[],
@@ -43,15 +42,6 @@ function conclude(
 export async function backUpScope(scope: Scope, command: Command): Promise<number> {
   const outcomes = await takeBackups(scope.holders, command.progress, command.interruption);
   return conclude(scope, command, outcomes, ["backed up", "hybrid backup"]);
-}
-
-export async function testScope(scope: Scope, command: Command, at = "latest"): Promise<number> {
-  const { progress, interruption } = command;
-  const tested = scope.holders.filter(({ test }) => test !== undefined);
-  const outcomes = await testBackups(tested, at, progress, interruption);
-  const others = scope.holders.filter(({ test }) => test === undefined).map(titleOf);
-  if (others.length > 0) progress.say(`  no test exists for ${others.join(", ")}`);
-  return conclude(scope, command, outcomes, ["verified", "hybrid backup --test"]);
 }
 
 export async function listScope(

@@ -18,8 +18,7 @@ export const backupCommands = [
     arguments: names,
     options: {
       test: {
-        description:
-          "take none; restore the newest into a scratch volume, verify it, and delete that",
+        description: "take none; rehearse a restore into scratch copies, and record the result",
       },
       at: { value: "backup", description: "for --test: the id, the day or the time of a backup" },
       verbose: { description: "show the log of each backup" },

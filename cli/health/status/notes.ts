@@ -4,8 +4,9 @@ import { isExternal } from "../../../config/apps/external";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { inventoryOf } from "../../../config/backups/inventory";
 import { numberAt } from "../../../config/json";
+import { testRecordName, testsIn } from "../../backups/data/testRecord";
 import { ageText } from "../../base/terminal/amounts";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { findNamed, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { StatusContext } from "./context";
 import { shareOf, withPartitions } from "./disks";
 import { lastFault } from "./podCause";
@@ -72,5 +73,37 @@ function bucketNotes({ settings }: StatusContext): readonly Note[] {
   return isLacking ? [{ name: "backups", kind: "bucket", text, next }] : [];
 }
 
+function testNotes({ settings, cluster }: StatusContext): readonly Note[] {
+  if (settings.appBackups === undefined || cluster.unread.backupReports) return [];
+  const note = (text: string, next = "hybrid backup --test"): readonly Note[] => [
+    { name: "backups", kind: "backup-test", text, next },
+  ];
+  const ago = (time = ""): string => ageText(Math.max(0, cluster.time - Date.parse(time)) / 1_000);
+  const { wholeAt, results } = testsIn(findNamed(cluster.lists.backupReports, testRecordName));
+  const named = (some: typeof results): string =>
+    some
+      .slice(0, 3)
+      .map(({ owner }) => owner)
+      .join(", ") + (some.length > 3 ? ` and ${some.length - 3} more` : "");
+  const last = (some: typeof results): string =>
+    ago(
+      some
+        .map(({ time }) => time)
+        .toSorted()
+        .at(-1),
+    );
+  const failed = results.filter(({ outcome }) => outcome === "failed");
+  const open = results.filter(({ outcome }) => outcome !== "passed");
+  if (results.length === 0)
+    return note(
+      "their restore was never tested in this cluster",
+      "hybrid backup && hybrid backup --test",
+    );
+  if (failed.length > 0) return note(`their test failed ${last(failed)} for ${named(failed)}`);
+  if (wholeAt === "") return note(`their test ${last(results)} covered only ${named(results)}`);
+  if (open.length > 0) return note(`their test ${ago(wholeAt)} skipped parts of ${named(open)}`);
+  return note(`their test passed ${ago(wholeAt)}`);
+}
+
 export const notesOf = (context: StatusContext): readonly Note[] =>
-  [diskNotes, restartNotes, clockNotes, bucketNotes].flatMap((notes) => notes(context));
+  [diskNotes, restartNotes, clockNotes, bucketNotes, testNotes].flatMap((notes) => notes(context));

@@ -66,7 +66,7 @@ export interface Problem {
 
 export interface Note {
   readonly name: string;
-  readonly kind: "disk" | "restarts" | "clock" | "bucket";
+  readonly kind: "disk" | "restarts" | "clock" | "bucket" | "backup-test";
   readonly text: string;
   readonly next: string;
 }

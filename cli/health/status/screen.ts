@@ -100,7 +100,7 @@ function diskSection({ disks, nodes }: Report): readonly string[] {
   ]);
 }
 
-const noteSection = ({ notes }: Report): readonly string[] => [
+const noteSection = (notes: Report["notes"]): readonly string[] => [
   ...(notes.length > 0 ? ["", "Notes"] : []),
   ...notes.flatMap(({ name, text, next }) => [`  ${name}: ${text}`, `    Next: ${next}`]),
 ];
@@ -131,7 +131,7 @@ export const statusScreen = (report: Report, isShort = false): string =>
         ]),
     ...problemSection(report, "Problems", true),
     ...problemSection(report, "Waiting", false),
-    ...noteSection(report),
+    ...noteSection(report.notes.filter(({ kind }) => !isShort || kind !== "backup-test")),
     ...(report.unread.length > 0 ? ["", "Not checked"] : []),
     ...report.unread.map((line) => `  ${line}`),
   ].join("\n");

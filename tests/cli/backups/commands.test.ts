@@ -1,7 +1,8 @@
 import type { Holder, HolderSearch } from "../../../cli/backups/data/holder";
 import { findHolders } from "../../../cli/backups/data/searches";
-import { backUpScope, listScope, testScope } from "../../../cli/commands/backup/commands";
-import { scopeOf } from "../../../cli/commands/backup/scope";
+import { backUpScope, listScope } from "../../../cli/commands/backup/commands";
+import { rehearse } from "../../../cli/commands/backup/rehearsal/rehearse";
+import { type Scope, scopeOf } from "../../../cli/commands/backup/scope";
 import type { Plan } from "../../../cli/deploy/guard/plan";
 import type { UpContext } from "../../../cli/deploy/up/context";
 import { waysBackText } from "../../../cli/deploy/up/goBack";
@@ -63,6 +64,15 @@ async function commandWith(searches: readonly HolderSearch[], ...names: readonly
   return { printed, args: [scope, { args: names, progress, interruption }] as const };
 }
 
+async function testScope(
+  scope: Scope,
+  { args: names, progress }: Parameters<typeof backUpScope>[1],
+  at?: string,
+) {
+  const context = extended((await BackupCluster.start(sections)).context(), { progress });
+  return rehearse(context, scope, { names, at, hasCluster: true });
+}
+
 describe("hybrid backup", () => {
   it("goes on after a failure, takes a shared backup once, and the databases first", async () => {
     const taken: string[] = [];
@@ -119,7 +129,7 @@ describe("hybrid backup", () => {
     expect(await testScope(...args, "2024-12-01")).toBe(1);
     expect(test.mock.calls).toEqual([[backups[0], expect.any(Function)]]);
     expect(printed()).toMatch(
-      /wiki: restored and verified \(a1, [^]*no backup yet[^]*no test exists for state, etcd/,
+      /wiki: restored and verified \(a1, [^]*no backup yet[^]*Not tested[^]*state: --at is set\n +etcd: /,
     );
   });
 

@@ -14,11 +14,13 @@ import {
   valueAt,
 } from "../../../../config/json";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
+import { volumeClassOf } from "../../../../config/planning/volumeClasses";
 import { claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";
 import { writeFiles } from "../../volumes/writeFiles";
 import type { Backup, Holder, Log, PreparedRestore, RestoreRequest } from "../holder";
+import { scratchNeeds } from "../scratchVolume";
 import { regularOf } from "../selection";
 import { anotherBackup, listSeries, saveForUndo, type TaggedBackup } from "../series";
 import type { ClaimJobs } from "./jobs";
@@ -69,6 +71,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   const { found, context } = jobs;
   const { namespace, name } = found;
   const unmounted = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
+  const homeClass = volumeClassOf(context.settings, "home");
   let listed: readonly TaggedBackup[] | undefined;
 
   const list = async (log: Log): Promise<readonly TaggedBackup[]> => {
@@ -173,10 +176,11 @@ export function claimHolder(jobs: ClaimJobs): Holder {
 
   async function test(backup: Backup, log: Log): Promise<void> {
     await existingClaim(log);
-    await testClaim(jobs.app(log), name, backup, async (claimName) => ({
+    const stepFor = async (claimName: string) => ({
       template: await writable(log, true, { claimName }),
       fix: anotherBackup(namespace),
-    }));
+    });
+    await testClaim(jobs.app(log), name, backup, stepFor, homeClass);
   }
 
   return {
@@ -188,6 +192,10 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     reader: unmounted,
     backUp: (log) => jobs.backUp(log),
     test,
+    testNeeds: async ({ sizeBytes }, log) => {
+      await existingClaim(log);
+      return scratchNeeds(jobs.app(log), { like: name, sizeBytes, homeClass });
+    },
     prepareRestore,
   };
 }

@@ -56,6 +56,7 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
       return listSeries(jobs.app(log), { template }, "database", dumpPath(name));
     },
     backUp: (log) => jobs.backUp(log),
+    testResult: "read, and not loaded",
     test: async (backup, log) => {
       await verified(backup, log);
     },

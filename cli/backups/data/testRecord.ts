@@ -1,0 +1,43 @@
+import { backupNamespace } from "../../../config/backups/server";
+import { type Json, objectAt, textAt } from "../../../config/json";
+import type { StackContext } from "../../stack/context";
+
+/* The results of `hybrid backup --test`: a ConfigMap with `<outcome> <time>` for each owner. */
+
+export const testRecordName = "backup-test";
+export type TestOutcome = "passed" | "partial" | "failed";
+
+/** Has the time of the last test of all owners. No namespace has this name. */
+const wholeKey = "_all";
+
+/** @param isWhole the results replace all earlier ones */
+export async function recordTest(
+  { cluster, now }: Pick<StackContext, "cluster" | "now">,
+  results: ReadonlyMap<string, TestOutcome>,
+  isWhole: boolean,
+): Promise<void> {
+  const [path, time] = [`/api/v1/namespaces/${backupNamespace}/configmaps`, now.toISOString()];
+  const former =
+    (await cluster.find(`${path}/${testRecordName}`)) ??
+    (await cluster.create(path, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: testRecordName },
+    }));
+  const data = new Map<string, string | null>();
+  if (isWhole) for (const { owner } of testsIn(former).results) data.set(owner, null);
+  for (const [owner, outcome] of results) data.set(owner, `${outcome} ${time}`);
+  await cluster.patch(`${path}/${testRecordName}`, {
+    data: { ...Object.fromEntries(data), ...(isWhole && { [wholeKey]: time }) },
+  });
+}
+
+export const testsIn = (record: Json | undefined) => ({
+  wholeAt: textAt(record, "data", wholeKey),
+  results: Object.keys(objectAt(record, "data"))
+    .filter((key) => key !== wholeKey)
+    .map((owner) => {
+      const [outcome = "", time = ""] = textAt(record, "data", owner).split(" ");
+      return { owner, outcome, time };
+    }),
+});

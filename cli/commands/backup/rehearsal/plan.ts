@@ -1,0 +1,95 @@
+import { inventoryOf } from "../../../../config/backups/inventory";
+import type { Backup, Holder } from "../../../backups/data/holder";
+import { timeText } from "../../../backups/data/text";
+import type { BucketContext } from "../../../backups/loss/loss";
+import { type LostPart, partStep, type Recovery } from "../../../backups/loss/record";
+import { matchDatabases } from "../../../backups/recovery/moments";
+import { planRecovery } from "../../../backups/recovery/plan";
+import { withLostExport } from "../../../backups/recovery/sharedExport";
+import { formerStorage } from "../../../backups/recovery/storage";
+import { namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
+import type { Resource } from "../../../stack/state/resources";
+
+export interface TestPlan extends Pick<Recovery, "stores" | "waiting"> {
+  /** The backup of the objects, which the planner has read. */
+  readonly objects: Backup | undefined;
+}
+
+/** The plan of `hybrid restore` after the loss of all nodes, disks and exports. @param names the owners whose backups must be readable; none means all */
+export async function planTotalLoss(
+  context: BucketContext,
+  resources: readonly Resource[],
+  names: readonly string[],
+): Promise<TestPlan> {
+  const storage = await formerStorage(context, resources);
+  const skipped = [
+    ...storage.claims.map(namespaceOf),
+    ...inventoryOf(context.settings).flatMap(({ namespace }) => namespace ?? []),
+  ].filter((name) => names.length > 0 && !names.includes(name));
+  const lostClaims = storage.claims.map(qualifiedName);
+  let plan = await planRecovery(
+    context,
+    { isNewCluster: true, storage, lostClaims, volumes: [] },
+    { skipped },
+  );
+  for (const saved of plan.savedExports ?? []) plan = withLostExport(plan, saved);
+  return { ...(await matchDatabases(context, plan, { skipped })), objects: storage.backup };
+}
+
+/** The holder of an owner's only bucket has no name. */
+export const holds = (holder: Holder, owner: string, part: LostPart): boolean =>
+  [part, ...(part.kind === "bucket" ? [{ kind: part.kind }] : [])].some(
+    (one) => partStep(owner, one) === partStep(holder.owner, holder),
+  );
+
+/** What the plan restores for a holder. For PostgreSQL: each time of its instance, oldest first. @param owners those that are tested */
+function backupsOf(
+  { stores, waiting, objects }: TestPlan,
+  holder: Holder,
+  owners: readonly string[],
+): readonly Backup[] {
+  if (holder.kind === "snapshot")
+    return [
+      (holder.owner === "objects"
+        ? objects
+        : stores.find(({ name }) => name === holder.owner)?.backup) ?? [],
+    ].flat();
+  if (!holder.isContinuous)
+    return waiting.flatMap(({ name, parts }) =>
+      parts.filter((part) => holds(holder, name, part)).flatMap(({ backup }) => backup ?? []),
+    );
+  const store = stores.find(({ name }) => holder.sharedAs === `PostgreSQL ${name}`);
+  if (store?.backup === undefined) return [];
+  const copies = waiting
+    .filter((one) => one.stores.includes(store.name) && owners.includes(one.name))
+    .flatMap(({ parts }) =>
+      parts.filter(({ kind }) => kind === "database").flatMap(({ backup }) => backup ?? []),
+    );
+  const broken = [store.end, store.backup, ...copies].find((one) => one?.gap);
+  if (broken?.gap)
+    throw new Error(
+      `a restore ends at ${timeText(broken.time)}, because ${broken.gap}. Fix: hybrid backup ${holder.owner}`,
+    );
+  return [...new Set([...copies, store.backup].map(({ time }) => time))]
+    .toSorted()
+    .map((time) => ({ id: "", time }));
+}
+
+/** The same holder with only the backups of the plan. Its test restores each of them. */
+export const asPlanned = (plan: TestPlan, holder: Holder, owners: readonly string[]): Holder => ({
+  ...holder,
+  list: async (log) => {
+    const planned = backupsOf(plan, holder, owners);
+    if (planned.length > 0) return planned;
+    const all = await holder.list(log);
+    // Several claims can have a backup of one export, and the plan takes one of them.
+    if (all.length === 0 || holder.isOptedOut || holder.isExport) return all;
+    throw new Error(
+      `it has a backup, which a restore would not use. Fix: hybrid backup ${holder.owner} objects`,
+    );
+  },
+  test: async (backup, log) => {
+    for (const one of holder.isContinuous ? backupsOf(plan, holder, owners) : [backup])
+      await holder.test?.(one, log);
+  },
+});

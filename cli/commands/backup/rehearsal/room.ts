@@ -1,0 +1,78 @@
+import { isReady } from "../../../../components/kubernetes/readiness";
+import { type JsonObject, textAt } from "../../../../config/json";
+import { proxmoxHosts } from "../../../../config/planning/proxmoxHosts";
+import { topologyOf } from "../../../../config/planning/topology";
+import type { TestNeeds } from "../../../backups/data/holder";
+import { sizeText } from "../../../base/terminal/amounts";
+import { mayRunOn, shortages } from "../../../health/pods/podFit";
+import { readDisks } from "../../../health/status/disks";
+import { isActive, nameOf, nodeNameOf, qualifiedName } from "../../../stack/cluster/objects";
+import type { StackContext } from "../../../stack/context";
+
+type Context = Pick<StackContext, "cluster" | "settings" | "proxmox">;
+
+/** The share of a disk that stays free for the live data. */
+const reserve = 0.1;
+
+/** The usable bytes of each place that the scratch volume can get. */
+async function freeBytes(
+  { cluster, settings, proxmox }: Context,
+  { storageClass, beside }: TestNeeds,
+): Promise<readonly number[]> {
+  // A volume of Hetzner shares no disk with the live data.
+  if (storageClass === "hcloud-volumes") return [Infinity];
+  if (storageClass.startsWith("proxmox")) {
+    const found = await cluster.find(`/apis/storage.k8s.io/v1/storageclasses/${storageClass}`);
+    const all = await Promise.all(proxmoxHosts(settings).map((host) => proxmox.datastores(host)));
+    return all
+      .flat()
+      .filter(({ storage, active }) => active && storage === textAt(found, "parameters", "storage"))
+      .map(({ avail, used }) => avail - reserve * (avail + used));
+  }
+  // A kubelet reports the whole partition for a volume that is a directory.
+  const claims = (await cluster.list("/api/v1/persistentvolumeclaims"))
+    .filter((claim) => textAt(claim, "spec", "storageClassName") === storageClass)
+    .map(qualifiedName);
+  const places = beside !== undefined && claims.includes(beside) ? [beside] : claims;
+  return (await readDisks(cluster, await cluster.list("/api/v1/nodes")))
+    .filter(({ namespace, name }) =>
+      storageClass ? places.includes(`${namespace ?? ""}/${name}`) : namespace === undefined,
+    )
+    .map(({ sizeBytes, usedBytes }) => (1 - reserve) * sizeBytes - usedBytes);
+}
+
+async function hasMemory({ cluster, settings }: Context, needs: TestNeeds): Promise<boolean> {
+  if (needs.memoryMiB === 0) return true;
+  const pod = {
+    spec: { containers: [{ resources: { requests: { memory: `${needs.memoryMiB}Mi` } } }] },
+  };
+  const pods = (await cluster.list("/api/v1/pods")).filter(isActive);
+  const quorum = topologyOf(settings).quorum.map(({ name }) => name);
+  const fits = (node: JsonObject): boolean =>
+    (needs.storageClass === "local-path"
+      ? quorum.includes(nameOf(node))
+      : mayRunOn(pod, node, [], [])) &&
+    !shortages(
+      pod,
+      node,
+      pods.filter((one) => nodeNameOf(one) === nameOf(node)),
+    ).includes("memory");
+  return (await cluster.list("/api/v1/nodes")).filter(isReady).some(fits);
+}
+
+/** @returns what is unknown @throws Error if the room is known to be too small */
+export async function requireRoom(context: Context, needs: TestNeeds): Promise<readonly string[]> {
+  const memory = `${needs.memoryMiB} MiB of memory`;
+  const disk = `${sizeText(needs.sizeBytes)} on ${needs.storageClass || "the system disks"}`;
+  const fits = await hasMemory(context, needs).catch(() => undefined);
+  if (fits === false)
+    throw new Error(
+      `the test needs ${memory}, which no node has free. Fix: stop an application during the test, or enlarge a node`,
+    );
+  const free = await freeBytes(context, needs).catch(() => []);
+  if (Math.min(...free) < needs.sizeBytes)
+    throw new Error(
+      `the test needs ${disk}, got ${sizeText(Math.max(0, Math.min(...free)))} above a reserve of ${100 * reserve} %. Fix: free or add space there`,
+    );
+  return [...(fits ? [] : [memory]), ...(free.length > 0 ? [] : [disk])];
+}

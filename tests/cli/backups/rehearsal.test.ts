@@ -1,0 +1,243 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import type { Backup, Holder, TestNeeds } from "../../../cli/backups/data/holder";
+import { scratchClaim, withScratchVolume } from "../../../cli/backups/data/scratchVolume";
+import { testRecordName } from "../../../cli/backups/data/testRecord";
+import { formatSheet, parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
+import {
+  asPlanned,
+  planTotalLoss,
+  type TestPlan,
+} from "../../../cli/commands/backup/rehearsal/plan";
+import { rehearse } from "../../../cli/commands/backup/rehearsal/rehearse";
+import { statusThrough } from "../../../cli/health/status/clusterStatus";
+import { exitCodeOfReport } from "../../../cli/health/status/report";
+import { statusScreen } from "../../../cli/health/status/screen";
+import { Application } from "../../../cli/stack/cluster/application";
+import { extended, type StackContext } from "../../../cli/stack/context";
+import { backupNamespace } from "../../../config/backups/server";
+import { type Json, objectAt, textAt } from "../../../config/json";
+import { topologyOf } from "../../../config/planning/topology";
+import { closeFakes } from "../../support/fakeCluster";
+import { recordedFile, recordedText, releasesWith } from "../../support/recordedState";
+import { fakeMachine } from "../../support/runHybrid";
+import { ago, conditions, StatusCluster } from "../../support/statusCluster";
+import { bucketWith, morning, night, ofVolumes, settingsWith } from "../restoreData/fixtures";
+import { backupAt, BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
+
+afterEach(closeFakes);
+
+const sections = { backup: bucket, apps: [wiki] };
+const gib = 2 ** 30;
+const log = (): void => undefined;
+const list = () => Promise.resolve([backupAt("a1", "01T03:13")]);
+const passes = () => jest.fn((_backup: Backup) => Promise.resolve());
+const claims = "/api/v1/namespaces/vault/persistentvolumeclaims";
+
+/** Its node has 1 GiB of memory, and 3 of 10 GiB free on `local-path`. */
+async function start() {
+  const cluster = await BackupCluster.start(sections);
+  const node = `/api/v1/nodes/${topologyOf(cluster.settings).quorum[0]?.name ?? ""}`;
+  cluster.api.set(node, conditions("Ready", "True"), {
+    status: { allocatable: { memory: "1Gi" } },
+  });
+  const pvcRef = { namespace: "vault", name: "data-openbao-0" };
+  cluster.api.set(`${claims}/${pvcRef.name}`, { spec: { storageClassName: "local-path" } });
+  const created: Json[] = [];
+  cluster.answer = ({ method, path, body }) => {
+    if (method === "POST" && !/leases|configmaps/.test(path)) created.push(body ?? null);
+    const volume = [{ pvcRef, usedBytes: 7 * gib, availableBytes: 3 * gib }];
+    return path.endsWith("/summary") ? { pods: [{ volume }] } : undefined;
+  };
+  const run = async (
+    holders: readonly Holder[],
+    names: string[] = [],
+    parts: Partial<StackContext> = {},
+  ) => {
+    const machine = fakeMachine({ programs: { rclone: "real" } });
+    const context = extended(cluster.context(machine), parts) as StackContext;
+    const code = await rehearse(
+      context,
+      { holders, failures: [], gaps: [] },
+      { names, hasCluster: true },
+    );
+    return [code, machine.printed.output] as const;
+  };
+  return { cluster, created, run };
+}
+
+describe("the plan of a test", () => {
+  const settings = settingsWith([wiki, { ...wiki, name: "blog" }]);
+
+  it("selects the backup of a restore, and fails only for a named owner that is unreadable", async () => {
+    const context = bucketWith({ settings, unreadable: /blog/ });
+    const plan = await planTotalLoss(context, [], ["wiki"]);
+    const planned = asPlanned(plan, holder("wiki", "volumes", { list }), ["wiki"]);
+    expect(await planned.list(log)).toMatchObject([{ id: ofVolumes()["id"] }]);
+    const unknown = asPlanned(plan, holder("git", "volumes", { list, name: "data" }), ["git"]);
+    await expect(unknown.list(log)).rejects.toThrow("a restore would not use");
+    await expect(planTotalLoss(context, [], [])).rejects.toThrow("restic cannot read it");
+  });
+
+  const [files, end] = [
+    { id: "1", time: night },
+    { id: "2", time: morning },
+  ];
+  const database = (store: Partial<TestPlan["stores"][number]>, test = passes()): Holder => {
+    const parts = [{ kind: "database", time: night, backup: files }] as const;
+    const waiting = [{ name: "wiki", parts, stores: ["postgres"], isMatched: true, jobs: [] }];
+    const stores = [{ name: "postgres", title: "", job: "", ...store }];
+    const own = holder("wiki", "database", {
+      test,
+      isContinuous: true,
+      sharedAs: "PostgreSQL postgres",
+    });
+    return asPlanned({ stores, waiting, objects: undefined }, own, ["wiki"]);
+  };
+
+  it("recovers an instance to the time of the files, and to its end", async () => {
+    const test = passes();
+    await database({ backup: end }, test).test?.(end, log);
+    expect(test.mock.calls.map(([{ time }]) => time)).toEqual([night, morning]);
+  });
+
+  it("fails for a gap, also after the time of the files", async () => {
+    const broken = { ...end, gap: "a segment is missing" };
+    for (const store of [{ backup: broken }, { backup: files, end: broken }])
+      await expect(database(store).list(log)).rejects.toThrow(broken.gap);
+  });
+});
+
+describe("hybrid backup --test", () => {
+  it.each<[Partial<TestNeeds>, number, string]>([
+    [{}, 0, "1 of 1 verified"],
+    [{ memoryMiB: 1_025 }, 1, "needs 1025 MiB of memory, which no node has free"],
+    [{ sizeBytes: 2.5 * gib }, 1, "needs 2.5 GiB on local-path, got 2.0 GiB"],
+    [{ storageClass: "other" }, 0, "needs 1.0 GiB on other; the free room is unknown"],
+  ])("checks the room for %j first", async (more, code, text) => {
+    const [{ run }, test] = [await start(), passes()];
+    const testNeeds = () =>
+      Promise.resolve({ memoryMiB: 512, storageClass: "local-path", sizeBytes: gib, ...more });
+    const [seen, output] = await run([holder("wiki", "volumes", { list, test, testNeeds })]);
+    expect([seen, output]).toEqual([code, expect.stringContaining(text)]);
+    expect([test.mock.calls.length, output.includes("room is unknown")]).toEqual([
+      1 - code,
+      "storageClass" in more,
+    ]);
+  });
+
+  it("gives no scratch volume the class of the NFS export", async () => {
+    const { cluster, created } = await start();
+    cluster.api.set(`${claims}/share`, { spec: { storageClassName: "shared" } });
+    const request = { like: "share", sizeBytes: 2 * gib, homeClass: "proxmox" };
+    await withScratchVolume(new Application(cluster.context(), "vault", log), request, list);
+    expect(created).toMatchObject([
+      { spec: { storageClassName: "proxmox", resources: { requests: { storage: "5Gi" } } } },
+    ]);
+  });
+
+  const vault = holder("vault", "snapshot", { list });
+
+  it("denies the egress of a scratch Vault first, and deletes it after a failure", async () => {
+    const { cluster, created, run } = await start();
+    cluster.run = (pod) => (scriptOf(pod).includes("rclone") ? "" : new Error("invalid key"));
+    expect(await run([vault])).toEqual([1, expect.stringContaining("invalid key")]);
+    const [, policy, , job] = created;
+    const pod = objectAt(job, "spec", "template");
+    expect(policy).toMatchObject({ metadata: { ownerReferences: [{ name: scratchClaim }] } });
+    expect(objectAt(policy, "spec")).toEqual({
+      endpointSelector: { matchLabels: objectAt(pod, "metadata", "labels") },
+      egressDeny: [{ toEntities: ["all"] }],
+    });
+    expect(JSON.stringify(pod)).not.toMatch(
+      /retry_join|service_registration|-active|serviceAccountName|vault-client|data-openbao|RCLONE/,
+    );
+    // Kubernetes deletes the policy with its owner.
+    expect(
+      [...cluster.api.objects.keys()].filter((path) => /\/vault\/(?!cilium)/.test(path)),
+    ).toEqual([`${claims}/data-openbao-0`]);
+  });
+
+  it("names a Vault that needs key holders, and creates nothing", async () => {
+    const { created, run } = await start();
+    const settings = stackWith({ ...sections, vault: { unseal: { by: "shamir" } } });
+    const [, output] = await run([vault], [], { settings });
+    expect([output, created]).toEqual([
+      expect.stringMatching(/Not tested[^]*unseal by shamir/),
+      [],
+    ]);
+  });
+
+  it.each([
+    [{}, 0, "state: decrypted and authenticated with keys/main.sheet.txt"],
+    [{ passphrase: "mistyped" }, 1, "incorrect passphrase"],
+    [{ identity: "mistyped" }, 1, "expected an age identity"],
+  ])("tests the stored sheet with %j", async (change, code, text) => {
+    const { cluster, run } = await start();
+    const [release = ""] = releasesWith("sheet.txt");
+    const sheet = {
+      ...parseSheet(recordedText(release, "sheet.txt")),
+      bucket: undefined,
+      remote: recordedFile(release, "backups"),
+    };
+    mkdirSync(`${cluster.directory}/keys`, { recursive: true });
+    writeFileSync(sheetFile(cluster.directory, "main"), formatSheet({ ...sheet, ...change }));
+    const result = await run([holder("state", "snapshot")]);
+    expect(result).toEqual([code, expect.stringContaining(text)]);
+    expect(result[1]).not.toContain("mistyped");
+  });
+
+  it("refuses to start beside another test", async () => {
+    const { cluster } = await start();
+    let renewals = 0;
+    cluster.answer = ({ path }) =>
+      path.endsWith("/leases/hybrid-backup-test")
+        ? { spec: { holderIdentity: "desk 7 a", renewTime: String(renewals++) } }
+        : undefined;
+    const { code, stderr } = await cluster.hybrid("backup --test wiki");
+    expect([code, stderr, cluster.api.changes]).toEqual([
+      1,
+      expect.stringContaining("tests its backups, on desk"),
+      [],
+    ]);
+  });
+
+  it("keeps the failure of another owner in the record until a test of all", async () => {
+    const { cluster, run } = await start();
+    const recorded = (owner: string) =>
+      textAt(
+        cluster.api.objects.get(
+          `/api/v1/namespaces/${backupNamespace}/configmaps/${testRecordName}`,
+        ),
+        "data",
+        owner,
+      ).split(" ")[0];
+    const good = holder("wiki", "volumes", { list, test: passes() });
+    await run([holder("blog", "volumes", { test: passes() })], ["blog"]);
+    await run([good], ["wiki"]);
+    expect(["blog", "wiki", "_all"].map(recorded)).toEqual(["failed", "partial", ""]);
+    await run([good]);
+    expect(["blog", "_all"].map(recorded)).toEqual(["", expect.stringMatching(/Z$/)]);
+  });
+});
+
+describe("the note of hybrid status", () => {
+  const [old, recent] = [ago(40 * 86_400), ago(3 * 86_400)];
+
+  it.each<[Record<string, string>, string]>([
+    [{}, "their restore was never tested in this cluster"],
+    [{ _all: old, wiki: `passed ${recent}` }, "their test passed 40 days ago"],
+    [{ _all: old, wiki: `failed ${recent}` }, "their test failed 3 days ago for wiki"],
+    [{ _all: old, wiki: `partial ${old}` }, "their test 40 days ago skipped parts of wiki"],
+    [{ wiki: `passed ${recent}` }, "their test 3 days ago covered only wiki"],
+  ])("states the record %#, and keeps the exit code", async (data, text) => {
+    const settings = stackWith(sections);
+    const api = new StatusCluster(settings);
+    api.set("backupReports", `${backupNamespace}/${testRecordName}`, { data });
+    const { report } = await statusThrough(api, { stack: "main", settings });
+    expect([statusScreen(report), exitCodeOfReport(report)]).toEqual([
+      expect.stringContaining(`backups: ${text}\n`),
+      0,
+    ]);
+    expect(statusScreen(report, true)).not.toContain(text);
+  });
+});
