@@ -7,6 +7,7 @@ import { matchDatabases } from "../../../backups/recovery/moments";
 import { planRecovery } from "../../../backups/recovery/plan";
 import { withLostExport } from "../../../backups/recovery/sharedExport";
 import { formerStorage } from "../../../backups/recovery/storage";
+import { storesOf } from "../../../backups/recovery/stores";
 import { namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import type { Resource } from "../../../stack/state/resources";
 
@@ -25,6 +26,9 @@ export async function planTotalLoss(
   const skipped = [
     ...storage.claims.map(namespaceOf),
     ...inventoryOf(context.settings).flatMap(({ namespace }) => namespace ?? []),
+    ...storesOf(context.settings)
+      .filter(({ users }) => !users.some((user) => names.includes(user)))
+      .map(({ name }) => name),
   ].filter((name) => names.length > 0 && !names.includes(name));
   const lostClaims = storage.claims.map(qualifiedName);
   let plan = await planRecovery(
