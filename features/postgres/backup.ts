@@ -8,7 +8,7 @@ import { backUp } from "./baseBackup";
 import { archiverSize } from "./chart";
 import { type Cluster, clustersOf } from "./clusters";
 import { cnpgApi } from "./databases";
-import { archiveNow, type Source } from "./recovery";
+import { archiveNow, removeRecovery, scratchName, type Source } from "./recovery";
 import { createCopies, dropCopies, rehearse, swapCopies } from "./restore";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
@@ -54,11 +54,16 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
       `${cluster.name}: can be restored only up to ${source.time}, because ${source.gap ?? "its WAL does not reach the bucket"}. Fix: check the bucket. To accept that time: hybrid app restore ${owner} --only database --at ${source.time}`,
     );
   };
-  const testNeeds = async () => ({
-    memoryMiB: cluster.memoryMiB + archiverSize.requestMiB,
-    storageClass: cluster.storage.storageClass,
-    sizeBytes: Number(await new Session(context).sql(cluster.name, [scratchBytes])),
-  });
+  const testNeeds = async () => {
+    const session = new Session(context);
+    // That of a killed test would take the room.
+    await removeRecovery(session, scratchName(cluster));
+    return {
+      memoryMiB: cluster.memoryMiB + archiverSize.requestMiB,
+      storageClass: cluster.storage.storageClass,
+      sizeBytes: Number(await session.sql(cluster.name, [scratchBytes])),
+    };
+  };
   const flush = async (session: Session): Promise<void> => {
     if (await archiveNow(session, cluster)) return;
     throw new Error(
@@ -81,7 +86,11 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
       textAt(store, ...window) === "" ? holder.backUp(log) : flush(new Session(context, log)),
     testNeeds,
     test: async (backup, log) => {
-      const needed = Math.ceil((await testNeeds()).sizeBytes / 2 ** 30);
+      // The instance can be down.
+      const needed = await testNeeds().then(
+        ({ sizeBytes }) => Math.ceil(sizeBytes / 2 ** 30),
+        () => 0,
+      );
       const storage = { ...tested.storage, sizeGiB: Math.max(needed, tested.storage.sizeGiB) };
       await rehearse(
         new Session(context, log),

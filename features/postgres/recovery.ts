@@ -20,6 +20,8 @@ export interface Source {
 
 export const recoveryName = ({ name }: Pick<Cluster, "name">): string => `${name}-past`;
 
+export const scratchName = ({ name }: Pick<Cluster, "name">): string => `${name}-test`;
+
 function recoveryObjects(
   name: string,
   cluster: Cluster,

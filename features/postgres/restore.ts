@@ -3,7 +3,7 @@ import { messageOf } from "../../config/messageOf";
 import { inPrimary } from "./backups";
 import type { Cluster } from "./clusters";
 import { type Database, majorVersionOf } from "./databases";
-import { recoveryName, type Source, withRecovery } from "./recovery";
+import { recoveryName, scratchName, type Source, withRecovery } from "./recovery";
 import type { Postgres } from "./schema";
 import type { Session } from "./session";
 
@@ -139,7 +139,7 @@ export async function createCopies(
 
 /** Runs the recovery and the copies of a restore within one scratch cluster. */
 export function rehearse(session: Session, cluster: Cluster, own: Postgres, source: Source) {
-  const name = `${cluster.name}-test`;
+  const name = scratchName(cluster);
   const scratch = { ...cluster, name };
   return withRecovery(session, { name, cluster, own }, source, async () => {
     const failures: string[] = [];

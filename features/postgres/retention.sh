@@ -4,7 +4,7 @@ set -eu
 export LC_ALL=C TZ=UTC RCLONE_USE_SERVER_MODTIME=true
 cd "$HOME"
 retention=__DAYS__d
-cat >expired.awk <<'END'
+cat >expired.awk <<'AWK'
 function read(file,   line, at) {
   split("", info)
   reason = ""
@@ -70,7 +70,7 @@ END {
     if (part[1] == "wals" && part[3] != "" && "w" substr(part[3], 1, 24) < needed) print files[i]
   }
 }
-END
+AWK
 expire() {
   rm -rf catalog && mkdir catalog &&
     rclone lsf --recursive --files-only --min-size 1b "$1" >listed &&
