@@ -54,6 +54,7 @@ if [[ $group == lab || $group == clusters ]]; then
 fi
 if [[ $group == clusters ]]; then
   need chromium chromium
+  need faketime faketime
   need clang-19 clang-19
   need iptables iptables
   need ipset ipset

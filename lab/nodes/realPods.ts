@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { accountName } from "../../components/backup/claims/access";
 import { vaultNamespace } from "../../components/vault/names";
 import { objectsJob } from "../../config/backups/objects";
 import { backupNamespace } from "../../config/backups/server";
@@ -32,7 +33,8 @@ export const isVaultServer = (pod: JsonObject): boolean =>
 export const isWithVault = (pod: JsonObject): boolean =>
   isVaultServer(pod) ||
   (isIn(pod, vaultNamespace) && isTask(pod)) ||
-  (isIn(pod, backupNamespace) && textAt(pod, "spec", "serviceAccountName") === objectsJob);
+  (isIn(pod, backupNamespace) &&
+    [objectsJob, accountName].includes(textAt(pod, "spec", "serviceAccountName")));
 
 /** Selects the pods whose status the drill of a lab reports. */
 export function realTasksOf(directory: string): (pod: JsonObject) => boolean {

@@ -9,6 +9,13 @@ export default [
     programs: ["drills/backups/restoreWhole/main.ts"],
   }),
   programDrill({
+    name: "restore-databases",
+    description:
+      "'hybrid restore' with real PostgreSQL, Barman and OpenBao: a failing bucket, a gap, and 31 and 400 days later",
+    tools: [...backupTools, "postgres-server", "bao"],
+    programs: ["drills/backups/restoreWhole/databases/main.ts"],
+  }),
+  programDrill({
     name: "restore-machine",
     description:
       "'hybrid restore' with real restic on an existing machine: with its disk lost, with its volumes kept, and from a VM",

@@ -8,9 +8,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { namespaceOf } from "../../../cli/stack/cluster/objects";
-import { repositoryUrl } from "../../../config/backups/server";
+import { findNamed, namespaceOf } from "../../../cli/stack/cluster/objects";
+import { admittedConfigMap } from "../../../components/backup/names";
+import { backupNamespace, repositoryUrl } from "../../../config/backups/server";
 import { type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
+import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { machineOfNode, volumesLabel } from "../../../simulation/own/disks";
 import { labelled } from "../../../simulation/own/machines";
 import type { Store } from "../../../simulation/store";
@@ -24,7 +26,13 @@ import { WatchedClient } from "../../../lab/kubernetes/watchedClient";
 import type { Lab } from "../../../lab/lab";
 import { isRealPod, realPodsFile } from "../../../lab/nodes/realPods";
 import { readStatus } from "../../../lab/supervisor/status";
-import { type MorePods, realPods, serveLogs } from "../../grounds/daemons/volumes/kubelet";
+import {
+  configMapDirectory,
+  type MorePods,
+  project,
+  realPods,
+  serveLogs,
+} from "../../grounds/daemons/volumes/kubelet";
 
 const disks = `${podDirectory}/disks`;
 
@@ -59,7 +67,9 @@ async function diskOf(
   );
   if (own) return directoryOn(world, own.node, own.name);
   mkdirSync(`${disks}/${volume}`, { recursive: true, mode: 0o755 });
-  mkdirSync(`${disks}/${volume}/lost+found`, { recursive: true, mode: 0o700 });
+  if (textAt(claim, "spec", "storageClassName") === sharedStorageClass)
+    chmodSync(`${disks}/${volume}`, 0o777);
+  else mkdirSync(`${disks}/${volume}/lost+found`, { recursive: true, mode: 0o700 });
   return `${disks}/${volume}`;
 }
 
@@ -120,7 +130,8 @@ export class HomeNode {
   /** The directory of a claim, as a pod of its namespace gets it. */
   public async mount(pod: ApiObject, claim: string): Promise<string> {
     const disk = await this.disk(namespaceOf(pod), claim);
-    await applyGroup(disk, pod);
+    // A kubelet does not change the files of an NFS export.
+    if (!claim.startsWith("shared-")) await applyGroup(disk, pod);
     return disk;
   }
 
@@ -158,8 +169,13 @@ export class HomeNode {
       mountClaim: (pod: ApiObject, claim: string) => this.mount(pod, claim),
       more: this.morePods?.(direct, kubeconfig),
     };
+    let admitted: JsonObject | undefined;
     const seen = new Set<string>();
     const reconcile = async (): Promise<void> => {
+      const configMaps = await client.list("v1", "ConfigMap", { namespace: backupNamespace });
+      const current = findNamed(configMaps, admittedConfigMap);
+      if (current !== admitted) project(configMapDirectory(admittedConfigMap), current);
+      admitted = current;
       for (const pod of await client.list("v1", "Pod")) {
         if (isRealPod(pod) || textAt(pod, "spec", "nodeName") === "" || seen.has(uidOf(pod)))
           continue;

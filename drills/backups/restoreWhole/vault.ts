@@ -77,7 +77,7 @@ async function serverOf(client: ApiClient, pod: ApiObject): Promise<JsonObject> 
 }
 
 /**
- * Runs one OpenBao server, Vault's Jobs and the backup of the objects as real processes. The readiness of the server
+ * Runs one OpenBao server, Vault's Jobs and the backups of objects and claims as real processes. The readiness of the server
  * stays simulated, and a certificate of the drill replaces cert-manager's.
  */
 export class RealVault {

@@ -62,7 +62,9 @@ export class FaultyProxy {
   }
 
   #answer(incoming: IncomingMessage, response: ServerResponse): void {
-    const { method, url: path, headers } = incoming;
+    const { method, url: path } = incoming;
+    // The server would refuse a client whose clock a drill has set ahead.
+    const { "x-amz-date": _date, ...headers } = incoming.headers;
     const answer = this.#fault(`${method} ${path}`, headers["user-agent"] ?? "");
     if (answer === "nothing") return void response.destroy();
     if (answer === "silence") return void this.#unanswered.push(response);

@@ -48,6 +48,10 @@ export const programsOf = (image: string): Readonly<Record<string, string>> =>
     [images.python]: { python3: "/usr/bin/python3" },
   })[image] ?? {};
 
+/** The containers share /dev with the machine. */
+const inTmp = (text: string): string =>
+  text.replaceAll("/dev/termination-log", "/tmp/termination-log");
+
 const logOf = (pod: string): string => `${podDirectory}/${pod}.log`;
 
 /** Writes the keys of a Secret or ConfigMap as files. */
@@ -124,7 +128,7 @@ async function runPod(
   for (const container of ["initContainers", "containers"].flatMap((key) => objectsAt(spec, key))) {
     deletion.throwIfAborted();
     const image = textAt(container, "image");
-    const command = [container["command"], container["args"] ?? []].flat() as string[];
+    const command = ([container["command"], container["args"] ?? []].flat() as string[]).map(inTmp);
     const child = startContainer({
       namespace,
       objects,
@@ -137,7 +141,7 @@ async function runPod(
     });
     deletion.addEventListener("abort", () => child.kill("SIGKILL"));
     const [code] = (await once(child, "exit")) as [number | null];
-    const file = textAt(container, "terminationMessagePath").replace(
+    const file = inTmp(textAt(container, "terminationMessagePath")).replace(
       /^\/tmp\//,
       `${mounted["tmp"]}/`,
     );
