@@ -144,7 +144,13 @@ function problemOf({ cluster }: StatusContext, found: Found): readonly Problem[]
   }
   if (kind === retentionJob) {
     const cause = `the deletion of expired backups ${state === "failed" ? "has failed" : "is overdue"}, so the bucket grows`;
-    return [{ ...problem, cause, next: `kubectl -n ${owner} logs -l 'job-name,!cnpg.io/cluster' --tail=20` }];
+    return [
+      {
+        ...problem,
+        cause,
+        next: `kubectl -n ${owner} logs -l 'job-name,!cnpg.io/cluster' --tail=20`,
+      },
+    ];
   }
   const what = kind === "snapshot" ? owner : `the ${[kind, name].join(" ").trim()} of ${owner}`;
   const since =
