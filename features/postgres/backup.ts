@@ -85,16 +85,17 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
     flush: async (log) =>
       textAt(store, ...window) === "" ? holder.backUp(log) : flush(new Session(context, log)),
     testNeeds,
-    test: async (backup, log) => {
+    test: async (backup, log, owners) => {
       // The instance can be down.
       const needed = await testNeeds().then(
         ({ sizeBytes }) => Math.ceil(sizeBytes / 2 ** 30),
         () => 0,
       );
       const storage = { ...tested.storage, sizeGiB: Math.max(needed, tested.storage.sizeGiB) };
+      const databases = tested.databases.filter(({ app }) => owners?.includes(app) ?? true);
       await rehearse(
         new Session(context, log),
-        { ...tested, storage },
+        { ...tested, storage, databases },
         own,
         await sourceAt(backup),
       );

@@ -96,8 +96,12 @@ export interface Holder {
   readonly backUp: (log: Log) => Promise<void>;
   /** Of a continuous holder: makes the present moment restorable, with less work than `backUp`. */
   readonly flush?: (log: Log) => Promise<void>;
-  /** Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C. */
-  readonly test?: (backup: Backup, log: Log) => Promise<void>;
+  /**
+   * Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C.
+   *
+   * @param owners of those with the same `sharedAs`; by default all
+   */
+  readonly test?: (backup: Backup, log: Log, owners?: readonly string[]) => Promise<void>;
   /** The room that `test` needs; of several, one at a time. It first deletes what a killed test has left there. */
   readonly testNeeds?: (backup: Backup, log: Log) => Promise<TestNeeds | readonly TestNeeds[]>;
   /** What `test` shows, if that is less than `restored and verified`. */

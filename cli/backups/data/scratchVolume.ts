@@ -67,7 +67,9 @@ async function diskFor(app: Application, { like, sizeBytes, homeClass }: Scratch
 export async function scratchNeeds(app: Application, request: ScratchRequest): Promise<TestNeeds> {
   await removeScratchVolume(app);
   const { storageClass, limit } = await diskFor(app, request);
-  const sizeBytes = Math.min(limit, request.sizeBytes ?? limit);
+  // A volume that is a directory can hold more than its size.
+  const most = /^(hcloud|proxmox)/.test(storageClass) ? limit : Infinity;
+  const sizeBytes = Math.min(most, request.sizeBytes ?? limit);
   return { memoryMiB: 0, storageClass, sizeBytes, beside: `${app.name}/${request.like}` };
 }
 

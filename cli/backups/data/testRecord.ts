@@ -10,11 +10,12 @@ export type TestOutcome = "passed" | "partial" | "failed";
 /** Has the time of the last test of all owners. No namespace has this name. */
 const wholeKey = "_all";
 
-/** @param isWhole the results replace all earlier ones */
+/** @param isWhole the results replace all earlier ones @param untested these keep an earlier failure */
 export async function recordTest(
   { cluster, now }: Pick<StackContext, "cluster" | "now">,
   results: ReadonlyMap<string, TestOutcome>,
   isWhole: boolean,
+  untested: readonly string[],
 ): Promise<void> {
   const [path, time] = [`/api/v1/namespaces/${backupNamespace}/configmaps`, now.toISOString()];
   const former =
@@ -27,6 +28,8 @@ export async function recordTest(
   const data = new Map<string, string | null>();
   if (isWhole) for (const { owner } of testsIn(former).results) data.set(owner, null);
   for (const [owner, outcome] of results) data.set(owner, `${outcome} ${time}`);
+  for (const { owner, outcome } of testsIn(former).results)
+    if (outcome === "failed" && untested.includes(owner)) data.delete(owner);
   await cluster.patch(`${path}/${testRecordName}`, {
     data: { ...Object.fromEntries(data), ...(isWhole && { [wholeKey]: time }) },
   });

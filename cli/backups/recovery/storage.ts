@@ -3,12 +3,20 @@ import { objectsSuffix, storagePaths } from "../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
+import { namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { scratchClaim } from "../data/scratchVolume";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";
-import type { BucketContext, ClusterStorage } from "../loss/loss";
+import { type BucketContext, clusterOf, type ClusterStorage } from "../loss/loss";
 import { remainsIn } from "../../stack/state/destruction";
 import type { Cluster } from "../../stack/cluster/cluster";
-import { createdAt, isDeleted, nameOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
+import {
+  createdAt,
+  isDeleted,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+  uidOf,
+} from "../../stack/cluster/objects";
 import { outputsOf } from "../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
@@ -32,15 +40,22 @@ export async function savedObjects(context: BucketContext, file: string): Promis
   );
 }
 
+/** Of the PostgreSQL instance of a test or of a restore. */
+const isTemporary = (object: JsonObject, cluster: string): boolean =>
+  namespaceOf(object) === databaseNamespace && /^(postgres|.+-db)-(test|past)$/.test(cluster);
+
 function storageIn(objects: SavedObjects): ClusterStorage {
   const at = (path: string): readonly JsonObject[] =>
     (objects.get(path) ?? []).filter((one) => !isDeleted(one));
   return {
     namespaces: at(storagePaths.namespaces),
     claims: at(storagePaths.claims).filter(
-      (claim) => textAt(claim, "spec", "volumeName") !== "" && nameOf(claim) !== scratchClaim,
+      (claim) =>
+        textAt(claim, "spec", "volumeName") !== "" &&
+        nameOf(claim) !== scratchClaim &&
+        !isTemporary(claim, clusterOf(claim)),
     ),
-    databases: at(storagePaths.databases),
+    databases: at(storagePaths.databases).filter((one) => !isTemporary(one, nameOf(one))),
   };
 }
 

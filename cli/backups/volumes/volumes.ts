@@ -182,7 +182,7 @@ function withClaim(template: Json, claimName: string): Json {
 async function test(app: Application, backup: Backup): Promise<void> {
   const template = await app.cronJob("restore");
   const id = await readableId(app, backup);
-  const fix = `if the volume is newer than the backup, run 'hybrid backup ${app.name}'; otherwise ${bucketFix}`;
+  const fix = `if the volume is newer than the backup, run 'hybrid backup ${app.name}'; if the backup is damaged, 'hybrid app backup ${app.name} --repair'; otherwise ${bucketFix}`;
   for (const claim of claimsOfCronJob(template)) {
     await testClaim(app, claim, { ...backup, id }, (scratch) =>
       Promise.resolve({ template: withClaim(template, scratch), claims: [claim], fix }),

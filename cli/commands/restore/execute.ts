@@ -112,13 +112,13 @@ async function bringBack(
 }
 
 function failureText(again: string, { failures }: DataResult): string {
-  const skippable = failures.find(({ name }) => name !== "")?.name;
+  const skippable = failures.map(({ name }) => name).filter(Boolean);
   return [
     "The restore has not ended. An application stays stopped until its data is back.",
     ...failures.map(({ name, cause }) =>
       indented(`${name || "the deployment"}:\n${indented(cause)}`),
     ),
-    `Fix: correct the cause, and run '${again}'${skippable ? `. To start one without the data that it lacks, add --skip ${skippable}` : ""}`,
+    `Fix: correct the cause, and run '${again}'${skippable.length > 0 ? `. To start one without the data that it lacks, add --skip ${skippable.length > 1 ? "<name>" : skippable.join()}` : ""}`,
   ].join("\n");
 }
 

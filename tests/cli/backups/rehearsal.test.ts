@@ -1,6 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import type { Backup, Holder, TestNeeds } from "../../../cli/backups/data/holder";
-import { scratchClaim, withScratchVolume } from "../../../cli/backups/data/scratchVolume";
+import {
+  scratchClaim,
+  scratchNeeds,
+  withScratchVolume,
+} from "../../../cli/backups/data/scratchVolume";
 import { testRecordName } from "../../../cli/backups/data/testRecord";
 import { formatSheet, parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
 import {
@@ -91,14 +95,20 @@ describe("the plan of a test", () => {
       isContinuous: true,
       sharedAs: "PostgreSQL postgres",
     });
-    return asPlanned({ stores, waiting, objects: undefined }, own, ["wiki"]);
+    return asPlanned({ stores, waiting, objects: undefined }, own, ["wiki", "new"]);
   };
 
-  it("recovers an instance to the time of the files, and to its end", async () => {
-    const test = passes();
-    await database({ backup: end }, test).test?.(end, log);
-    expect(test.mock.calls.map(([{ time }]) => time)).toEqual([night, morning]);
-  });
+  it.each([{ backup: end }, { backup: files, end }])(
+    "recovers the time of the files for their owner, and the end for all: %#",
+    async (store) => {
+      const test = passes();
+      await database(store, test).test?.(end, log);
+      expect(test.mock.calls).toMatchObject([
+        [{ time: night }, log, ["wiki"]],
+        [{ time: morning }, log, ["wiki", "new"]],
+      ]);
+    },
+  );
 
   it("fails for a gap, also after the time of the files", async () => {
     const broken = { ...end, gap: "a segment is missing" };
@@ -133,6 +143,16 @@ describe("hybrid backup --test", () => {
     expect(created).toMatchObject([
       { spec: { storageClassName: "proxmox", resources: { requests: { storage: "5Gi" } } } },
     ]);
+  });
+
+  it("needs the room of the files if a directory holds more than its size", async () => {
+    const { cluster } = await start();
+    cluster.api.set(`${claims}/data-openbao-0`, {
+      spec: { resources: { requests: { storage: "1Gi" } } },
+    });
+    const request = { like: "data-openbao-0", sizeBytes: 400 * gib };
+    const needs = await scratchNeeds(new Application(cluster.context(), "vault", log), request);
+    expect(needs.sizeBytes).toBe(request.sizeBytes);
   });
 
   const vault = holder("vault", "snapshot", { list });
@@ -215,6 +235,8 @@ describe("hybrid backup --test", () => {
     await run([holder("blog", "volumes", { test: passes() })], ["blog"]);
     await run([good], ["wiki"]);
     expect(["blog", "wiki", "_all"].map(recorded)).toEqual(["failed", "partial", ""]);
+    await run([good, holder("blog", "volumes")]);
+    expect(recorded("blog")).toBe("failed");
     await run([good]);
     expect(["blog", "_all"].map(recorded)).toEqual(["", expect.stringMatching(/Z$/)]);
   });

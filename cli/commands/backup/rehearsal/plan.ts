@@ -74,7 +74,7 @@ function backupsOf(
     throw new Error(
       `a restore ends at ${timeText(broken.time)}, because ${broken.gap}. Fix: hybrid backup ${holder.owner}`,
     );
-  return [...new Set([...copies, store.backup].map(({ time }) => time))]
+  return [...new Set([...copies, store.backup, store.end ?? store.backup].map(({ time }) => time))]
     .toSorted()
     .map((time) => ({ id: "", time }));
 }
@@ -93,7 +93,15 @@ export const asPlanned = (plan: TestPlan, holder: Holder, owners: readonly strin
     );
   },
   test: async (backup, log) => {
-    for (const one of holder.isContinuous ? backupsOf(plan, holder, owners) : [backup])
-      await holder.test?.(one, log);
+    const all = holder.isContinuous ? backupsOf(plan, holder, owners) : [backup];
+    for (const one of all) {
+      // A database can be newer than the files of another application.
+      const copied = plan.waiting
+        .filter(({ parts }) =>
+          parts.some(({ kind, time }) => kind === "database" && time === one.time),
+        )
+        .map(({ name }) => name);
+      await holder.test?.(one, log, one === all.at(-1) ? owners : copied);
+    }
   },
 });

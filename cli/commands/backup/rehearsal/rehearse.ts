@@ -145,6 +145,16 @@ export async function rehearse(
     for (const part of parts)
       if (part.kind !== "objects" && !scope.holders.some((one) => holds(one, name, part)))
         skip(`${partTitle(part)} of ${name}: is not found in the cluster`, name);
+  for (const { name, parts, exportsOf = [] } of plan?.waiting ?? []) {
+    if (!owners.includes(name)) continue;
+    for (const part of parts.filter(({ backup }) => backup?.isIncomplete))
+      skip(
+        `${partTitle(part)} of ${name}: its backup lacks files. Fix: hybrid backup ${name}`,
+        name,
+      );
+    for (const other of exportsOf.filter((one) => !owners.includes(one)))
+      skip(`shared directories of ${name}: need 'hybrid backup --test ${other}'`, name);
+  }
   const ofSheet = owners.includes("state") && (await sheetProblem(context).catch(() => undefined));
   if (ofSheet) skip(`the printed sheet: ${ofSheet}. Fix: hybrid sheet`, "state");
 
@@ -159,8 +169,9 @@ export async function rehearse(
   for (const owner of failures.length > 0 ? planned : []) results.set(owner, "failed");
   for (const { owner } of failedOf(outcomes)) results.set(owner, "failed");
   results.delete("etcd");
+  const untested = owners.filter((owner) => !ownersOf(tested).includes(owner));
   if (isLatest && hasCluster && context.settings.appBackups)
-    await recordTest(context, results, names.length === 0 && failures.length === 0).catch(
+    await recordTest(context, results, names.length === 0 && failures.length === 0, untested).catch(
       (error: unknown) => {
         progress.say(`warning: the test is not recorded for 'hybrid status': ${messageOf(error)}`);
       },

@@ -27,7 +27,7 @@ export async function sheetTest(context: StackContext): Promise<Partial<Holder> 
         context.interruption.throwIfAborted();
         // The fixes of a restore do not apply to a cluster that runs.
         throw new Error(
-          `${source}: ${messageOf(error).replace(/\.?\s+(Fix\b|To restore |Nothing was changed)[^]*/, "")}. Fix: hybrid backup state && hybrid sheet --save`,
+          `${source}: ${messageOf(error).replace(/\.?\s+(Fix\b|To restore |Nothing was changed)[^]*/, "")}. Fix: if the key is revoked, set hybrid:backupAccessKeyId and hybrid:backupSecretKey, and run 'hybrid up'. Then: hybrid backup state && hybrid sheet --save`,
         );
       });
       return [{ id: "", time: time.toISOString() }];

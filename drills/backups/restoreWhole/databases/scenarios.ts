@@ -28,10 +28,9 @@ async function rehearsal(family: Family): Promise<void> {
   const { context, ground } = family;
   const before = await family.archived();
   checkEnd(context, await family.hybrid("backup --test"), 0);
-  context.check("its recoveries", ground.operator.recovered.toSorted(), [
+  context.check("its recoveries", [...new Set(ground.operator.recovered)].toSorted(), [
     "gallery-db-test",
     "immich-db-test",
-    "postgres-test",
     "postgres-test",
   ]);
   context.check("the archives", await family.archived(), before);
