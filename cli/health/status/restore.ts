@@ -33,6 +33,8 @@ export function withRestore(context: StatusContext, report: Report): Report {
       { name: "restore", source: "stack", state: "pending", problems: [problem], ...counts },
     ],
     applications: report.applications.map(advised),
+    // A test refuses to run meanwhile.
+    notes: report.notes.filter(({ kind }) => kind !== "backup-test"),
     flux: report.flux.map(advised),
   };
 }
