@@ -27,13 +27,14 @@ export const clockVariables = (): Readonly<Record<string, string>> =>
         LD_PRELOAD: globSync("/usr/lib/*/faketime/libfaketimeMT.so.1")[0] ?? "",
         FAKETIME: `+${clock.days}d`,
         FAKETIME_DONT_FAKE_MONOTONIC: "1",
-        FAKETIME_DISABLE_SHM: "1",
       };
 
 /** PostgreSQL's user may not be allowed into the directory of the checkout. */
 export async function installPrograms(): Promise<void> {
   const tools = path.join(root, ".tools", "postgres");
   mkdirSync(`${instances}/server`, { recursive: true });
+  // PostgreSQL and libfaketime leave files there.
+  await outputOf("mount", ["-t", "tmpfs", "tmpfs", "/dev/shm"]);
   await outputOf("mount", ["--bind", `${tools}/server`, `${instances}/server`]);
   await outputOf(`${programs}/python`, ["-m", "zipfile", "-e", `${tools}/barman.zip`, instances]);
   await outputOf(`${programs}/python`, ["-m", "compileall", "-qq", `${instances}/barman`]);

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { snapshotUser } from "../../../../components/platform/snapshotJob";
 import { namespace, retentionJob } from "../../../../features/postgres/databases";
 import { until } from "../../../grounds/daemons/command";
 import { programOf } from "../../../grounds/daemons/prerequisites";
@@ -124,7 +125,9 @@ async function expire(family: Family, files: readonly string[]): Promise<readonl
   requireEnd(family.context, await family.hybrid("postgres backup"), 0);
   const [kubectl, job] = [`${programOf("kubectl")} -n ${namespace}`, randomUUID()];
   const variables = Object.entries(clockVariables()).map((one) => one.join("="));
-  const script = `${kubectl} create job ${job} --from=cronjob/${retentionJob} --dry-run=client -o json |
+  // libfaketime names its files by the process ID, which each container has again.
+  const script = `find /dev/shm -name '*faketime*' -uid ${snapshotUser.runAsUser} -delete
+    ${kubectl} create job ${job} --from=cronjob/${retentionJob} --dry-run=client -o json |
     ${kubectl} set env --local -f - -o json ${variables.join(" ")} | ${kubectl} create -f -
     ${kubectl} wait --for=condition=Complete --timeout=300s job/${job}`;
   checkEnd(family.context, await family.owner.shell(script, {}), 0);
