@@ -100,12 +100,9 @@ export class NamespaceRestore {
     const lists: string[] = [];
     const explain = (error: unknown): never => {
       if (this.context.interruption.aborted || error instanceof JobGoesOnError) throw error;
-      throw new Error(
-        `${messageOf(error)}\nIf this backup is damaged or gone, ${another}\nWithout an intact one, --skip ${holder.owner} starts it with what was written, which can be incomplete`,
-        {
-          cause: error,
-        },
-      );
+      throw new Error(`${messageOf(error)}\nIf this backup is damaged or gone, ${another}`, {
+        cause: error,
+      });
     };
     for (const volume of volumes ?? [undefined]) {
       const isAfterLoss = !survives && !isShared;
