@@ -54,14 +54,15 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
       `${cluster.name}: can be restored only up to ${source.time}, because ${source.gap ?? "its WAL does not reach the bucket"}. Fix: check the bucket. To accept that time: hybrid app restore ${owner} --only database --at ${source.time}`,
     );
   };
+  const neededBytes = async (): Promise<number> =>
+    Number(await new Session(context).sql(cluster.name, [scratchBytes]));
   const testNeeds = async () => {
-    const session = new Session(context);
     // That of a killed test would take the room.
-    await removeRecovery(session, scratchName(cluster));
+    await removeRecovery(new Session(context), scratchName(cluster));
     return {
       memoryMiB: cluster.memoryMiB + archiverSize.requestMiB,
       storageClass: cluster.storage.storageClass,
-      sizeBytes: Number(await session.sql(cluster.name, [scratchBytes])),
+      sizeBytes: await neededBytes(),
     };
   };
   const flush = async (session: Session): Promise<void> => {
@@ -87,10 +88,7 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
     testNeeds,
     test: async (backup, log, owners) => {
       // The instance can be down.
-      const needed = await testNeeds().then(
-        ({ sizeBytes }) => Math.ceil(sizeBytes / 2 ** 30),
-        () => 0,
-      );
+      const needed = Math.ceil((await neededBytes().catch(() => 0)) / 2 ** 30);
       const storage = { ...tested.storage, sizeGiB: Math.max(needed, tested.storage.sizeGiB) };
       const databases = tested.databases.filter(({ app }) => owners?.includes(app) ?? true);
       await rehearse(
