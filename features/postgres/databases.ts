@@ -37,6 +37,18 @@ export const databaseNameOf = (app: string): string => `app_${app.replaceAll("-"
 /** The operator appends `-1`, `-rw` and so on, which must not give a name of another cluster's objects. */
 export const ownClusterOf = (app: string): string => `${app}-db`;
 
+/** The temporary clusters of a restore and of a test. */
+export const recoveryName = ({ name }: { readonly name: string }): string => `${name}-past`;
+export const scratchName = ({ name }: { readonly name: string }): string => `${name}-test`;
+
+const temporaryNames = [sharedCluster, ownClusterOf(".+")].flatMap((name) => [
+  recoveryName({ name }),
+  scratchName({ name }),
+]);
+
+export const isTemporaryCluster = (name: string): boolean =>
+  new RegExp(`^(${temporaryNames.join("|")})$`).test(name);
+
 const databaseOf = (
   app: string,
   path: string,

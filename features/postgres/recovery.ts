@@ -18,10 +18,6 @@ export interface Source {
   readonly image?: string | undefined;
 }
 
-export const recoveryName = ({ name }: Pick<Cluster, "name">): string => `${name}-past`;
-
-export const scratchName = ({ name }: Pick<Cluster, "name">): string => `${name}-test`;
-
 function recoveryObjects(
   name: string,
   cluster: Cluster,

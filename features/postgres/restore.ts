@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { messageOf } from "../../config/messageOf";
 import { inPrimary } from "./backups";
 import type { Cluster } from "./clusters";
-import { type Database, majorVersionOf } from "./databases";
-import { recoveryName, scratchName, type Source, withRecovery } from "./recovery";
+import { type Database, majorVersionOf, recoveryName, scratchName } from "./databases";
+import { type Source, withRecovery } from "./recovery";
 import type { Postgres } from "./schema";
 import type { Session } from "./session";
 

@@ -1,6 +1,6 @@
 import type { Backup } from "../../cli/backups/data/holder";
+import { secretText } from "../../cli/stack/cluster/objects";
 import type { StackContext } from "../../cli/stack/context";
-import { textAt } from "../../config/json";
 import { Archive } from "./archive";
 import { bucketSecret, folderOf } from "./backups";
 import type { Cluster } from "./clusters";
@@ -22,9 +22,10 @@ export async function planSource(
 ): Promise<Source & Backup> {
   const path = pathOf("v1", "secrets", bucketSecret.name);
   const secret = await context.cluster.ask({ method: "GET", path });
-  const valueOf = (key: string): string =>
-    Buffer.from(textAt(secret, "data", key), "base64").toString();
-  const keys = { accessKeyId: valueOf("accessKeyId"), secretKey: valueOf("secretKey") };
+  const keys = {
+    accessKeyId: secretText(secret, "accessKeyId"),
+    secretKey: secretText(secret, "secretKey"),
+  };
   const name = folderOf({ ...cluster, image });
   const archive = await Archive.open(
     context.bucket.folder(bucket, { keys, isTransfer: true }),

@@ -3,7 +3,10 @@ import { objectsSuffix, storagePaths } from "../../../config/backups/objects";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";
-import { namespace as databaseNamespace } from "../../../features/postgres/databases";
+import {
+  isTemporaryCluster,
+  namespace as databaseNamespace,
+} from "../../../features/postgres/databases";
 import { scratchClaim } from "../data/scratchVolume";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";
 import { type BucketContext, clusterOf, type ClusterStorage } from "../loss/loss";
@@ -42,7 +45,7 @@ export async function savedObjects(context: BucketContext, file: string): Promis
 
 /** Of the PostgreSQL instance of a test or of a restore. */
 const isTemporary = (object: JsonObject, cluster: string): boolean =>
-  namespaceOf(object) === databaseNamespace && /^(postgres|.+-db)-(test|past)$/.test(cluster);
+  namespaceOf(object) === databaseNamespace && isTemporaryCluster(cluster);
 
 function storageIn(objects: SavedObjects): ClusterStorage {
   const at = (path: string): readonly JsonObject[] =>

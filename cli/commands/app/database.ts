@@ -5,7 +5,8 @@ import { formatValue } from "../../../config/problem";
 import { inPrimary } from "../../../features/postgres/backups";
 import { cnpgApi, namespace } from "../../../features/postgres/databases";
 import { Session } from "../../../features/postgres/session";
-import { type DeployedApp, pathOf, secretText } from "./deployedApp";
+import { secretText } from "../../stack/cluster/objects";
+import { type DeployedApp, pathOf } from "./deployedApp";
 
 /** The deployed database of an application. Its role has the same name. */
 export async function findDatabase(app: DeployedApp) {

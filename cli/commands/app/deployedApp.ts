@@ -44,9 +44,6 @@ export const mountPathOf = (podSpec: Json, claim: string): string =>
     .map((mount) => textAt(mount, "mountPath"))
     .find((at) => volumeName(at) === claim) ?? claim;
 
-export const secretText = (secret: Json | undefined, key: string): string =>
-  Buffer.from(textAt(secret, "data", key), "base64").toString();
-
 function unknownApp({ args: [name = ""], directory, stack }: Invocation): Error {
   const names = namesIn(directory, "apps", stack || undefined);
   if (names.includes(name)) return new Error(`${name}: is not deployed. Fix: hybrid up`);

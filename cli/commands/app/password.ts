@@ -9,8 +9,9 @@ import { formatValue } from "../../../config/problem";
 import type { Settings } from "../../../config/schema";
 import { table } from "../../base/terminal/table";
 import type { Cluster } from "../../stack/cluster/cluster";
+import { secretText } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
-import { pathOf, podSpecOf, secretText } from "./deployedApp";
+import { pathOf, podSpecOf } from "./deployedApp";
 
 type Reader = Pick<Cluster, "find">;
 

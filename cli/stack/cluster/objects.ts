@@ -25,6 +25,9 @@ export const phaseOf = (object: Json | undefined): string => textAt(object, "sta
 export const hasEnded = (pod: Json): boolean => ["Succeeded", "Failed"].includes(phaseOf(pod));
 export const isCordoned = (node: Json): boolean => valueAt(node, "spec", "unschedulable") === true;
 
+export const secretText = (secret: Json | undefined, key: string): string =>
+  Buffer.from(textAt(secret, "data", key), "base64").toString();
+
 export const findNamed = <One extends Json>(objects: readonly One[], name: string) =>
   objects.find((one) => nameOf(one) === name);
 
