@@ -115,6 +115,7 @@ class DataRestore {
       await Promise.all(awaitedBy(waiting));
       // Its claims and Jobs follow its store.
       if (waiting.parts.length > 0) await this.#starts(deploy);
+      await keepOptIns(this.context, record.recovery);
       await restore((one) => one === waiting);
     };
     const all = [restore((one) => !late.includes(one)), ...late.map(afterStore)];
