@@ -29,7 +29,8 @@ export async function recordTest(
   if (isWhole) for (const { owner } of testsIn(former).results) data.set(owner, null);
   for (const [owner, outcome] of results) data.set(owner, `${outcome} ${time}`);
   for (const { owner, outcome } of testsIn(former).results)
-    if (outcome === "failed" && untested.includes(owner)) data.delete(owner);
+    if (outcome === "failed" && untested.includes(owner) && results.get(owner) !== "failed")
+      data.delete(owner);
   await cluster.patch(`${path}/${testRecordName}`, {
     data: { ...Object.fromEntries(data), ...(isWhole && { [wholeKey]: time }) },
   });

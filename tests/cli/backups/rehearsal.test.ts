@@ -7,11 +7,7 @@ import {
 } from "../../../cli/backups/data/scratchVolume";
 import { testRecordName } from "../../../cli/backups/data/testRecord";
 import { formatSheet, parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
-import {
-  asPlanned,
-  planTotalLoss,
-  type TestPlan,
-} from "../../../cli/commands/backup/rehearsal/plan";
+import * as planner from "../../../cli/commands/backup/rehearsal/plan";
 import { rehearse } from "../../../cli/commands/backup/rehearsal/rehearse";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport } from "../../../cli/health/status/report";
@@ -28,7 +24,15 @@ import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 import { bucketWith, morning, night, ofVolumes, settingsWith } from "../restoreData/fixtures";
 import { backupAt, BackupCluster, bucket, holder, scriptOf, stackWith, wiki } from "./cluster";
 
+jest.mock("../../../cli/commands/backup/rehearsal/plan", () => ({
+  __esModule: true,
+  ...jest.requireActual<object>("../../../cli/commands/backup/rehearsal/plan"),
+}));
+
 afterEach(closeFakes);
+
+const { asPlanned, planTotalLoss, untestedParts } = planner;
+type TestPlan = planner.TestPlan;
 
 const sections = { backup: bucket, apps: [wiki] };
 const gib = 2 ** 30;
@@ -36,6 +40,13 @@ const log = (): void => undefined;
 const list = () => Promise.resolve([backupAt("a1", "01T03:13")]);
 const passes = () => jest.fn((_backup: Backup) => Promise.resolve());
 const claims = "/api/v1/namespaces/vault/persistentvolumeclaims";
+
+const withState = {
+  state: {
+    decrypted: () => Promise.resolve({ deployment: { resources: [{ urn: "", type: "" }] } }),
+  },
+  prepare: () => Promise.resolve(),
+} as unknown as Partial<StackContext>;
 
 /** Its node has 1 GiB of memory, and 3 of 10 GiB free on `local-path`. */
 async function start() {
@@ -66,7 +77,13 @@ async function start() {
     );
     return [code, machine.printed.output] as const;
   };
-  return { cluster, created, run };
+  const recorded = (owner: string) =>
+    textAt(
+      cluster.api.objects.get(`/api/v1/namespaces/${backupNamespace}/configmaps/${testRecordName}`),
+      "data",
+      owner,
+    ).split(" ")[0];
+  return { cluster, created, run, recorded };
 }
 
 describe("the plan of a test", () => {
@@ -82,38 +99,76 @@ describe("the plan of a test", () => {
     await expect(planTotalLoss(context, [], [])).rejects.toThrow("restic cannot read it");
   });
 
+  it.each<[string, readonly string[], boolean, readonly RegExp[]]>([
+    ["all", ["wiki", "shares"], false, []],
+    ["an incomplete backup", ["wiki", "shares"], true, [/^volumes of wiki: its backup lacks/]],
+    ["no share", ["wiki"], false, [/need 'hybrid backup --test shares'$/]],
+    ["no volume", ["shares"], false, [/^volumes of wiki: is not found/]],
+  ])("names what a test of %s does not prove", (_, owners, isIncomplete, lines) => {
+    const backup = { id: "1", time: night, isIncomplete };
+    const parts = [{ kind: "volumes", time: night, backup }] as const;
+    const own = { name: "wiki", parts, stores: [], isMatched: false, jobs: [] };
+    const plan = { stores: [], waiting: [{ ...own, exportsOf: ["shares"] }], objects: undefined };
+    const holders = owners.map((owner) => holder(owner, "volumes"));
+    expect(untestedParts(plan, holders, [])).toEqual(
+      lines.map((line) => ({ owner: "wiki", line: expect.stringMatching(line) as string })),
+    );
+    expect(untestedParts(plan, holders, ["blog"])).toEqual([]);
+  });
+
   const [files, end] = [
     { id: "1", time: night },
     { id: "2", time: morning },
   ];
-  const database = (store: Partial<TestPlan["stores"][number]>, test = passes()): Holder => {
+  const planWith = (store: Partial<TestPlan["stores"][number]>): TestPlan => {
     const parts = [{ kind: "database", time: night, backup: files }] as const;
     const waiting = [{ name: "wiki", parts, stores: ["postgres"], isMatched: true, jobs: [] }];
     const stores = [{ name: "postgres", title: "", job: "", ...store }];
-    const own = holder("wiki", "database", {
-      test,
-      isContinuous: true,
-      sharedAs: "PostgreSQL postgres",
-    });
-    return asPlanned({ stores, waiting, objects: undefined }, own, ["wiki", "new"]);
+    return { stores, waiting, objects: undefined };
   };
+  const database = (owner: string, test = passes()): Holder =>
+    holder(owner, "database", { list, test, isContinuous: true, sharedAs: "PostgreSQL postgres" });
 
   it.each([{ backup: end }, { backup: files, end }])(
     "recovers the time of the files for their owner, and the end for all: %#",
     async (store) => {
-      const test = passes();
-      await database(store, test).test?.(end, log);
+      const [{ run }, test] = [await start(), passes()];
+      jest.spyOn(planner, "planTotalLoss").mockResolvedValueOnce(planWith(store));
+      await run([database("wiki", test), database("new", test)], [], withState);
       expect(test.mock.calls).toMatchObject([
-        [{ time: night }, log, ["wiki"]],
-        [{ time: morning }, log, ["wiki", "new"]],
+        [{ time: night }, expect.anything(), ["wiki"]],
+        [{ time: morning }, expect.anything(), ["wiki", "new"]],
       ]);
     },
   );
 
+  it("keeps a recorded failure until a test with a plan has passed", async () => {
+    const { run, recorded } = await start();
+    const plans = jest.spyOn(planner, "planTotalLoss");
+    const outcomes: unknown[] = [];
+    for (const store of [{ backup: { ...end, gap: "a gap" } }, undefined, { backup: end }]) {
+      if (store) plans.mockResolvedValueOnce(planWith(store));
+      await run([database("wiki")], [], store && withState);
+      outcomes.push(recorded("wiki"));
+    }
+    expect(outcomes).toEqual(["failed", "failed", "passed"]);
+  });
+
+  it("plans the time of the files beside an application with the name of the instance", async () => {
+    const apps = [
+      { ...wiki, database: { site: "home" } },
+      { ...wiki, name: "wiki-db" },
+    ];
+    const plan = await planTotalLoss(bucketWith({ settings: settingsWith(apps) }), [], ["wiki"]);
+    expect(plan.stores.find(({ name }) => name === "wiki-db")?.until).toBe(night);
+  });
+
   it("fails for a gap, also after the time of the files", async () => {
     const broken = { ...end, gap: "a segment is missing" };
     for (const store of [{ backup: broken }, { backup: files, end: broken }])
-      await expect(database(store).list(log)).rejects.toThrow(broken.gap);
+      await expect(
+        asPlanned(planWith(store), database("wiki"), ["wiki"]).list(log),
+      ).rejects.toThrow(broken.gap);
   });
 });
 
@@ -222,15 +277,7 @@ describe("hybrid backup --test", () => {
   });
 
   it("keeps the failure of another owner in the record until a test of all", async () => {
-    const { cluster, run } = await start();
-    const recorded = (owner: string) =>
-      textAt(
-        cluster.api.objects.get(
-          `/api/v1/namespaces/${backupNamespace}/configmaps/${testRecordName}`,
-        ),
-        "data",
-        owner,
-      ).split(" ")[0];
+    const { run, recorded } = await start();
     const good = holder("wiki", "volumes", { list, test: passes() });
     await run([holder("blog", "volumes", { test: passes() })], ["blog"]);
     await run([good], ["wiki"]);

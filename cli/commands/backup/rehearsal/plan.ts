@@ -8,6 +8,7 @@ import { planRecovery } from "../../../backups/recovery/plan";
 import { withLostExport } from "../../../backups/recovery/sharedExport";
 import { formerStorage } from "../../../backups/recovery/storage";
 import { storesOf } from "../../../backups/recovery/stores";
+import { partTitle } from "../../../backups/recovery/text";
 import { namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import type { Resource } from "../../../stack/state/resources";
 
@@ -23,13 +24,16 @@ export async function planTotalLoss(
   names: readonly string[],
 ): Promise<TestPlan> {
   const storage = await formerStorage(context, resources);
+  const stores = storesOf(context.settings);
+  // A namespace can have the name of a store.
+  const needed = stores
+    .filter(({ users }) => users.some((user) => names.includes(user)))
+    .map(({ name }) => name);
   const skipped = [
     ...storage.claims.map(namespaceOf),
     ...inventoryOf(context.settings).flatMap(({ namespace }) => namespace ?? []),
-    ...storesOf(context.settings)
-      .filter(({ users }) => !users.some((user) => names.includes(user)))
-      .map(({ name }) => name),
-  ].filter((name) => names.length > 0 && !names.includes(name));
+    ...stores.map(({ name }) => name),
+  ].filter((name) => names.length > 0 && ![...names, ...needed].includes(name));
   const lostClaims = storage.claims.map(qualifiedName);
   let plan = await planRecovery(
     context,
@@ -41,10 +45,32 @@ export async function planTotalLoss(
 }
 
 /** The holder of an owner's only bucket has no name. */
-export const holds = (holder: Holder, owner: string, part: LostPart): boolean =>
+const holds = (holder: Holder, owner: string, part: LostPart): boolean =>
   [part, ...(part.kind === "bucket" ? [{ kind: part.kind }] : [])].some(
     (one) => partStep(owner, one) === partStep(holder.owner, holder),
   );
+
+/** What a restore needs, and the test of some holders does not prove. @param names none means all owners */
+export const untestedParts = (
+  { waiting }: TestPlan,
+  holders: readonly Holder[],
+  names: readonly string[],
+): readonly { readonly owner: string; readonly line: string }[] =>
+  waiting.flatMap(({ name: owner, parts, exportsOf = [] }) => {
+    if (names.length > 0 && !names.includes(owner)) return [];
+    const ofParts = parts.flatMap((part) => {
+      const title = `${partTitle(part)} of ${owner}`;
+      if (part.kind !== "objects" && !holders.some((one) => holds(one, owner, part)))
+        return `${title}: is not found in the cluster`;
+      return part.backup?.isIncomplete
+        ? `${title}: its backup lacks files. Fix: hybrid backup ${owner}`
+        : [];
+    });
+    const ofShares = exportsOf
+      .filter((other) => !holders.some((one) => one.owner === other))
+      .map((other) => `shared directories of ${owner}: need 'hybrid backup --test ${other}'`);
+    return [...ofParts, ...ofShares].map((line) => ({ owner, line }));
+  });
 
 /** What the plan restores for a holder. For PostgreSQL: each time of its instance, oldest first. @param owners those that are tested */
 function backupsOf(

@@ -9,12 +9,11 @@ import { readSealed } from "../../../backups/loss/files";
 import { RestoreLease } from "../../../backups/loss/lease";
 import type { BucketContext } from "../../../backups/loss/loss";
 import { bucketContextOf } from "../../../backups/recovery/context";
-import { partTitle } from "../../../backups/recovery/text";
 import { sheetProblem } from "../../../backups/sheet/record";
 import type { StackContext } from "../../../stack/context";
 import { conclude } from "../commands";
 import type { Scope } from "../scope";
-import { asPlanned, holds, planTotalLoss, type TestPlan } from "./plan";
+import { asPlanned, planTotalLoss, type TestPlan, untestedParts } from "./plan";
 import { requireRoom } from "./room";
 import { sheetTest } from "./sheet";
 import { vaultTest } from "./vault";
@@ -74,7 +73,7 @@ async function platformTest(
 /** The test starts only with room, and never beside a restore of its data. */
 const guarded = (context: StackContext, holder: Holder): Holder => ({
   ...holder,
-  test: async (backup, log) => {
+  test: async (backup, log, owners) => {
     const work = async (): Promise<void> => {
       // A backup can be tested while its database is down.
       const wanted = await holder.testNeeds?.(backup, log).catch((error: unknown) => {
@@ -87,7 +86,7 @@ const guarded = (context: StackContext, holder: Holder): Holder => ({
       for (const needs of [wanted ?? []].flat())
         for (const room of await requireRoom(context, needs))
           context.progress.say(`  ${titleOf(holder)}: needs ${room}; the free room is unknown`);
-      await holder.test?.(backup, log);
+      await holder.test?.(backup, log, owners);
     };
     await (holder.owner === "state" ? work() : RestoreLease.during(context, holder.owner, work));
   },
@@ -139,22 +138,8 @@ export async function rehearse(
       );
     }
   }
-  for (const { name, parts } of plan?.waiting.filter(
-    (one) => names.length === 0 || names.includes(one.name),
-  ) ?? [])
-    for (const part of parts)
-      if (part.kind !== "objects" && !scope.holders.some((one) => holds(one, name, part)))
-        skip(`${partTitle(part)} of ${name}: is not found in the cluster`, name);
-  for (const { name, parts, exportsOf = [] } of plan?.waiting ?? []) {
-    if (!owners.includes(name)) continue;
-    for (const part of parts.filter(({ backup }) => backup?.isIncomplete))
-      skip(
-        `${partTitle(part)} of ${name}: its backup lacks files. Fix: hybrid backup ${name}`,
-        name,
-      );
-    for (const other of exportsOf.filter((one) => !owners.includes(one)))
-      skip(`shared directories of ${name}: need 'hybrid backup --test ${other}'`, name);
-  }
+  for (const { owner, line } of plan ? untestedParts(plan, scope.holders, names) : [])
+    skip(line, owner);
   const ofSheet = owners.includes("state") && (await sheetProblem(context).catch(() => undefined));
   if (ofSheet) skip(`the printed sheet: ${ofSheet}. Fix: hybrid sheet`, "state");
 
@@ -169,7 +154,10 @@ export async function rehearse(
   for (const owner of failures.length > 0 ? planned : []) results.set(owner, "failed");
   for (const { owner } of failedOf(outcomes)) results.set(owner, "failed");
   results.delete("etcd");
-  const untested = owners.filter((owner) => !ownersOf(tested).includes(owner));
+  // Only the plan finds a gap, or a failure at the time of the files.
+  const untested = owners.filter(
+    (owner) => !ownersOf(tested).includes(owner) || (planning.skipped && planned.includes(owner)),
+  );
   if (isLatest && hasCluster && context.settings.appBackups)
     await recordTest(context, results, names.length === 0 && failures.length === 0, untested).catch(
       (error: unknown) => {
