@@ -19,7 +19,16 @@ export function command(
     interruption.abort();
   };
   for (const name of interruptSignals) process.on(name, interrupt);
+  // Node ignores SIGPIPE, and reports a reader that has left, such as head, by an error.
+  let isAtOnce = false;
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+    interrupt("SIGPIPE");
+    // A listener of the command may choose another exit code first.
+    if (isAtOnce) setImmediate(() => process.exit(signalCode));
+  });
   const stopAtOnce = (): void => {
+    isAtOnce = true;
     for (const name of interruptSignals) process.off(name, interrupt);
   };
   runMain(async () => {

@@ -3,7 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } fro
 import { utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { run as runProgram } from "../../../config/processes";
+import { program, root } from "../../../config/root";
 import { engines } from "../../../package.json";
 
 /* ./hybrid in a clone whose Makefile and Node.js only print what they do. */
@@ -38,6 +39,13 @@ it("installs the packages when they are missing or outdated, and keeps arguments
   expect(run(at("node_modules/.bin/hybrid"), "/")).toMatchObject(result("/", ""));
   utimesSync(at("node_modules/.ready"), 0, 0);
   expect(run("./hybrid", clone)).toMatchObject(result(clone, "installing\n"));
+});
+
+it("prints no stack trace if the reader of its output has left", async () => {
+  const { stderr } = await runProgram(process.execPath, [...program("cli/main.ts"), "--help"], {
+    onStart: (child) => child.stdout?.destroy(),
+  });
+  expect(stderr).not.toContain("EPIPE");
 });
 
 describe("where npm lacks the project's Node.js", () => {
