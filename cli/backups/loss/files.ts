@@ -17,11 +17,16 @@ export const lastUntil = <One extends Backup>(
 ): One | undefined =>
   regularOf(backups).findLast(({ time }) => at === undefined || Date.parse(time) <= Date.parse(at));
 
-/** The backup server answers for a 404 of the bucket as for a missing repository, so the bucket must confirm that. */
+/**
+ * The backup server answers for a 403 or 404 of the bucket as for a missing repository, so the bucket must confirm that.
+ *
+ * @param hasKey whether this machine can ask the bucket
+ */
 export async function confirmedBackups(
   context: Parameters<typeof bucketFiles>[0] & Pick<BucketContext, "settings">,
   holder: Holder,
   log: Log,
+  hasKey = (): Promise<boolean> => Promise.resolve(true),
 ): Promise<readonly Backup[]> {
   let missing: string | undefined;
   const backups = await holder.list((line) => {
@@ -29,7 +34,7 @@ export async function confirmedBackups(
     log(line);
   });
   const { appBackups: bucket } = context.settings;
-  if (missing === undefined || bucket === undefined) return backups;
+  if (missing === undefined || bucket === undefined || !(await hasKey())) return backups;
   const folder = `${repositoriesFolder}/${missing}`;
   if ((await bucketFiles(context, bucket, "/config", folder)).length === 0) return backups;
   throw new Error(

@@ -3,13 +3,24 @@ import { nearest } from "../../../config/nearest";
 import { formatValue } from "../../../config/problem";
 import { ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf } from "../../backups/data/gaps";
-import type { BackupContext } from "../../backups/data/holder";
+import type { BackupContext, Holder } from "../../backups/data/holder";
 import { type FoundHolders, findHolders } from "../../backups/data/searches";
+import { confirmedBackups } from "../../backups/loss/files";
 import { UsageError } from "../../base/command/exitCodes";
 
 /** What a command works on. */
 export interface Scope extends FoundHolders {
   readonly gaps: readonly Gap[];
+}
+
+/** A role in the cluster is enough for a list, but not to confirm an empty one. */
+function confirming(context: BackupContext, holder: Holder): Holder {
+  const hasKey = (): Promise<boolean> =>
+    context.secrets().then(
+      ({ backupSecretKey }) => Boolean(backupSecretKey),
+      () => false,
+    );
+  return { ...holder, list: (log) => confirmedBackups(context, holder, log, hasKey) };
 }
 
 /** @param names of owners; none means all @throws UsageError for a name that has no data */
@@ -27,7 +38,8 @@ export async function scopeOf(
   const other = names.find((name) => !ownersIn({ holders, failures }).includes(name));
   if (other === undefined || failures.length > 0) {
     const isNamed = ({ owner = "" }: Gap): boolean => names.length === 0 || names.includes(owner);
-    return { holders, failures, gaps: gaps.filter(isNamed) };
+    const confirmed = holders.map((holder) => confirming(context, holder));
+    return { holders: confirmed, failures, gaps: gaps.filter(isNamed) };
   }
   const known = ownersIn(await findHolders(context, [], searches));
   const isApp = appsIn(settings).some(({ name }) => name === other);

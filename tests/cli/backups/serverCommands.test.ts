@@ -4,6 +4,7 @@ import { leftoverBackups } from "../../../cli/backups/leftovers/backups";
 import { confirmedBackups } from "../../../cli/backups/loss/files";
 import { withOldSnapshots } from "../../../cli/backups/server/oldRepository";
 import type { RunProgram } from "../../../cli/base/machine";
+import { scopeOf } from "../../../cli/commands/backup/scope";
 import { Application } from "../../../cli/stack/cluster/application";
 import { extended } from "../../../cli/stack/context";
 import { noRepository } from "../../../components/backup/client";
@@ -78,6 +79,23 @@ it.each([
     expect(await listed.then(() => "no backup", String)).toContain(end);
   },
 );
+
+it.each([
+  [{ backupAccessKeyId: "key-id", backupSecretKey: "key-secret" }, "AccessDenied"],
+  [{}, "no backup"],
+])("a list asks the bucket about a missing repository if it has the key: %#", async (keys, end) => {
+  const context = fakeContext({
+    settings: stackWith({ backup: bucket, apps: [wiki] }),
+    secrets: () => Promise.resolve(keys),
+  });
+  const run = () => ran({ code: 1, stdout: "", stderr: "AccessDenied" });
+  const refused = holder("wiki", "volumes", {
+    list: (log) => (log(`${noRepository}wiki`), Promise.resolve([])),
+  });
+  const search = { what: "volumes", find: () => Promise.resolve([refused]) };
+  const { holders } = await scopeOf(extended(context, { run }), ["wiki"], [search]);
+  expect(await holders[0]?.list(() => undefined).then(() => "no backup", String)).toContain(end);
+});
 
 async function clusterWithServer(sections: object): Promise<BackupCluster> {
   const cluster = await BackupCluster.start({ ...sections, apps: [wiki] });
