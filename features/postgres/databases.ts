@@ -41,13 +41,10 @@ export const ownClusterOf = (app: string): string => `${app}-db`;
 export const recoveryName = ({ name }: { readonly name: string }): string => `${name}-past`;
 export const scratchName = ({ name }: { readonly name: string }): string => `${name}-test`;
 
-const temporaryNames = [sharedCluster, ownClusterOf(".+")].flatMap((name) => [
-  recoveryName({ name }),
-  scratchName({ name }),
-]);
-
-export const isTemporaryCluster = (name: string): boolean =>
-  new RegExp(`^(${temporaryNames.join("|")})$`).test(name);
+export const isTemporaryCluster = (name: string, kinds = [recoveryName, scratchName]): boolean =>
+  kinds.some((nameOf) =>
+    new RegExp(`^${nameOf({ name: `(${sharedCluster}|${ownClusterOf(".+")})` })}$`).test(name),
+  );
 
 const databaseOf = (
   app: string,

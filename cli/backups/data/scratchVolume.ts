@@ -11,9 +11,7 @@ import { annotationOf, claimNamesOf, nameOf } from "../../stack/cluster/objects"
 import { removeAndWait } from "../../stack/cluster/waits";
 import { claimInUse, volumesOf } from "../leftovers/volumes";
 import type { TestNeeds } from "./holder";
-
-/** The name is always the same, so that the next test finds what a killed one has left. */
-export const scratchClaim = "hybrid--backup-test";
+import { scratchClaim } from "./testRecord";
 
 const gibibyte = 2 ** 30;
 /** How long a driver may take to create a disk that it has begun. */

@@ -39,8 +39,11 @@ export function selectBackup(backups: readonly Backup[], at: string): Backup {
   const byId = backups.filter((backup) => hasId(backup, at));
   const selected = byId.length === 1 ? byId[0] : regularOf(backups).findLast(matches);
   if (selected !== undefined) return selected;
+  const expected = isId(at)
+    ? "the id, the day or the time of a backup"
+    : "a day or a time that has a backup";
   throw new Error(
-    `--at: expected the id, the day or the time of a backup, got '${at}'. Fix: choose from\n${backupTable(backups)}`,
+    `--at: expected ${expected}, got '${at}'. Fix: choose from\n${backupTable(backups)}`,
   );
 }
 

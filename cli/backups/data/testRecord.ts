@@ -5,6 +5,8 @@ import type { StackContext } from "../../stack/context";
 /* The results of `hybrid backup --test`: a ConfigMap with `<outcome> <time>` for each owner. */
 
 export const testRecordName = "backup-test";
+/** The name is always the same, so that the next test finds what a killed one has left. */
+export const scratchClaim = "hybrid--backup-test";
 export type TestOutcome = "passed" | "partial" | "failed";
 
 /** Has the time of the last test of all owners. No namespace has this name. */

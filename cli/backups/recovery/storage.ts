@@ -7,7 +7,7 @@ import {
   isTemporaryCluster,
   namespace as databaseNamespace,
 } from "../../../features/postgres/databases";
-import { scratchClaim } from "../data/scratchVolume";
+import { scratchClaim } from "../data/testRecord";
 import { lastUntil, readSealed, timedFiles } from "../loss/files";
 import { type BucketContext, clusterOf, type ClusterStorage } from "../loss/loss";
 import { remainsIn } from "../../stack/state/destruction";

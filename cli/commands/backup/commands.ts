@@ -23,16 +23,18 @@ export function conclude(
   const failed = failedOf(outcomes);
   const count = `${outcomes.length - failed.length} of ${outcomes.length} ${verb}`;
   const fix = `. Fix: correct the causes above, then: ${again} ${ownersOf(failed).join(" ")}`;
+  const owners = ownersOf(outcomes.map(({ holder }) => holder));
+  const left = names.filter((name) => !owners.includes(name));
+  const lack = left.length > 0 ? `; not ${verb}: ${left.join(", ")}` : "";
   progress.say(
     [
       ...gapLines(scope.gaps),
       "",
       ...failureLines(scope),
-      `${count}${failed.length > 0 ? fix : ""}`,
+      `${count}${lack}${failed.length > 0 ? fix : ""}`,
     ].join("\n"),
   );
-  const owners = ownersOf(outcomes.map(({ holder }) => holder));
-  const isNothing = outcomes.length === 0 || names.some((name) => !owners.includes(name));
+  const isNothing = outcomes.length === 0 || left.length > 0;
   if (failed.length > 0 || scope.failures.length > 0 || isNothing) return exitCodes.failure;
   return scope.gaps.some(({ reason }) => reason === notDeployed)
     ? exitCodes.incomplete

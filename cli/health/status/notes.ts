@@ -3,10 +3,21 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { isExternal } from "../../../config/apps/external";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { inventoryOf } from "../../../config/backups/inventory";
-import { numberAt } from "../../../config/json";
-import { testRecordName, testsIn } from "../../backups/data/testRecord";
+import { type Json, numberAt } from "../../../config/json";
+import {
+  isTemporaryCluster,
+  namespace as databaseNamespace,
+  scratchName,
+} from "../../../features/postgres/databases";
+import { scratchClaim, testRecordName, testsIn } from "../../backups/data/testRecord";
 import { ageText } from "../../base/terminal/amounts";
-import { findNamed, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import {
+  createdAt,
+  findNamed,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
 import type { StatusContext } from "./context";
 import { shareOf, withPartitions } from "./disks";
 import { lastFault } from "./podCause";
@@ -101,9 +112,28 @@ function testNotes({ settings, cluster }: StatusContext): readonly Note[] {
     );
   if (failed.length > 0) return note(`their test failed ${last(failed)} for ${named(failed)}`);
   if (wholeAt === "") return note(`their test ${last(results)} covered only ${named(results)}`);
-  if (open.length > 0) return note(`their test ${ago(wholeAt)} skipped parts of ${named(open)}`);
+  if (open.length > 0) return note(`their test ${last(open)} skipped parts of ${named(open)}`);
   return note(`their test passed ${ago(wholeAt)}`);
 }
 
+/** A younger one can belong to a test that runs. */
+function scratchNotes({ cluster }: StatusContext): readonly Note[] {
+  const isScratch = (instance: Json): boolean =>
+    isTemporaryCluster(nameOf(instance), [scratchName]);
+  return [
+    ...cluster.in(databaseNamespace, "databases").filter(isScratch),
+    ...cluster.lists.claims.filter((claim) => nameOf(claim) === scratchClaim),
+  ]
+    .filter((one) => cluster.secondsSince(createdAt(one)) > daySeconds)
+    .map((one) => ({
+      name: "backups",
+      kind: "backup-test",
+      text: `a test has left its copy ${qualifiedName(one)}, which takes room`,
+      next: "hybrid backup --test",
+    }));
+}
+
 export const notesOf = (context: StatusContext): readonly Note[] =>
-  [diskNotes, restartNotes, clockNotes, bucketNotes, testNotes].flatMap((notes) => notes(context));
+  [diskNotes, restartNotes, clockNotes, bucketNotes, testNotes, scratchNotes].flatMap((notes) =>
+    notes(context),
+  );

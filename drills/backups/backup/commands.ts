@@ -1,4 +1,4 @@
-import { scratchClaim } from "../../../cli/backups/data/scratchVolume";
+import { scratchClaim } from "../../../cli/backups/data/testRecord";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
 import { run } from "../../../config/processes";
 import { program } from "../../../config/root";

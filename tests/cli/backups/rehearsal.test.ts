@@ -1,11 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import type { Backup, Holder, TestNeeds } from "../../../cli/backups/data/holder";
-import {
-  scratchClaim,
-  scratchNeeds,
-  withScratchVolume,
-} from "../../../cli/backups/data/scratchVolume";
-import { testRecordName } from "../../../cli/backups/data/testRecord";
+import { scratchNeeds, withScratchVolume } from "../../../cli/backups/data/scratchVolume";
+import { scratchClaim, testRecordName } from "../../../cli/backups/data/testRecord";
 import { formatSheet, parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
 import * as planner from "../../../cli/commands/backup/rehearsal/plan";
 import { rehearse } from "../../../cli/commands/backup/rehearsal/rehearse";
@@ -154,6 +150,31 @@ describe("the plan of a test", () => {
     expect(outcomes).toEqual(["failed", "failed", "passed"]);
   });
 
+  it("records no failure for the others if one damaged backup fails the plan", async () => {
+    const { run, recorded } = await start();
+    const plans = jest.spyOn(planner, "planTotalLoss");
+    const damage = () => Promise.reject(new Error("is damaged"));
+    const blog = holder("blog", "volumes", { list, test: passes() });
+    const outcomes: unknown[] = [];
+    for (const test of [damage, passes()]) {
+      plans.mockImplementationOnce(damage);
+      const [code] = await run([holder("wiki", "volumes", { list, test }), blog], [], withState);
+      outcomes.push([code, recorded("wiki"), recorded("blog")]);
+    }
+    expect(outcomes).toEqual([
+      [1, "failed", "partial"],
+      [1, "failed", "failed"],
+    ]);
+  });
+
+  it("advises a backup of all files that precede a gap", async () => {
+    const parts = [{ kind: "database", time: night, backup: { ...files, gap: "a gap" } }] as const;
+    const plan = planWith({ backup: end });
+    const waiting = plan.waiting.map((one) => ({ ...one, parts, exportsOf: ["shares"] }));
+    const planned = asPlanned({ ...plan, waiting }, database("new"), ["new", "wiki"]);
+    await expect(planned.list(log)).rejects.toThrow(/Fix: hybrid backup new wiki shares$/);
+  });
+
   it("plans the time of the files beside an application with the name of the instance", async () => {
     const apps = [
       { ...wiki, database: { site: "home" } },
@@ -261,6 +282,14 @@ describe("hybrid backup --test", () => {
     expect(result[1]).not.toContain("mistyped");
   });
 
+  it("ends with the name that has no tested part", async () => {
+    const { run } = await start();
+    expect(await run([holder("etcd", "snapshot")], ["etcd"])).toEqual([
+      1,
+      expect.stringContaining("0 of 0 verified; not verified: etcd"),
+    ]);
+  });
+
   it("refuses to start beside another test", async () => {
     const { cluster } = await start();
     let renewals = 0;
@@ -296,7 +325,7 @@ describe("the note of hybrid status", () => {
     [{}, "their restore was never tested in this cluster"],
     [{ _all: old, wiki: `passed ${recent}` }, "their test passed 40 days ago"],
     [{ _all: old, wiki: `failed ${recent}` }, "their test failed 3 days ago for wiki"],
-    [{ _all: old, wiki: `partial ${old}` }, "their test 40 days ago skipped parts of wiki"],
+    [{ _all: old, wiki: `partial ${recent}` }, "their test 3 days ago skipped parts of wiki"],
     [{ wiki: `passed ${recent}` }, "their test 3 days ago covered only wiki"],
   ])("states the record %#, and keeps the exit code", async (data, text) => {
     const settings = stackWith(sections);
@@ -308,5 +337,18 @@ describe("the note of hybrid status", () => {
       0,
     ]);
     expect(statusScreen(report, true)).not.toContain(text);
+  });
+
+  it.each([
+    ["databases", "databases/wiki-db-test", recent, true],
+    ["claims", `wiki/${scratchClaim}`, recent, true],
+    ["claims", `wiki/${scratchClaim}`, ago(3_600), false],
+    ["databases", "databases/wiki-test-db", recent, false],
+  ] as const)("names what a killed test has left: %s %s %#", async (kind, name, time, isNamed) => {
+    const settings = stackWith(sections);
+    const api = new StatusCluster(settings);
+    api.set(kind, name, { metadata: { creationTimestamp: time } });
+    const { report } = await statusThrough(api, { stack: "main", settings });
+    expect(statusScreen(report).includes(`has left its copy ${name}`)).toBe(isNamed);
   });
 });

@@ -1,5 +1,5 @@
 import type { Backup, Holder } from "../../../cli/backups/data/holder";
-import { scratchClaim } from "../../../cli/backups/data/scratchVolume";
+import { scratchClaim } from "../../../cli/backups/data/testRecord";
 import { selectBackup } from "../../../cli/backups/data/selection";
 import { Workloads } from "../../../cli/backups/data/workloads";
 import { appVolumes } from "../../../cli/backups/volumes/volumes";

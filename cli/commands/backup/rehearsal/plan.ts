@@ -90,16 +90,22 @@ function backupsOf(
     );
   const store = stores.find(({ name }) => holder.sharedAs === `PostgreSQL ${name}`);
   if (store?.backup === undefined) return [];
-  const copies = waiting
-    .filter((one) => one.stores.includes(store.name) && owners.includes(one.name))
-    .flatMap(({ parts }) =>
-      parts.filter(({ kind }) => kind === "database").flatMap(({ backup }) => backup ?? []),
-    );
+  const users = waiting.filter(
+    ({ name, stores: own }) => own.includes(store.name) && owners.includes(name),
+  );
+  const copies = users.flatMap(({ parts }) =>
+    parts.filter(({ kind }) => kind === "database").flatMap(({ backup }) => backup ?? []),
+  );
   const broken = [store.end, store.backup, ...copies].find((one) => one?.gap);
-  if (broken?.gap)
+  if (broken?.gap) {
+    // A database follows the time of its files, so they need a backup after the gap too.
+    const due = users
+      .filter(({ name, parts }) => name === holder.owner || parts.some(({ backup }) => backup?.gap))
+      .flatMap(({ name, exportsOf = [] }) => [name, ...exportsOf]);
     throw new Error(
-      `a restore ends at ${timeText(broken.time)}, because ${broken.gap}. Fix: hybrid backup ${holder.owner}`,
+      `a restore ends at ${timeText(broken.time)}, because ${broken.gap}. Fix: hybrid backup ${[...new Set([holder.owner, ...due])].join(" ")}`,
     );
+  }
   return [...new Set([...copies, store.backup, store.end ?? store.backup].map(({ time }) => time))]
     .toSorted()
     .map((time) => ({ id: "", time }));

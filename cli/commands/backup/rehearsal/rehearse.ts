@@ -151,12 +151,16 @@ export async function rehearse(
     ...scope.failures,
     ...(failure ? [`the backups of a restore: ${failure}`] : []),
   ];
-  for (const owner of failures.length > 0 ? planned : []) results.set(owner, "failed");
-  for (const { owner } of failedOf(outcomes)) results.set(owner, "failed");
+  const failed = ownersOf(failedOf(outcomes));
+  // One damaged backup also fails the plan of all others.
+  const isExplained = failed.length > 0 && scope.failures.length === 0;
+  for (const owner of failures.length > 0 ? planned : [])
+    results.set(owner, isExplained ? "partial" : "failed");
+  for (const owner of failed) results.set(owner, "failed");
   results.delete("etcd");
   // Only the plan finds a gap, or a failure at the time of the files.
   const untested = owners.filter(
-    (owner) => !ownersOf(tested).includes(owner) || (planning.skipped && planned.includes(owner)),
+    (owner) => !ownersOf(tested).includes(owner) || (!plan && planned.includes(owner)),
   );
   if (isLatest && hasCluster && context.settings.appBackups)
     await recordTest(context, results, names.length === 0 && failures.length === 0, untested).catch(
