@@ -26,14 +26,14 @@ const objects = () => storedObjects("", `postgres/${folder}`);
 const keys = async (): Promise<readonly string[]> =>
   (await objects()).map(({ key }) => key).toSorted();
 
-/** As if that time had passed since each base backup. */
+/** As if that time had passed since each base backup. A failed one has no end time. */
 async function age(days: number): Promise<void> {
   for (const { key, content } of (await objects()).filter((one) =>
     one.key.endsWith("backup.info"),
   )) {
     const earlier = (day: string): string =>
       new Date(Date.parse(day) - days * 86_400_000).toISOString().slice(0, 10);
-    await putObject(key, content.toString().replaceAll(/(?<=^\w+_time=)\S+/gm, earlier));
+    await putObject(key, content.toString().replaceAll(/(?<=^\w+_time=)\d\S+/gm, earlier));
   }
 }
 
