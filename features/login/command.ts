@@ -1,4 +1,5 @@
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
+import { execWithInput } from "../../cli/stack/cluster/execWithInput";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { serverName } from "./authentik/chart";
 import { linkScript, resetFactorScript } from "./authentik/scripts";
@@ -22,10 +23,14 @@ async function runFor(
       [one.username, one.email.toLowerCase()].includes(name.toLowerCase()),
     ) ?? {};
   const inServer = ["exec", "-i", "-n", namespace, `deployment/${serverName}`, "--"];
-  const { code, stdout, stderr } = await cluster.kubectl([...inServer, "python", "-", username], {
-    input: script,
-    signal: interruption,
-  });
+  const { code, stdout, stderr } = await execWithInput(
+    cluster,
+    [...inServer, "python", "-", username],
+    {
+      input: script,
+      signal: interruption,
+    },
+  );
   interruption.throwIfAborted();
   if (code === 0) return { username, output: stdout.trim(), origin: `https://${own.hostname}` };
   throw new Error(

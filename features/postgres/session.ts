@@ -1,4 +1,5 @@
 import { NotYet, type WaitOptions, WaitTimeoutError } from "../../cli/base/wait";
+import { execWithInput } from "../../cli/stack/cluster/execWithInput";
 import type { StackContext } from "../../cli/stack/context";
 import type { PlannedObject } from "../../config/features/plan";
 import type { JsonObject } from "../../config/json";
@@ -26,11 +27,12 @@ export class Session {
     return new Session(this.context, this.log, null);
   }
 
-  /** @param input standard input, which can contain secrets @throws Error with the message of kubectl */
+  /** @param input standard input of `exec`, which can contain secrets @throws Error with the message of kubectl */
   public async kubectl(args: readonly string[], input = ""): Promise<string> {
     const { signal } = this;
     const options = { input, interrupts: "nobody", ...(signal && { signal }) } as const;
-    const { code, stdout, stderr } = await this.context.cluster.kubectl(
+    const { code, stdout, stderr } = await execWithInput(
+      this.context.cluster,
       ["-n", namespace, ...args],
       options,
     );

@@ -7,6 +7,7 @@ import {
 import { readSealed, timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";
 import type { Store } from "../loss/store";
+import { execWithInput } from "../../stack/cluster/execWithInput";
 import { namespaceOf } from "../../stack/cluster/objects";
 
 /** With `--binary-mode`, a dump cannot run commands of the client, such as a shell. */
@@ -17,7 +18,7 @@ async function kubectl(
   args: readonly string[],
   input = "",
 ): Promise<void> {
-  const { code, stderr } = await cluster.kubectl(args, { input, signal: interruption });
+  const { code, stderr } = await execWithInput(cluster, args, { input, signal: interruption });
   if (code === 0) return;
   // MariaDB prints the statement before its error, and that can have the key of a zone.
   const cause = /^ERROR \d+ \(\w+\)/m.exec(stderr)?.[0] ?? stderr.trim().split("\n").at(-1) ?? "";
