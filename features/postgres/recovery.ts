@@ -64,7 +64,9 @@ export async function archiveNow(
 /** The errors in the JSON logs of a pod. */
 async function errorsOf(session: Session, pod: string): Promise<string> {
   const log = await session.kubectl(["logs", pod, "--all-containers", "--tail=200"]);
-  const errors = log.match(/(?<="error":"|"error_severity":"FATAL".*"message":")(\\.|[^"])+/g);
+  const errors = log.match(
+    /(?<="error":"|"error_severity":"FATAL".*"message":"|ERROR: Barman cloud [\w ]+ exception: )(\\.|[^"])+/g,
+  );
   return [...new Set(errors ?? [log])].join("; ");
 }
 
