@@ -1,5 +1,4 @@
 import { connect } from "node:net";
-import { pipeline } from "node:stream";
 import { createServer, type TlsOptions } from "node:tls";
 import { clientCredentials } from "../../../../components/backup/credentials";
 import { repositoryPath, verifyRunsOf } from "../../../../config/backups/server";
@@ -24,7 +23,10 @@ export async function startBucket(
 ): Promise<void> {
   await new DrillBucket(`127.0.0.1:${bucketPort}`).started();
   createServer(tls, (client) => {
-    pipeline(client, connect(port, "127.0.0.1"), client, () => undefined);
+    const server = connect(port, "127.0.0.1").on("error", () => client.destroy());
+    client.on("error", () => undefined).on("close", () => server.destroy());
+    // If the server closes first, `pipeline` discards what a slow client has not read yet.
+    client.pipe(server).pipe(client);
   }).listen(443, address);
 }
 
