@@ -1,6 +1,5 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
-import { connect, createServer } from "node:net";
-import { pipeline } from "node:stream";
+import { createServer } from "node:net";
 import { selects } from "../../../cli/health/pods/podFit";
 import { findNamed, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { tlsSecret } from "../../../components/vault/certificates";
@@ -27,6 +26,7 @@ import { podDirectory } from "../../grounds/daemons/container";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import type { PreparedPod } from "../../grounds/daemons/volumes/kubelet";
 import { vaultChartObjects } from "../../grounds/realNode/pods/vaultChart";
+import { relay } from "../../grounds/daemons/relay";
 import type { HomeNode } from "./node";
 
 const flavor = flavors.openbao;
@@ -98,8 +98,7 @@ export class RealVault {
     const vault = new RealVault(lab, await run("openssl", request.split(" ")));
     let server: URL | undefined;
     createServer((client) => {
-      if (server)
-        pipeline(client, connect(Number(server.port), server.hostname), client, () => undefined);
+      if (server) relay(client, Number(server.port), server.hostname);
       else client.destroy();
     }).listen(api.port, api.address);
     node.morePods = (client, kubeconfig) => {

@@ -1,4 +1,3 @@
-import { connect } from "node:net";
 import { createServer, type TlsOptions } from "node:tls";
 import { clientCredentials } from "../../../../components/backup/credentials";
 import { repositoryPath, verifyRunsOf } from "../../../../config/backups/server";
@@ -6,6 +5,7 @@ import { attempt } from "../command";
 import { programOf } from "../prerequisites";
 import { DrillBucket } from "../../cluster/bucket";
 import { password } from "../../secrets";
+import { relay } from "../relay";
 import { resticProgram } from "./kubelet";
 
 export const bucketHost = "s3.example.net";
@@ -23,10 +23,7 @@ export async function startBucket(
 ): Promise<void> {
   await new DrillBucket(`127.0.0.1:${bucketPort}`).started();
   createServer(tls, (client) => {
-    const server = connect(port, "127.0.0.1").on("error", () => client.destroy());
-    client.on("error", () => undefined).on("close", () => server.destroy());
-    // If the server closes first, `pipeline` discards what a slow client has not read yet.
-    client.pipe(server).pipe(client);
+    relay(client, port, "127.0.0.1");
   }).listen(443, address);
 }
 

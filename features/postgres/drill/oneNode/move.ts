@@ -1,6 +1,4 @@
 import { once } from "node:events";
-import { connect } from "node:net";
-import { pipeline } from "node:stream";
 import { createServer } from "node:tls";
 import { extended } from "../../../../cli/stack/context";
 import { contextOfKubeconfig } from "../../../../drills/harness/commandContext";
@@ -24,6 +22,7 @@ import {
   sqlOf,
 } from "../../../../drills/grounds/realNode/postgres/deployment";
 import { addStorageClasses } from "../restores";
+import { relay } from "../../../../drills/grounds/daemons/relay";
 import { databaseCount, nasProgram, oneNodeProgram } from "./stack";
 
 const nasPort = 9_443;
@@ -34,7 +33,7 @@ async function serveNas(): Promise<string> {
   const root = await certificateAuthority(undefined, [drillAddress], nextDay);
   const { hostname, port } = new URL(plainEndpoint);
   const server = createServer({ cert: root.certificatePem, key: root.privateKeyPem }, (client) => {
-    pipeline(client, connect(Number(port), hostname), client, () => undefined);
+    relay(client, Number(port), hostname);
   });
   await once(server.listen(nasPort, drillAddress), "listening");
   return root.certificatePem;
