@@ -141,6 +141,8 @@ export interface Chart {
   /** Default values of the chart at the paths of this entry. */
   readonly defaults?: ChartValues;
   readonly workloads: readonly ChartWorkload[];
+  /** The chart has further pods or claims, such as those of subcharts. */
+  readonly isPartial?: true;
   /** The default values limit the CPU of each container that has a size. The program removes these limits. */
   readonly hasCpuLimits?: true;
   /** With the values of the program, its pods meet the Pod Security Standard `restricted`. */

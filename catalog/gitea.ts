@@ -13,6 +13,7 @@ export const gitea: Chart = {
   nextVersion: {
     needs: "A backup of database and repositories: Gitea migrates its database when it starts.",
   },
+  isPartial: true,
   images: ["image"],
   workloads: [
     homeWorkload("gitea", "", {

@@ -20,6 +20,7 @@ export const loki: Chart = {
   name: "loki",
   source: "18.11.0, github.com/grafana-community/helm-charts",
   nextVersion: { needs: "The existing periods in `schemaConfig`: a new schema gets a new period." },
+  isPartial: true,
   images: [
     "loki.image",
     "singleBinary.image",

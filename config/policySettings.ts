@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { cleanForm } from "./cleanForm";
 import { anyCidr, day } from "./formats";
 import { serverTypes } from "./serverTypes";
 
@@ -24,6 +25,22 @@ const exemption = z.strictObject({
   reason: z.string().min(10).describe("Why the violation is accepted."),
   expires: day.describe("Last day on which the exemption is valid (UTC)."),
 });
+
+const statedVolumes = z.strictObject({
+  resource: z.string().min(1).describe("The resource as `volumes-are-counted` names it."),
+  count: z
+    .int()
+    .min(0)
+    .describe("Number of its volumes with this size and class. 0 states that it has none."),
+  sizeGiB: z.number().positive().optional().describe("Size of each. Default: unknown."),
+  storageClass: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("Their StorageClass. Default: the default class."),
+});
+
+export type StatedVolumes = z.infer<typeof statedVolumes>;
 
 /** What the policy pack accepts in this stack, beyond what the other sections say. */
 export const policySchema = z.strictObject({
@@ -61,6 +78,12 @@ export const policySchema = z.strictObject({
     .describe(
       "Monthly net price of a server without backups and address, by type and location such as `cpx51 in hil`. Default: the price table.",
     ),
+  volumes: z
+    .array(statedVolumes)
+    .optional()
+    .describe(
+      "All volumes of each resource that the policy pack cannot count, for the limits and the cost.",
+    ),
   exemptions: z
     .array(exemption)
     .default([])
@@ -78,3 +101,7 @@ export const policySchema = z.strictObject({
       "Enforcement level or settings by policy name. policies/README.md lists the policies.",
     ),
 });
+
+/** None if the section has errors, which the program reports. */
+export const statedVolumesIn = (section: unknown): readonly StatedVolumes[] =>
+  policySchema.safeParse(cleanForm(policySchema, section)).data?.volumes ?? [];

@@ -1,6 +1,11 @@
 import { type Policies, PolicyPack, type PolicyPackConfig } from "@pulumi/policy";
 import type { Features } from "../config/features/feature";
 import { featureFile } from "../config/features/featureFile";
+import { statedVolumesIn } from "../config/policySettings";
+import { resourcesSync } from "../config/pulumi/cli";
+import { projectDirectory } from "../config/root";
+import { parseSection } from "../config/stackText";
+import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
 import { readPropertiesOnce } from "./engine/readOnce";
 import { skipRemediation } from "./engine/skipRemediation";
@@ -9,6 +14,7 @@ import {
   initialSettings,
   onStackConfiguration,
 } from "./engine/stackConfiguration";
+import { policyKey } from "./engine/stackFileLine";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
 import { rulesWith } from "./rules";
 
@@ -21,7 +27,13 @@ export function servePack(features: Features, directory?: string): void {
   // The SDK reads both at each request, and the configuration can arrive after the pack has started.
   const policies: Policies = [];
   const initial: PolicyPackConfig = {};
-  onStackConfiguration((config, stack) => {
+  onStackConfiguration((config, stack, organization = "") => {
+    // A backend without organizations reports this name.
+    const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
+    setCurrentStack({
+      statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
+      deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }) ?? [],
+    });
     const enabled = declaredFeatures(config, features);
     setEnabledFeatures(enabled);
     const rules = rulesWith(

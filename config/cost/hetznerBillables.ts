@@ -106,6 +106,8 @@ export function hetznerBillables(resource: HetznerResource): CostItems {
       return loadBalancer(resource);
     case resourceType.snapshot:
       return unknownCost(`size of snapshot ${resource.name}, unknown until it is created`);
+    case "hcloud:index/storageBox:StorageBox":
+      return unknownCost(`price of Storage Box ${resource.name}`);
     default:
       return noCost;
   }

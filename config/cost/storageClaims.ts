@@ -24,10 +24,14 @@ const hetznerProvisioner = "csi.hetzner.cloud";
 /** Reference to the chart by name, directory, archive or registry. */
 const hetznerChart = /(^|\/)hcloud-csi(-[^/]*\.tgz)?$/;
 
-const classKeys = ["storageClass", "storageClassName"];
+export const classKeys: readonly string[] = ["storageClass", "storageClassName"];
 const replicaKeys = ["replicas", "replicaCount"];
 /** Paths of the size, relative to the map that contains the storage class. */
-const sizePaths = [["resources", "requests", "storage"], ["size"], ["storage"]];
+export const sizePaths: readonly (readonly string[])[] = [
+  ["resources", "requests", "storage"],
+  ["size"],
+  ["storage"],
+];
 /** Keys without claims, whose values are often unknown during a preview. */
 const ignoredKeys = [
   "annotations",
@@ -45,34 +49,40 @@ const sizeIn = (claim: unknown, { known }: Unknowns): number | undefined =>
     .map((path) => volumeGb(known(() => valueAt(claim, ...path))?.value))
     .find((size) => size !== undefined);
 
-/**
- * Finds the claims in a manifest or in Helm values. A map with a storage class is a claim for each replica
- * of the surrounding workload. Claims of the default class have no class and are not found.
- */
-function readClaims(value: unknown, { onClaim, unknowns }: StorageVisitor): void {
-  const { collectUnknowns } = unknowns;
-  const checksIn = (current: unknown, parentReplicas: number): readonly (() => void)[] => {
-    if (Array.isArray(current)) {
-      return elementReaders(current).map((read) => () => {
-        collectUnknowns(checksIn(read(), parentReplicas));
-      });
-    }
-    if (!isRecord(current)) return [];
+/** Visits each map in a manifest or in Helm values, with the nearest number of replicas. False skips the maps below. */
+export function eachMap(
+  value: unknown,
+  collectUnknowns: Unknowns["collectUnknowns"],
+  visit: (
+    map: Readonly<Record<string, unknown>>,
+    path: readonly string[],
+    replicas: number,
+  ) => boolean,
+): void {
+  const walk = (current: unknown, path: readonly string[], parentReplicas: number): void => {
+    if (typeof current !== "object" || current === null) return;
     const replicas =
-      replicaKeys
-        .filter((key) => key in current)
-        .map((key) => Number(current[key]))
-        .find(Number.isFinite) ?? parentReplicas;
+      replicaKeys.map((key) => Number(valueAt(current, key))).find(Number.isFinite) ??
+      parentReplicas;
+    if (isRecord(current) && !visit(current, path, replicas)) return;
     const keys = Object.keys(current).filter((key) => !ignoredKeys.includes(key));
-    return keys.map((key) => () => {
-      const child = current[key];
-      if (classKeys.includes(key) && typeof child === "string") {
-        onClaim(child, replicas, sizeIn(current, unknowns));
-      }
-      collectUnknowns(checksIn(child, replicas));
-    });
+    collectUnknowns(
+      keys.map((key) => () => {
+        walk(Reflect.get(current, key), [...path, key], replicas);
+      }),
+    );
   };
-  collectUnknowns(checksIn(value, 1));
+  walk(value, [], 1);
+}
+
+function readClaims(value: unknown, { onClaim, unknowns }: StorageVisitor): void {
+  eachMap(value, unknowns.collectUnknowns, (map, _path, replicas) => {
+    for (const key of classKeys) {
+      const name = unknowns.known(() => map[key])?.value;
+      if (typeof name === "string") onClaim(name, replicas, sizeIn(map, unknowns));
+    }
+    return true;
+  });
 }
 
 function readStorageClass(object: unknown, { onHetznerClass, unknowns }: StorageVisitor): void {
@@ -94,7 +104,7 @@ function readRelease(release: unknown, { onHetznerClass, unknowns }: StorageVisi
   );
 }
 
-/** Visits the claims and storage classes of an object, or of all items of a list. */
+/** Visits the storage classes and the claims that name one, as those in the plans of features do. */
 export function visitStorage(kind: string, object: unknown, visitor: StorageVisitor): void {
   const checks: (() => void)[] = [];
   if (kind.endsWith("List")) {

@@ -44,11 +44,7 @@ function claimedCount({ claims }: Entry, classes: ReadonlySet<string>): number {
     .reduce((sum, { count }) => sum + count, 0);
 }
 
-/**
- * Counts the Hetzner volumes of a program while its resources register, so that a policy can reject the
- * volume that exceeds the limit before anything is created. Claims of all storage classes are recorded,
- * because a claim can register before its class.
- */
+/** For programs of earlier releases. It counts only claims that name their class; the pack uses `policies/read/volumes`. */
 export class VolumeLedger {
   readonly #unknowns: Unknowns;
   readonly #entries = new Map<string, Entry>();

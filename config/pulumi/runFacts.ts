@@ -11,6 +11,8 @@ export const factsVariable = "HYBRID_FACTS_FILE";
 export interface RunFact {
   /** The net sum of the bill, if every item has a price. */
   readonly monthlyEuros?: number;
+  /** The sum of the other items, if some have none. */
+  readonly leastEuros?: number;
   /** A node whose VM is on another Proxmox host than the state has. */
   readonly movedVm?: string;
 }

@@ -18,7 +18,8 @@ import {
 import { noteUnknownSettings } from "./unknownSettings";
 import { named, shownResource } from "./namedResource";
 import { programInputs } from "./program";
-import { offerLine } from "./stackFileLine";
+import { RunNotes } from "./runNotes";
+import { offerLine, stackFileLine } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
 
 /** A violation: the resource, its value, and the expected value. */
@@ -34,7 +35,11 @@ export interface Finding {
   readonly allowedBy?: Readonly<Record<string, Setting>> | undefined;
   /** Fix for this resource, in place of the rule's general one. */
   readonly fix?: string | undefined;
+  /** With any of these subjects, the finding is only an advisory of `volumes-are-counted`. */
+  readonly earlierVolumes?: readonly string[];
 }
+
+export const toleratedFindings = new RunNotes<Finding>();
 
 export type Report = (finding: Finding) => void;
 
@@ -100,9 +105,19 @@ function reporter(
   const { name, remediationSteps, thresholds } = texts;
   noteExpired(name, configured);
   noteUnknownSettings(name, configured, Object.keys(thresholds));
-  return ({ subject, formerSubject, actual, expected, urn, allowedBy, fix = remediationSteps }) => {
+  return ({ fix = remediationSteps, earlierVolumes = [], ...finding }) => {
+    const { subject, formerSubject, actual, expected, urn, allowedBy } = finding;
     const subjects = [subject, formerSubject ?? subject];
     if (subjects.some((one) => isExempt(configured.exemptions ?? [], one))) return;
+    if (earlierVolumes.length > 0) {
+      toleratedFindings.note({
+        subject,
+        actual: `${actual} with the volumes of ${earlierVolumes.join(", ")}, which earlier releases did not count`,
+        expected,
+        fix: allowedBy ? `to keep them, write ${stackFileLine(name, allowedBy)}` : fix,
+      });
+      return;
+    }
     const permission = allowedBy === undefined ? "" : offerLine(name, allowedBy);
     const message = `${subject}: ${actual}, expected ${expected}. Fix: ${fix}${permission}`;
     // An object of a YAML file registers with the file, and as a resource of its own.

@@ -149,13 +149,19 @@ export function initialSettings(
  *
  * The rules need their settings, so it is on with every SDK. It only reads a request of the engine's protocol.
  */
-export function onStackConfiguration(apply: (config: Config, stack: string) => void): void {
-  apply(pulumi.runtime.allConfig(), pulumi.getStack());
+export function onStackConfiguration(
+  apply: (config: Config, stack: string, organization?: string) => void,
+): void {
+  apply(pulumi.runtime.allConfig(), pulumi.getStack(), process.env["PULUMI_NODEJS_ORGANIZATION"]);
   const method = AnalyzerService.configureStack;
   const deserialize = method.requestDeserialize;
   method.requestDeserialize = (bytes) => {
     const request = deserialize(bytes);
-    apply(Object.fromEntries(request.getConfigMap().toArray()), request.getStack());
+    apply(
+      Object.fromEntries(request.getConfigMap().toArray()),
+      request.getStack(),
+      request.getOrganization(),
+    );
     return request;
   };
 }

@@ -1,4 +1,4 @@
-import * as policySdk from "@pulumi/policy";
+import * as policySdk from "@pulumi/policy/proxy";
 
 /** A value that a rule needs and a preview does not know. */
 export interface MissingValue {
@@ -17,13 +17,17 @@ interface UnknownValue extends Error {
   missing?: readonly MissingValue[];
 }
 
-// The SDK exports the class but declares no type for it.
-const { UnknownValueError } = policySdk as unknown as {
+// The SDK declares no types for these. Its main module would load all of Pulumi into the plan guard.
+const { UnknownValueError, unknownCheckingProxy } = policySdk as unknown as {
   readonly UnknownValueError: new (sentinel: string, path: readonly string[]) => UnknownValue;
+  readonly unknownCheckingProxy: (properties: object) => object;
 };
 
+/** Makes each read of an unknown property throw. */
+export const throwingOnUnknown = unknownCheckingProxy;
+
 /** The placeholder of an unknown text, which the constructor requires. */
-const unknownText = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
+export const unknownText = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
 /** Missing values of an error; undefined for any other error. */
 export function missingIn(error: unknown): readonly MissingValue[] | undefined {

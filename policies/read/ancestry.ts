@@ -43,6 +43,10 @@ const programComponents: readonly string[] = [
 export const isCoreResource = (resource: Resource): boolean =>
   componentTypes(resource).some((type) => programComponents.includes(type));
 
+/** Whether one of our components has created a resource, and not the owner's code. */
+export const isOfHybrid = (resource: Resource): boolean =>
+  componentTypes(resource).some((type) => type.startsWith("hybrid:"));
+
 /** The enabled feature that a resource belongs to. */
 export const featureOf = (resource: Resource): DeclaredFeature | undefined =>
   componentTypes(resource)

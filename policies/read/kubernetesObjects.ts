@@ -16,12 +16,20 @@ export interface KubernetesObject {
   /** Its name in messages and exemptions, as far as it is known. */
   readonly subject: string;
   readonly object: unknown;
+  /** It only changes some fields of an existing object. */
+  readonly isPatch: boolean;
 }
 
 /** Matches "kubernetes:apps/v1:Deployment", but no Helm release and no YAML file. */
 const objectType = /^kubernetes:(?!helm\.sh\/|yaml\/|kustomize\/)([^/]+)\/[^:]+:(\w+)$/;
 
-function named(group: string, kind: string, fallback: string, object: unknown): KubernetesObject {
+function named(
+  group: string,
+  typeName: string,
+  fallback: string,
+  object: unknown,
+): KubernetesObject {
+  const kind = typeName.replace(/Patch$/, "");
   const at = (key: string): string => textOrEmpty(valueAt(object, "metadata", key));
   const nameOf = (): string => at("name") || fallback;
   const namespaceOf = (): string => at("namespace");
@@ -34,6 +42,7 @@ function named(group: string, kind: string, fallback: string, object: unknown): 
     kind: () => kind,
     group: () => group,
     object: () => object,
+    isPatch: () => kind !== typeName,
     name: nameOf,
     namespace: namespaceOf,
     subject: subjectOf,
@@ -44,30 +53,27 @@ function showObjects(
   { type, name, props }: ResourceValidationArgs,
   visit: (object: KubernetesObject) => void,
 ): void {
-  const [, apiGroup = "", typeName = ""] = objectType.exec(type) ?? [];
-  if (typeName === "") {
+  /** Items of a typed list may omit their kind. */
+  const showItem = (item: unknown, fallback: string, group = "", kind = ""): void => {
+    const ownGroup = /^(.*)\//.exec(textOrEmpty(valueAt(item, "apiVersion")))?.[1];
+    show(ownGroup ?? group, textOrEmpty(valueAt(item, "kind")) || kind, fallback, item);
+  };
+  const show = (group: string, kind: string, fallback: string, object: unknown): void => {
+    if (!kind.endsWith("List")) {
+      visit(named(group, kind, fallback, object));
+      return;
+    }
     collectUnknowns(
-      bundledObjects({ type, name, props }).map((read) => () => {
-        const object = read();
-        const [ownGroup = "", version] = textOrEmpty(valueAt(object, "apiVersion")).split("/");
-        const kind = textOrEmpty(valueAt(object, "kind"));
-        visit(named(version === undefined ? "" : ownGroup, kind, name, object));
+      elementReaders(valueAt(object, "items")).map((read, index) => () => {
+        showItem(read(), `${fallback}.${index}`, group, kind.replace(/List$/, ""));
       }),
     );
-    return;
-  }
-  const group = apiGroup === "core" ? "" : apiGroup;
-  const kind = typeName.replace(/Patch$/, "");
-  if (!kind.endsWith("List")) {
-    visit(named(group, kind, name, props));
-    return;
-  }
+  };
+  const [, group = "", typeName] = objectType.exec(type) ?? [];
+  if (typeName !== undefined) show(group === "core" ? "" : group, typeName, name, props);
   collectUnknowns(
-    elementReaders(props["items"]).map((read, index) => () => {
-      const item = read();
-      // Items of a typed list may omit their kind.
-      const ofList = kind.replace(/List$/, "");
-      visit(named(group, textOrEmpty(valueAt(item, "kind")) || ofList, `${name}.${index}`, item));
+    bundledObjects({ type, name, props }).map((read) => () => {
+      showItem(read(), name);
     }),
   );
 }

@@ -5,7 +5,7 @@ import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObject
 import { releaseOf } from "./releases";
 import { known, collectUnknowns } from "../engine/unknown";
 import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../config/values";
-import { type ClaimSpec, eachWorkload, type Workload } from "./workloads";
+import { type ClaimSpec, eachWorkload, specOfClaim, type Workload } from "./workloads";
 
 /** A claim of the program. */
 export interface ProgramClaim extends ClaimSpec {
@@ -25,10 +25,9 @@ export function eachClaim(
   collectUnknowns([
     () => {
       eachObject(resource, (one) => {
-        if (one.kind !== "PersistentVolumeClaim") return;
+        if (one.kind !== "PersistentVolumeClaim" || one.isPatch) return;
         const { name, subject, object } = one;
-        const spec = valueAt(object, "spec");
-        visit({ name, spec, count: 1, subject, urn, workload: undefined });
+        visit({ name, ...specOfClaim(object), count: 1, subject, urn, workload: undefined });
       });
     },
     () => {
@@ -58,7 +57,7 @@ export function mountedClaims(
     namespace === undefined || (known(() => one.namespace)?.value ?? namespace) === namespace;
   return names.map((name) => {
     const claim = made.find((one) => one.name === name && isSame(one));
-    return { name, spec: claim && valueAt(claim.object, "spec") };
+    return { name, spec: claim && specOfClaim(claim.object).spec };
   });
 }
 
@@ -103,6 +102,13 @@ export function classOf(spec: unknown): string | undefined {
   return typeof name === "string" && name !== "" ? name : undefined;
 }
 
+/** The class that a claim asks for: undefined for the default one, and "" if it takes an existing volume. */
+export const requestedClass = (spec: unknown): string | undefined =>
+  classOf(spec) ??
+  ((valueAt(spec, "storageClassName") ?? valueAt(spec, "volumeName")) === undefined
+    ? undefined
+    : "");
+
 /** Size of a claim in GiB; undefined without one. */
 export function gibOf(spec: unknown): number | undefined {
   return claimedGib(valueAt(spec, "resources", "requests", "storage"));
@@ -126,7 +132,9 @@ interface MadeClass {
   readonly provisioner: unknown;
   readonly reclaimPolicy: unknown;
   readonly bindingMode: unknown;
-  readonly isDefault: boolean;
+  /** Undefined if it is not stated. */
+  readonly isDefault: boolean | undefined;
+  readonly isPatch: boolean;
 }
 
 const defaultClassKey = "storageclass.kubernetes.io/is-default-class";
@@ -149,7 +157,11 @@ export function eachClass(
         provisioner: () => valueAt(object, "provisioner"),
         reclaimPolicy: () => valueAt(object, "reclaimPolicy") ?? "Delete",
         bindingMode: () => valueAt(object, "volumeBindingMode") ?? "Immediate",
-        isDefault: () => valueAt(object, "metadata", "annotations", defaultClassKey) === "true",
+        isPatch: () => one.isPatch,
+        isDefault: () => {
+          const mark = valueAt(object, "metadata", "annotations", defaultClassKey);
+          return mark === undefined ? undefined : mark === "true";
+        },
       }),
     );
   });
@@ -171,23 +183,28 @@ export function eachClass(
           bindingMode: () => valueAt(made, "volumeBindingMode") ?? "WaitForFirstConsumer",
           isDefault: () =>
             valueAt(made, "annotations", defaultClassKey) === "true" ||
-            valueAt(made, "defaultStorageClass") === true,
+            valueAt(made, "defaultStorageClass") === true ||
+            valueAt(made, "defaultClass") === true,
+          isPatch: () => false,
         }),
       );
     }),
   );
 }
 
+/** The classes that a program can use without creating them. */
+export const standardPlaces: ReadonlyMap<string, ClassPlace> = new Map([
+  ["hcloud-volumes", "vps"],
+  ["proxmox", "home"],
+  ["local-path", "node"],
+]);
+
 /** Runs a check with the place of each storage class. */
 export function withClassPlaces(
   resources: readonly ResourceValidationArgs[],
   check: (places: ReadonlyMap<string, ClassPlace>) => void,
 ): void {
-  const places = new Map<string, ClassPlace>([
-    ["hcloud-volumes", "vps"],
-    ["proxmox", "home"],
-    ["local-path", "node"],
-  ]);
+  const places = new Map(standardPlaces);
   const note = ({ name, provisioner }: MadeClass): void => {
     const place = provisionerPlaces[String(provisioner)];
     if (place !== undefined) places.set(name, place);

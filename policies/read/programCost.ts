@@ -1,9 +1,10 @@
 import type { PolicyResource } from "@pulumi/policy";
 import type { Bill } from "../../config/cost/bill";
 import { hetznerBillables, type CostItems } from "../../config/cost/hetznerBillables";
-import { claimedVolumes } from "../../config/cost/volumeLedger";
 import { valueAtPath } from "../../config/values";
-import { programVolumes } from "./hetznerVolumes";
+import { programVolumes, type ProgramVolumes, volumeCosts } from "./volumes/programVolumes";
+import { currentStack } from "../engine/currentStack";
+import { programInputs } from "../engine/program";
 import { missingPrices, type OwnCosts, ownersBill } from "../../config/cost/ownersBill";
 import { resourceType } from "../../config/resourceTypes";
 import { known } from "../engine/unknown";
@@ -15,6 +16,7 @@ export interface CostSettings extends OwnCosts {
 
 interface ProgramCost {
   readonly bill: Bill;
+  readonly volumes: ProgramVolumes;
   /** Keys of `serverEuros` for the servers without a price. */
   readonly missingPrices: readonly string[];
   /** Items whose cost depends on an unknown value. */
@@ -35,12 +37,14 @@ const readingOf = ({ type, name, props, propertyDependencies }: PolicyResource):
 export function programCost(
   resources: readonly PolicyResource[],
   { storageClasses, ...own }: CostSettings,
+  volumes = programVolumes(programInputs.resources, currentStack().statedVolumes, storageClasses),
 ): ProgramCost {
   // The order of registration varies.
   const inOrder = resources.toSorted((one, other) => one.name.localeCompare(other.name));
-  const readings = [...inOrder.map(readingOf), ...claimedVolumes(programVolumes, storageClasses)];
+  const readings = [...inOrder.map(readingOf), ...volumeCosts(volumes)];
   const billables = readings.flatMap((reading) => reading.billables);
   return {
+    volumes,
     bill: ownersBill(billables, own),
     missingPrices: missingPrices(billables, own),
     unknown: readings.flatMap(({ unknown }) => unknown),

@@ -1,50 +1,25 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import type { ChartContainer, Placement } from "../../catalog";
+import type { ChartContainer } from "../../catalog";
 import { eachObject, type KubernetesObject } from "./kubernetesObjects";
 import { showingOnce } from "../engine/oncePerResource";
 import { firstOf, isOn, type Release, releaseOf } from "./releases";
-import { collectUnknowns } from "../engine/unknown";
+import { isOfHybrid } from "./ancestry";
+import { dataClaims, replicasIn } from "./operatorClaims";
+import { operatorPods } from "./operatorPods";
+import { collectUnknowns, known } from "../engine/unknown";
 import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/values";
 import { type VisibleWorkload, visibleWorkloads } from "./visibleWorkloads";
+import type { ClaimSpec, Workload } from "./workloadTypes";
 
-/** Pods of the program: of a manifest, of a Helm release, or of an operator's custom resource. */
-export interface Workload {
-  /** Its name in messages and exemptions. */
-  readonly subject: string;
-  readonly kind: string;
-  readonly name: string;
-  /** Its namespace. It is often unknown in the first preview, so only rules that need it read it. */
-  readonly namespace: () => string;
-  /** Chart of its release; undefined for a manifest. */
-  readonly chart?: string;
-  /** Placement of its pods by the catalogue or its operator; undefined for any other workload. */
-  readonly placement?: Placement;
-  /** False where neither a value nor a field sets the placement. */
-  readonly isPlaceable: boolean;
-  /** Key under which the owner sets a field of the pods, such as `values.webhook.nodeSelector`. */
-  readonly keyOf: (field: string) => string;
-  /** The Kubernetes PodSpec, without what a chart sets by itself. */
-  readonly podSpec: unknown;
-  readonly podMetadata: unknown;
-  /** Spec of the controller, without what a chart sets by itself. */
-  readonly spec: unknown;
-  /** Number of pods. */
-  readonly replicas: () => number;
-  /** Claims that it creates. */
-  readonly claims: () => readonly ClaimSpec[];
+export type { ClaimSpec, Workload };
+
+/** The spec of a claim or of its template. The former annotation for the class still has precedence. */
+export function specOfClaim(claim: unknown): Pick<ClaimSpec, "spec" | "newTo"> {
+  const [spec, key] = [valueAt(claim, "spec"), "volume.beta.kubernetes.io/storage-class"];
+  const storageClassName = known(() => valueAt(claim, "metadata", "annotations", key))?.value;
+  if (storageClassName === undefined || !isRecord(spec)) return { spec };
+  return { spec: { ...spec, storageClassName }, newTo: "all" };
 }
-
-/** A PersistentVolumeClaim that a workload creates. */
-export interface ClaimSpec {
-  readonly name: string;
-  readonly spec: unknown;
-  /** Number of volumes. */
-  readonly count: number;
-  /** Key of the storage class in the values of a chart. */
-  readonly classKey?: string;
-}
-
-const replicasIn = (value: unknown): number => (typeof value === "number" ? value : 1);
 
 /** Path of the pod template by kind. */
 const templatePaths: Readonly<Record<string, readonly string[]>> = {
@@ -58,25 +33,37 @@ const templatePaths: Readonly<Record<string, readonly string[]>> = {
   Pod: [],
 };
 
-function claimTemplates(spec: unknown, podSpec: unknown, count: number): readonly ClaimSpec[] {
+function claimTemplates(
+  spec: unknown,
+  podSpec: unknown,
+  count: () => number,
+): readonly ClaimSpec[] {
   const claims: ClaimSpec[] = [];
   collectUnknowns([
     ...elementReaders(valueAt(spec, "volumeClaimTemplates")).map((read) => () => {
       const template = read();
       const name = String(valueAt(template, "metadata", "name"));
-      claims.push({ name, spec: valueAt(template, "spec"), count });
+      claims.push({ name, ...specOfClaim(template), count: count() });
     }),
     ...elementReaders(valueAt(podSpec, "volumes")).map((read) => () => {
       const volume = read();
-      const claim = valueAt(volume, "ephemeral", "volumeClaimTemplate", "spec");
-      if (claim !== undefined)
-        claims.push({ name: String(valueAt(volume, "name")), spec: claim, count });
+      const claim = valueAt(volume, "ephemeral", "volumeClaimTemplate");
+      if (claim === undefined) return;
+      const name = String(valueAt(volume, "name"));
+      claims.push({
+        name,
+        newTo: "sites",
+        ...specOfClaim(claim),
+        count: count(),
+        isEphemeral: true,
+      });
     }),
   ]);
   return claims;
 }
 
-function ofManifest(manifest: KubernetesObject): Workload[] {
+/** The pods of an object with a pod template. */
+export function manifestWorkloads(manifest: KubernetesObject): Workload[] {
   const { kind } = manifest;
   const isKnative = kind === "Service" && manifest.group === "serving.knative.dev";
   const path = templatePaths[isKnative ? "Deployment" : kind];
@@ -102,7 +89,7 @@ function ofManifest(manifest: KubernetesObject): Workload[] {
       podMetadata: valueAt(template, "metadata"),
       keyOf: (field) =>
         field.startsWith("strategy") ? `spec.${field}` : [...path, "spec", field].join("."),
-      claims: () => claimTemplates(spec, podSpec, kind === "StatefulSet" ? replicas() : 1),
+      claims: () => claimTemplates(spec, podSpec, replicas),
     },
   ];
 }
@@ -167,14 +154,21 @@ function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
   });
   const claimed = (): readonly ClaimSpec[] => {
     if (claim === undefined || (claim.enabled && !isOn(release, claim.enabled))) return [];
+    if (release.value(claim.storageClass.replace(/[^.]+$/, "existingClaim"))) return [];
     const spec = lazyRecord({
-      storageClassName: () => release.value(claim.storageClass),
+      storageClassName: () => {
+        // By convention, "" selects the default class, and "-" none.
+        const name = release.value(claim.storageClass);
+        return name === "" ? undefined : name === "-" ? "" : name;
+      },
       accessModes: () => ["ReadWriteOnce"],
       resources: () => ({
         requests: { storage: release.value(claim.size) ?? claim.defaultSize },
       }),
     });
-    return [{ name: "data", spec, count: count(), classKey: `values.${claim.storageClass}` }];
+    const newTo = known(() => release.value(claim.size))?.value === undefined ? "all" : undefined;
+    const classKey = `values.${claim.storageClass}`;
+    return [{ name: "data", spec, count: kind === "Deployment" ? 1 : count(), classKey, newTo }];
   };
   return [
     {
@@ -240,24 +234,13 @@ function ofMariaDb(manifest: KubernetesObject): Workload[] {
     tolerations: () => valueAt(spec, "tolerations"),
     topologySpreadConstraints: () => valueAt(spec, "topologySpreadConstraints"),
   };
-  const claims = (): readonly ClaimSpec[] => [
-    {
-      name: "storage",
-      count: replicas(),
-      spec: lazyRecord({
-        storageClassName: () => valueAt(spec, "storage", "storageClassName"),
-        accessModes: () => ["ReadWriteOnce"],
-        resources: () => ({ requests: { storage: valueAt(spec, "storage", "size") } }),
-      }),
-    },
-  ];
   const keyOf = (field: string): string => `spec.${field}`;
   const common = { kind: "MariaDB", name, namespace, podMetadata: undefined, spec, keyOf };
   const members: Workload = {
     ...common,
     subject,
     replicas,
-    claims,
+    claims: () => dataClaims(manifest),
     isPlaceable: true,
     ...(isGalera && { placement: "members" as const }),
     podSpec: lazyRecord({
@@ -292,7 +275,7 @@ function ofMariaDb(manifest: KubernetesObject): Workload[] {
 }
 
 /** Kinds for which mariadb-operator runs a job. */
-const mariaDbJobs = ["Backup", "PhysicalBackup", "Restore", "SqlJob"];
+export const mariaDbJobs: readonly string[] = ["Backup", "PhysicalBackup", "Restore", "SqlJob"];
 
 function ofMariaDbJob(manifest: KubernetesObject): Workload[] {
   const { kind, name, subject, object } = manifest;
@@ -323,7 +306,7 @@ function ofObject(object: KubernetesObject): Workload[] {
     if (object.kind === "MariaDB") return ofMariaDb(object);
     return mariaDbJobs.includes(object.kind) ? ofMariaDbJob(object) : [];
   }
-  return ofManifest(object);
+  return manifestWorkloads(object);
 }
 
 function visitWorkloads(
@@ -345,9 +328,11 @@ function visitWorkloads(
   }
   eachObject(resource, (object) => {
     collectUnknowns(
-      ofObject(object).map((workload) => () => {
-        visit(workload);
-      }),
+      [...ofObject(object), ...operatorPods(object, () => isOfHybrid(resource))].map(
+        (workload) => () => {
+          visit(workload);
+        },
+      ),
     );
   });
 }

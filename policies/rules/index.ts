@@ -57,6 +57,7 @@ import { heavyServicesStayAtHome } from "./placement/heavyServicesStayAtHome";
 import { losingHomeLeavesQuorum } from "./placement/losingHomeLeavesQuorum";
 import { losingOneVpsKeepsServices } from "./placement/losingOneVpsKeepsServices";
 import { nodesAreLabelledWithTheirSite } from "./placement/nodesAreLabelledWithTheirSite";
+import { placementIsChecked } from "./placement/placementIsChecked";
 import { podsCanBeScheduled } from "./placement/podsCanBeScheduled";
 import { quorumMembersAreKeptApart } from "./placement/quorumMembersAreKeptApart";
 import { quorumMembersAreOdd } from "./placement/quorumMembersAreOdd";
@@ -88,6 +89,7 @@ import { rejectedStorageIsAbsent } from "./storage/rejectedStorageIsAbsent";
 import { replicatedDataIsLocal } from "./storage/replicatedDataIsLocal";
 import { storageBelongsToItsSite } from "./storage/storageBelongsToItsSite";
 import { storageStaysOnOneSite } from "./storage/storageStaysOnOneSite";
+import { volumesAreCounted } from "./storage/volumesAreCounted";
 import { volumesAreRetained } from "./storage/volumesAreRetained";
 import { vpsHasOneDatabase } from "./storage/vpsHasOneDatabase";
 
@@ -103,6 +105,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   heavyServicesStayAtHome,
   sitesAreRequiredNotPreferred,
   podsCanBeScheduled,
+  placementIsChecked,
   nodesAreLabelledWithTheirSite,
   quorumMembersAreOdd,
   quorumMembersAreSplitOverSites,
@@ -181,6 +184,8 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   monthlyCostIsWithinBudget,
   // After the budget rule, whose settings it uses.
   monthlyCostIsShown,
+  // After the limits, whose tolerated findings it reports.
+  volumesAreCounted,
   identitiesOutliveTheCluster,
   vaultKeepsOneStorage,
   secretsComeFromComponents,

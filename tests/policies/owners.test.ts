@@ -117,7 +117,7 @@ describe("an ordinary resource of an owner", () => {
     ...["kube-prometheus-stack", "metrics-server", "nextcloud"].map((chart) => ({
       of: `the chart ${chart}`,
       add: [release(chart)],
-      advised: "charts-are-known",
+      advised: "charts-are-known volumes-are-counted",
     })),
     {
       of: "a helm.v4.Chart, which registers without inputs",
@@ -169,7 +169,7 @@ describe("an ordinary resource of an owner", () => {
     {
       of: "a disabled part of a chart",
       add: [release("nextcloud", { redis: { enabled: false, nodeSelector: { disk: "ssd" } } })],
-      advised: "charts-are-known",
+      advised: "charts-are-known volumes-are-counted",
     },
     { of: "a memory limit of the pod", add: [app(limits, { resources: {} })] },
     {
@@ -181,11 +181,12 @@ describe("an ordinary resource of an owner", () => {
       add: [claim("d", claimSpec("proxmox")), app({ ...onSite("home"), ...mounting("d") })],
     },
     { of: "a route of its TLS listener", add: [route({ sectionName: "www" })] },
-    { of: "three members on three nodes", add: [galera(3)] },
+    // Their configuration has volumes of the default class, which this program does not create.
+    { of: "three members on three nodes", add: [galera(3)], advised: "volumes-are-counted" },
   ])("passes: $of", async ({ add, advised }) => {
     const verdict = await verdictOn(add);
 
-    expect(verdict).toEqual({ refused: [], advised: advised === undefined ? [] : [advised] });
+    expect(verdict).toEqual({ refused: [], advised: advised?.split(" ") ?? [] });
   });
 });
 

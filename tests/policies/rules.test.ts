@@ -64,10 +64,12 @@ describe("the pack's rules", () => {
       "monthly-cost-is-shown",
       "node-leftovers-are-absent",
       "nodes-reach-host-ports",
+      "placement-is-checked",
       "rejected-networks-are-absent",
       "rejected-storage-is-absent",
       "sites-are-required-not-preferred",
       "unchecked-values-are-listed",
+      "volumes-are-counted",
       "vps-has-one-database",
       "zones-are-proved-by-dns",
     ]);

@@ -1,3 +1,5 @@
+import type { StatedVolumes } from "../../../config/policySettings";
+
 /** Operations of the engine (3.259) in a preview. */
 export const operations = [
   "same",
@@ -72,6 +74,7 @@ export interface PlannedResource {
 export interface Plan {
   readonly stack: string;
   readonly resources: readonly PlannedResource[];
+  readonly statedVolumes?: readonly StatedVolumes[];
   /** Of the program. */
   readonly warnings?: readonly string[];
 }

@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { stackSchemaOf } from "../../../config/features/stackSchema";
+import { statedVolumesIn } from "../../../config/policySettings";
 import { signatureKey } from "../../../config/pulumi/state";
+import { parseSection } from "../../../config/stackText";
 import { isRecord } from "../../../config/values";
 import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
@@ -208,6 +210,7 @@ export function readPlan(text: string): Plan {
   return {
     stack: first?.urn.split("::")[0]?.replace("urn:pulumi:", "") ?? "",
     resources: [...byUrn.values()].map(plannedResource),
+    statedVolumes: statedVolumesIn(parseSection(data.config["hybrid:policy"])),
     warnings: (data.diagnostics ?? [])
       .filter(({ severity }) => severity === "warning")
       .map(({ message = "" }) => message.replace(/^warning: /, "").trim())

@@ -47,12 +47,18 @@ function countTable({ resources }: Plan): readonly string[] {
   ];
 }
 
-function costLines(plan: Plan, { before, after, staleness, missing }: PlanCost): readonly string[] {
-  const difference = after - before;
-  const sign = difference < 0 ? "-" : "+";
+export function costChange({ before, after, missing }: PlanCost): string {
+  const least = missing.length > 0 ? "at least " : "";
+  return (
+    `Monthly cost, net: ${least}${before.toFixed(2)} EUR before, ${least}${after.toFixed(2)} EUR after ` +
+    `(${after < before ? "-" : "+"}${Math.abs(after - before).toFixed(2)} EUR).`
+  );
+}
+
+function costLines(plan: Plan, cost: PlanCost): readonly string[] {
+  const { staleness, missing } = cost;
   return [
-    `Monthly cost, net: ${before.toFixed(2)} EUR before, ${after.toFixed(2)} EUR after ` +
-      `(${sign}${Math.abs(difference).toFixed(2)} EUR).`,
+    costChange(cost),
     ...(staleness === undefined
       ? []
       : [`\nThe price table is outdated: ${staleness}. Take the newest release of hybrid.`]),

@@ -139,7 +139,7 @@ export async function prepare(
     previewed = await context.state.decrypted();
     preview = await previewDeployment(context);
   }
-  const { events, report, plan, changedOutputs, monthlyEuros } = preview;
+  const { events, report, plan, changedOutputs, leastEuros, monthlyEuros = leastEuros } = preview;
   const { warnings } = events;
   const open = findingLines(
     findings.filter((finding) => !finding.isUnset && !isOfNewNode(finding, plan)),
@@ -177,7 +177,9 @@ export async function prepare(
   for (const note of revisionNotes(pendingRevisions, plan)) progress.say(note);
   const reused = await reusedNames(context, plan);
   // The report can be longer than the screen.
-  const cost = monthlyEuros === undefined ? "" : `, for ${monthlyEuros.toFixed(2)} EUR a month`;
+  const least = leastEuros === undefined ? "" : "at least ";
+  const cost =
+    monthlyEuros === undefined ? "" : `, for ${least}${monthlyEuros.toFixed(2)} EUR a month`;
   await terminal.requireConsent(
     [...reused, `${guard.question} this to the stack ${stack}${cost}?`].join("\n"),
     context.consent,

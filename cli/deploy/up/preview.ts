@@ -25,6 +25,8 @@ export interface Preview {
   readonly changedOutputs: readonly string[];
   /** Absent if nothing costs money, or an item has no price. */
   readonly monthlyEuros: number | undefined;
+  /** The sum of the other items, if some have no price. */
+  readonly leastEuros?: number | undefined;
   /** The nodes whose VM is on another host than the state has. */
   readonly movedVms: readonly string[];
 }
@@ -81,6 +83,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
     events,
     report: reportOf(context, events),
     monthlyEuros: facts.find((fact) => "monthlyEuros" in fact)?.monthlyEuros,
+    leastEuros: facts.find((fact) => "leastEuros" in fact)?.leastEuros,
     movedVms: facts.flatMap(({ movedVm }) => movedVm ?? []),
   };
   if (result.code !== 0) {

@@ -2,11 +2,10 @@ import type { ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/po
 import { costSummary } from "../../read/costSummary";
 import { budgetOf, defaultCostSettings, takeCostSettings } from "../../engine/costSettings";
 import { type Exempting, exemptionsSchema, isExempt, noteExpired } from "../../engine/exemptions";
-import { programVolumes } from "../../read/hetznerVolumes";
+import { programInputs } from "../../engine/program";
 import { priceAgeDays } from "../../../config/prices/lookup";
 import { hetznerPrices } from "../../../config/prices/hetzner";
 import { programCost } from "../../read/programCost";
-import { known } from "../../engine/unknown";
 import { totalEuros } from "../../../config/cost/bill";
 import { reportFact } from "../../../config/pulumi/runFacts";
 
@@ -24,10 +23,7 @@ export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolic
   remediationSteps: "none; `monthly-cost-is-within-budget` enforces the budget.",
   configSchema: { properties: { exemptions: exemptionsSchema } },
   validateResource: (resource) => {
-    // The summary contains the unknown values.
-    known(() => {
-      programVolumes.count(resource);
-    });
+    programInputs.note(resource);
   },
   validateStack: (stack, report) => {
     const settings = takeCostSettings();
@@ -39,8 +35,8 @@ export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolic
     );
     const isFree = bill.lines.length + bill.unpriced.length + unknown.length === 0;
     if (isFree || isExempt(configured.exemptions ?? [], subject)) return;
-    if (bill.unpriced.length + unknown.length === 0)
-      reportFact({ monthlyEuros: totalEuros(bill.lines) });
+    const isComplete = bill.unpriced.length + unknown.length === 0;
+    reportFact({ [isComplete ? "monthlyEuros" : "leastEuros"]: totalEuros(bill.lines) });
     report(
       `${subject}: ${costSummary({
         bill,

@@ -1,15 +1,13 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
+import { sum } from "../../../config/planning/sum";
 import { attachmentLimit, attachmentsLabel } from "../../../config/planning/volumeAttachments";
 import { eligibleNodes, programNodes, toleratedNodes } from "../../read/placement";
-import {
-  classOf,
-  type ClassPlace,
-  eachMount,
-  eachProgramClaim,
-  gibOf,
-  withClassPlaces,
-} from "../../read/programClaims";
+import { type ClassPlace, eachMount, requestedClass } from "../../read/programClaims";
+import { storageClassesOf } from "../../read/volumes/classes";
+import { earlierVolumes } from "../../read/volumes/earlierVolumes";
+import { programVolumes, type Volumes } from "../../read/volumes/programVolumes";
+import { currentStack } from "../../engine/currentStack";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
 
@@ -24,11 +22,7 @@ const subjects: Readonly<Record<ClassPlace, string>> = {
 };
 
 /** Volumes that the nodes of a site can attach. A node with a taint counts with the volumes that need it. */
-function attachable(
-  inputs: readonly ResourceValidationArgs[],
-  classes: ReadonlyMap<string, ClassPlace>,
-  site: "vps" | "home",
-): number {
+function attachable(inputs: readonly ResourceValidationArgs[], site: "vps" | "home"): number {
   const nodes = programNodes(inputs).filter((node) => node.site === site);
   const open = toleratedNodes({}, nodes);
   // The volumes of an existing machine are directories.
@@ -38,11 +32,22 @@ function attachable(
     0,
   );
   if (open.length === nodes.length) return count;
+  const classes = storageClassesOf(inputs);
   eachMount(inputs, ({ podSpec }, _claim, spec) => {
-    const isOfSite = classes.get(classOf(spec) ?? "") === site;
+    const isOfSite =
+      classes.places.get(requestedClass(spec) ?? classes.defaultClass ?? "") === site;
     if (isOfSite && eligibleNodes(podSpec, open).length === 0) count += 1;
   });
   return count;
+}
+
+function sumOf(some: readonly Volumes[]): { readonly volumes: number; readonly size: number } {
+  // Members never share a node, so a node has one replica of each claim.
+  const countOf = ({ place, count }: Volumes): number => (place === "node" ? 1 : count);
+  return {
+    volumes: sum(some.map(countOf)),
+    size: sum(some.map((one) => countOf(one) * (one.gib ?? 0))),
+  };
 }
 
 /** A server takes 16 volumes, a VM 24, and a local disk has a fixed size. */
@@ -62,58 +67,39 @@ export const claimsPerSiteAreBounded = programRule(
     },
   },
   ({ inputs }, settings, report) => {
-    withClassPlaces(inputs, (classes) => {
-      const sums = { vps: [0, 0], home: [0, 0], node: [0, 0] } as Record<
-        ClassPlace,
-        [number, number]
-      >;
-      const unsized: string[] = [];
-      const note = (): void => {
-        eachProgramClaim(inputs, ({ subject, spec, count }) => {
-          const place = classes.get(classOf(spec) ?? "");
-          if (place === undefined) return;
-          // Members never share a node, so a node has one replica of each claim.
-          const volumes = place === "node" ? 1 : count;
-          const size = gibOf(spec);
-          sums[place][0] += volumes;
-          sums[place][1] += volumes * (size ?? 0);
-          if (size === undefined) unsized.push(subject);
-        });
+    const { counted, doubts, requireAll } = programVolumes(inputs, currentStack().statedVolumes);
+    const check = (place: ClassPlace): void => {
+      const [mostVolumes, mostGib] = [settings[`${place}Volumes`], settings[`${place}Gib`]];
+      const exceeds = (some: readonly Volumes[]): boolean =>
+        sumOf(some).volumes > mostVolumes || sumOf(some).size > mostGib;
+      const own = counted.filter((one) => one.place === place);
+      if (!exceeds(own)) return;
+      const { volumes, size } = sumOf(own);
+      // A higher limit would only leave pods pending.
+      const most =
+        place === "node" || volumes <= mostVolumes ? Infinity : attachable(inputs, place);
+      const fix = `request fewer volumes, or add a worker to the site: its nodes attach ${most}.`;
+      const allowedBy = {
+        [`${place}Volumes`]: Math.max(volumes, mostVolumes),
+        [`${place}Gib`]: Math.max(Math.ceil(size), mostGib),
       };
-      const limits = {
-        vps: [settings.vpsVolumes, settings.vpsGib],
-        home: [settings.homeVolumes, settings.homeGib],
-        node: [settings.nodeVolumes, settings.nodeGib],
-      } as const;
-      collectUnknowns([
-        note,
-        ...places.map((place) => () => {
-          const [volumes, size] = sums[place];
-          const [mostVolumes, mostGib] = limits[place];
-          if (volumes <= mostVolumes && size <= mostGib) return;
-          const actual = `are ${volumes} with ${size} GiB in all`;
-          const expected = `at most ${mostVolumes} with ${mostGib} GiB`;
-          // A higher limit would only leave pods pending.
-          const most =
-            place === "node" || volumes <= mostVolumes
-              ? Infinity
-              : attachable(inputs, classes, place);
-          if (volumes > most) {
-            const fix = `request fewer volumes, or add a worker to the site: its nodes attach ${most}.`;
-            report({ subject: subjects[place], actual, expected, fix });
-            return;
-          }
-          const allowedBy = {
-            [`${place}Volumes`]: Math.max(volumes, mostVolumes),
-            [`${place}Gib`]: Math.max(Math.ceil(size), mostGib),
-          };
-          report({ subject: subjects[place], actual, expected, allowedBy });
-        }),
-        () => {
-          if (unsized.length === 0) return;
-          throw unchecked(unsized.map((subject) => `the size of ${subject} can't be known`));
-        },
-      ]);
-    });
+      report({
+        subject: subjects[place],
+        actual: `are ${doubts.length > 0 ? "at least " : ""}${volumes} with ${size} GiB in all`,
+        expected: `at most ${mostVolumes} with ${mostGib} GiB`,
+        earlierVolumes: earlierVolumes(own, "sites", exceeds),
+        ...(volumes > most ? { fix } : { allowedBy }),
+      });
+    };
+    const unsized = counted.filter(({ gib, place }) => gib === undefined && place !== "elsewhere");
+    collectUnknowns([
+      requireAll,
+      ...places.map((place) => () => {
+        check(place);
+      }),
+      ...unsized.map(({ subject }) => () => {
+        throw unchecked([`the size of ${subject} can't be known`]);
+      }),
+    ]);
   },
 );

@@ -16,9 +16,11 @@ export const localPathIsForReplicatedData = programRule(
   },
   ({ inputs }, { workloads }, report) => {
     withClassPlaces(inputs, (places) => {
-      eachProgramClaim(inputs, ({ subject, name, spec, workload, urn }) => {
+      eachProgramClaim(inputs, ({ subject, name, spec, workload, urn, newTo }) => {
         if (places.get(classOf(spec) ?? "") !== "node") return;
         if (workload?.placement === "members") return;
+        // An operator has its own copies or backups.
+        if (newTo && ["Cluster", "MariaDB"].includes(workload?.kind ?? "")) return;
         const loser = workload?.name ?? name;
         if (workloads.includes(loser)) return;
         report({

@@ -3,10 +3,10 @@ import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
 import { eachObject, objectsOf } from "../../read/kubernetesObjects";
 import { eligibleNodes, nodeList, programNodes, toleratedNodes } from "../../read/placement";
 import {
-  classOf,
   eachClass,
   eachMount,
   provisionerPlaces,
+  requestedClass,
   withClassPlaces,
 } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
@@ -14,6 +14,7 @@ import { releaseOf } from "../../read/releases";
 import { programRule } from "../../engine/rule";
 import { known, collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/values";
+import { storageClassesOf } from "../../read/volumes/classes";
 import type { Workload } from "../../read/workloads";
 
 /**
@@ -38,22 +39,6 @@ function isCreated(name: string, inputs: readonly ResourceValidationArgs[]): boo
   return isFound;
 }
 
-/** Storage class of a claim, or the default one where it names neither a class nor a volume. */
-function effectiveClass(
-  spec: unknown,
-  inputs: readonly ResourceValidationArgs[],
-): string | undefined {
-  if ((valueAt(spec, "storageClassName") ?? valueAt(spec, "volumeName")) !== undefined)
-    return classOf(spec);
-  let name: string | undefined;
-  for (const resource of inputs) {
-    eachClass(resource, (made) => {
-      if (made.isDefault) name = made.name;
-    });
-  }
-  return name;
-}
-
 /** Whether the scheduler places pods at the site of a class. The classes of the drivers name their topology. */
 const hasTopology = (name: string, inputs: readonly ResourceValidationArgs[]): boolean =>
   !inputs
@@ -73,12 +58,14 @@ export const storageBelongsToItsSite = programRule(
     withClassPlaces(inputs, (places) => {
       const nodes = programNodes(inputs);
       const sites = new Map<Workload, string>();
+      const { defaultClass, requireAll } = storageClassesOf(inputs);
       collectUnknowns([
+        requireAll,
         () => {
           eachMount(inputs, (workload, claim, spec, urn) => {
             const { subject, podSpec, keyOf } = workload;
-            const name = effectiveClass(spec, inputs);
-            if (name === undefined) return;
+            const name = requestedClass(spec) ?? defaultClass;
+            if (!name) return;
             const place = places.get(name);
             const atHome = nodes.filter(({ site }) => site === "home");
             const hasNoVm =

@@ -29,6 +29,8 @@ export const volumesAreRetained = resourceRule(
     collectUnknowns([
       () => {
         eachClass(resource, (made) => {
+          // No patch can change it.
+          if (made.isPatch) return;
           const { reclaimPolicy } = made;
           expect(made, "reclaimPolicy", reclaimPolicy, reclaimPolicy === "Retain");
         });

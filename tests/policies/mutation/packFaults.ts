@@ -1,5 +1,6 @@
 import { unknown } from "../../support/violationsOf";
-import { all, type Mutation, ofType, output, property } from "./mutants";
+import { release } from "./additions";
+import { added, all, type Mutation, ofType, output, property } from "./mutants";
 
 const exempting =
   (rule: string, resource: string): Mutation =>
@@ -29,6 +30,8 @@ export const packFaults: Readonly<Record<string, Mutation>> = {
       },
     ],
   ),
+  "volumes-are-counted": added(release("not-in-the-catalogue")),
+  "placement-is-checked": added(release("reloader", {}, { postrender: "./move.sh" })),
   "unchecked-values-are-listed": all(
     output(ofType("TalosNode"), "address", unknown),
     property(ofType("Firewall"), ["rules", "0", "port"], unknown),

@@ -122,7 +122,7 @@ describeRule(claimsPerSiteAreBounded, {
         vault({ storageClass: "local-path" }),
       ],
       findings: [
-        "local volumes of a node: are 2 with 41 GiB in all, expected at most 12 with 40 GiB",
+        "local volumes of a node: are at least 2 with 41 GiB in all, expected at most 12 with 40 GiB",
       ],
     },
   ],
@@ -130,7 +130,9 @@ describeRule(claimsPerSiteAreBounded, {
     {
       of: "an unknown size beside too many",
       resources: [claim("x", claimSpec("proxmox", unknown)), ...many(4, "hcloud-volumes", "1Gi")],
-      findings: ["volumes of site vps: are 4 with 4 GiB in all, expected at most 3 with 30 GiB"],
+      findings: [
+        "volumes of site vps: are at least 4 with 4 GiB in all, expected at most 3 with 30 GiB",
+      ],
     },
   ],
 });

@@ -205,7 +205,7 @@ describe("hetzner-volumes-are-capped", () => {
         of: "claims",
         items: [
           { kind: "PersistentVolumeClaim", spec },
-          { kind: "X", spec },
+          { apiVersion: "example.org/v1", kind: "X", spec },
         ],
         count: 2,
       },

@@ -130,16 +130,18 @@ describe("monthly-cost-is-within-budget", () => {
   it("lists unknown values, and checks the sum of the others", async () => {
     const { budget } = await run([vps("a"), vps("b", { serverType: unknown }), vps("c"), vps("d")]);
 
-    expect(budget.violations[0]).toContain("monthly cost: is 226.96 EUR");
+    expect(budget.violations[0]).toContain("monthly cost: is at least 226.96 EUR");
     expect(budget.unchecked).toEqual(["type, location or order date of server b"]);
   });
 });
 
 describe("monthly-cost-is-shown", () => {
-  it("reports the sum to 'hybrid up', unless an item has no price", async () => {
+  it("reports the sum to 'hybrid up', as a lower limit if an item has no price", async () => {
     const [fact] = await factsOf(() => run([heldVps("a"), vps("b")]));
     expect(fact?.monthlyEuros).toBeCloseTo(101.49);
-    expect(await factsOf(() => run([vps("a", { serverType: unknown })]))).toEqual([]);
+    expect(await factsOf(() => run([vps("a", { serverType: unknown })]))).toEqual([
+      { leastEuros: 0.5 },
+    ]);
   });
 
   it("prints the cost of prod by item and site, and the remaining budget", async () => {

@@ -1,0 +1,18 @@
+import type { StatedVolumes } from "../../config/policySettings";
+import type { StateResource } from "../../config/pulumi/state";
+
+interface CurrentStack {
+  /** `hybrid:policy.volumes`. */
+  readonly statedVolumes: readonly StatedVolumes[];
+  /** The engine shows a pack no state, so this starts Pulumi. None if that fails. */
+  readonly deployed: () => readonly StateResource[];
+}
+
+/** Set when the pack gets the configuration of its stack. */
+let current: CurrentStack = { statedVolumes: [], deployed: () => [] };
+
+export const currentStack = (): CurrentStack => current;
+
+export function setCurrentStack(stack: CurrentStack): void {
+  current = stack;
+}

@@ -1,0 +1,107 @@
+import { elementReaders, lazyRecord, toText, valueAt } from "../../config/values";
+import type { KubernetesObject } from "./kubernetesObjects";
+import type { ClaimSpec } from "./workloadTypes";
+
+/* The claims that CloudNativePG and mariadb-operator create. The first one of a database has its data. */
+
+export const replicasIn = (value: unknown): number => (typeof value === "number" ? value : 1);
+
+const specOf = (template: unknown, size: () => unknown, storageClass?: () => unknown): unknown =>
+  lazyRecord({
+    storageClassName: () => storageClass?.() ?? valueAt(template, "storageClassName"),
+    accessModes: () => ["ReadWriteOnce"],
+    resources: () => ({ requests: { storage: size() } }),
+  });
+
+const sizeOf = (template: unknown): unknown =>
+  valueAt(template, "resources", "requests", "storage");
+
+/** The short keys override the template. */
+function ofStorage(storage: unknown, templateKey: string, classKey: string): unknown {
+  const template = valueAt(storage, templateKey);
+  const size = (): unknown => valueAt(storage, "size") ?? sizeOf(template);
+  return storage && specOf(template, size, () => valueAt(storage, classKey));
+}
+
+/** The volume for the configuration of Galera or MaxScale. */
+function ofConfig(owner: unknown): unknown {
+  if (valueAt(owner, "config", "reuseStorageVolume") === true) return undefined;
+  const template = valueAt(owner, "config", "volumeClaimTemplate");
+  return specOf(template, () => sizeOf(template) ?? "100Mi");
+}
+
+function ofPostgres(spec: unknown): readonly ClaimSpec[] {
+  const common = { count: replicasIn(valueAt(spec, "instances")), newTo: "all" } as const;
+  const claim = (name: string, owner: unknown, key = "storage"): ClaimSpec => ({
+    ...common,
+    name,
+    spec: ofStorage(valueAt(owner, key), "pvcTemplate", "storageClass"),
+    classKey: `spec.${key}.storageClass`,
+  });
+  const scratch = valueAt(spec, "ephemeralVolumeSource", "volumeClaimTemplate", "spec");
+  return [
+    claim("storage", spec),
+    claim("wal", spec, "walStorage"),
+    ...elementReaders(valueAt(spec, "tablespaces")).map((read) =>
+      claim(`tablespace ${toText(valueAt(read(), "name"))}`, read()),
+    ),
+    { ...common, name: "scratch", spec: scratch, isEphemeral: true },
+  ];
+}
+
+const ofJob = (spec: unknown): readonly ClaimSpec[] =>
+  ["storage", "stagingStorage"].map((name) => ({
+    name,
+    count: 1,
+    spec: valueAt(spec, name, "persistentVolumeClaim"),
+    newTo: "sites",
+  }));
+
+function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
+  const count = replicasIn(valueAt(spec, "replicas"));
+  const [storage = {}, galera] = [valueAt(spec, "storage"), valueAt(spec, "galera")];
+  const data = ofStorage(storage, "volumeClaimTemplate", "storageClassName");
+  const isShort = valueAt(storage, "volumeClaimTemplate") === undefined;
+  const newTo = "all" as const;
+  return [
+    {
+      name: "storage",
+      count,
+      spec: valueAt(storage, "ephemeral") !== true && data,
+      ...(!isShort && { newTo }),
+    },
+    { name: "galera", count, spec: valueAt(galera, "enabled") && ofConfig(galera), newTo },
+    ...ofJob(valueAt(spec, "bootstrapFrom")),
+    ...elementReaders(valueAt(spec, "volumes")).map((read) => ({
+      name: toText(valueAt(read(), "name")),
+      count,
+      spec: valueAt(read(), "ephemeral", "volumeClaimTemplate"),
+      isEphemeral: true,
+      newTo,
+    })),
+  ];
+}
+
+const readers: Readonly<Record<string, (spec: unknown) => readonly ClaimSpec[]>> = {
+  "Cluster.postgresql.cnpg.io": ofPostgres,
+  "MariaDB.k8s.mariadb.com": ofMariaDb,
+  "MaxScale.k8s.mariadb.com": (spec) => [
+    {
+      name: "config",
+      count: replicasIn(valueAt(spec, "replicas")),
+      spec: ofConfig(spec),
+      newTo: "all",
+    },
+  ],
+  "Backup.k8s.mariadb.com": ofJob,
+  "PhysicalBackup.k8s.mariadb.com": ofJob,
+  "Restore.k8s.mariadb.com": ofJob,
+};
+
+/** Undefined for any other kind. */
+export const operatorClaims = (one: KubernetesObject): readonly ClaimSpec[] | undefined =>
+  readers[`${one.kind}.${one.group}`]?.(valueAt(one.object, "spec")).filter(({ spec }) => spec);
+
+/** The claim with the data of a database. */
+export const dataClaims = (one: KubernetesObject): readonly ClaimSpec[] =>
+  operatorClaims(one)?.filter(({ name }) => name === "storage") ?? [];

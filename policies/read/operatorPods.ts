@@ -1,0 +1,58 @@
+import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/values";
+import type { KubernetesObject } from "./kubernetesObjects";
+import { dataClaims, replicasIn } from "./operatorClaims";
+import type { Workload } from "./workloadTypes";
+
+/** By kind, the path of the map with `nodeSelector`, `affinity` and `tolerations`, or of a list of such maps. */
+const placementPaths: Readonly<Record<string, string>> = {
+  "Cluster.postgresql.cnpg.io": "spec.affinity",
+  "Pooler.postgresql.cnpg.io": "spec.template.spec",
+  "MaxScale.k8s.mariadb.com": "spec",
+  "KnativeServing.operator.knative.dev": "spec.workloads",
+  "KnativeEventing.operator.knative.dev": "spec.workloads",
+  "DeploymentRuntimeConfig.pkg.crossplane.io": "spec.deploymentTemplate.spec.template.spec",
+};
+
+function postgresAffinity(placed: unknown): unknown {
+  const isApart =
+    valueAt(placed, "podAntiAffinityType") === "required" &&
+    valueAt(placed, "enablePodAntiAffinity") !== false;
+  const topologyKey = valueAt(placed, "topologyKey") ?? "kubernetes.io/hostname";
+  return {
+    nodeAffinity: valueAt(placed, "nodeAffinity"),
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: isApart ? [{ topologyKey }] : [],
+    },
+  };
+}
+
+/**
+ * The placement of the pods that an operator of the platform creates. Their containers are the operator's.
+ *
+ * @param isOwn whether a feature has placed them, so that an owner's list of namespaces does not apply
+ */
+export function operatorPods(one: KubernetesObject, isOwn: () => boolean): readonly Workload[] {
+  const { kind, group, object } = one;
+  const path = placementPaths[`${kind}.${group}`];
+  if (path === undefined || one.isPatch) return [];
+  const [spec, found] = [valueAt(object, "spec"), valueAt(object, ...path.split("."))];
+  const reads = Array.isArray(found) ? elementReaders(found) : [() => found];
+  return reads.map((read) => ({
+    kind,
+    name: one.name,
+    subject: `${one.subject} ${textOrEmpty(valueAt(read(), "name"))}`.trim(),
+    namespace: () => one.namespace,
+    ...(isOwn() && { placement: "any" as const }),
+    isPlaceable: true,
+    keyOf: (field) => `${path}.${field}`.replace("affinity.affinity", "affinity.nodeAffinity"),
+    podSpec: lazyRecord({
+      nodeSelector: () => valueAt(read(), "nodeSelector"),
+      tolerations: () => valueAt(read(), "tolerations"),
+      affinity: () => (kind === "Cluster" ? postgresAffinity(read()) : valueAt(read(), "affinity")),
+    }),
+    podMetadata: undefined,
+    spec,
+    replicas: () => replicasIn(valueAt(spec, "instances") ?? valueAt(read(), "replicas")),
+    claims: () => dataClaims(one),
+  }));
+}

@@ -1,0 +1,47 @@
+import { restoreVariable } from "../../../config/backups/restoreRun";
+import { currentStack } from "../../engine/currentStack";
+import { isOfHybrid } from "../ancestry";
+import { programVolumes, type ProgramVolumes, type Volumes } from "./programVolumes";
+import { storedResource } from "./storedResource";
+
+const readings = new WeakMap<object, ProgramVolumes>();
+
+function isDeployed(now: Volumes): boolean {
+  // A restore has removed the lost claims from the state.
+  if (process.env[restoreVariable] === "true") return true;
+  const stack = currentStack();
+  const before =
+    readings.get(stack) ??
+    programVolumes(
+      stack.deployed().map((one) => storedResource(one.urn, one)),
+      [],
+    );
+  readings.set(stack, before);
+  const isSame = ({ subject, resource }: Pick<Volumes, "subject" | "resource">): boolean =>
+    subject === now.subject || resource.urn === now.resource.urn;
+  const found = before.counted.filter((one) => isSame(one) && one.name === now.name);
+  // The state has its values encrypted.
+  if (found.length === 0) return before.doubts.some((one) => isSame(one) && one.isPending);
+  return found.some(({ count, gib = Infinity }) => count >= now.count && gib >= (now.gib ?? 0));
+}
+
+/**
+ * The volumes that exceed a limit without a refusal: 0.5.0 did not count them, and they are deployed or come from the
+ * stack file. Further such claims get no room from those that fit the limit, or small steps could pass any limit.
+ *
+ * @param limit which of the two counts of 0.5.0 the rule had
+ * @returns their subjects; none if the limit is exceeded without them too
+ */
+export function earlierVolumes(
+  all: readonly Volumes[],
+  limit: "sites" | "hetzner",
+  exceeds: (some: readonly Volumes[]) => boolean,
+): readonly string[] {
+  const without = (some: readonly Volumes[]) => all.filter((one) => !some.includes(one));
+  const missed = all.filter(({ newTo }) => newTo === "all" || newTo === limit);
+  if (exceeds(without(missed))) return [];
+  const earlier = missed.filter((one) => isOfHybrid(one.resource) || isDeployed(one));
+  const isTolerated =
+    earlier.length === missed.length || (exceeds(earlier) && !exceeds(without(earlier)));
+  return isTolerated ? [...new Set(earlier.map(({ subject }) => subject))] : [];
+}

@@ -1,0 +1,156 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import type { CostItems } from "../../../config/cost/hetznerBillables";
+import { volumeGb } from "../../../config/cost/quantity";
+import type { StatedVolumes } from "../../../config/policySettings";
+import { resourceType } from "../../../config/resourceTypes";
+import { valueAt } from "../../../config/values";
+import { shownResource } from "../../engine/namedResource";
+import { collectUnknowns, known } from "../../engine/unknown";
+import { type Place, storageClassesOf } from "./classes";
+import { withPatches } from "./patches";
+import { type Doubt, type Request, type Requester, requestersOf } from "./requests";
+
+/* The one reader of claims, for the limits, the budget, the printed cost and the plan guard. */
+
+interface Origin {
+  /** Its name in messages and in `hybrid:policy.volumes`. */
+  readonly subject: string;
+  readonly resource: ResourceValidationArgs;
+}
+
+export type Volumes = Origin & Request & { readonly place: Place };
+
+export interface ProgramVolumes {
+  readonly counted: readonly Volumes[];
+  /** `canCost`: the volumes can be at Hetzner. */
+  readonly doubts: readonly (Origin & Doubt & { readonly canCost: boolean })[];
+  /** Throws if a value is unknown in this preview. */
+  readonly requireAll: () => void;
+}
+
+/** A component whose objects register one by one, some of them only once the cluster exists. */
+const bundle = /^kubernetes:(helm\.sh\/v\d:Chart|yaml(\/v2)?:Config|kustomize(\/v2)?:Directory)/;
+
+function requestersIn(
+  resources: readonly ResourceValidationArgs[],
+): readonly (Origin & Requester)[] {
+  return resources.flatMap((resource) => {
+    const { type, urn, props } = resource;
+    if (bundle.test(type)) {
+      if (resources.some(({ opts }) => opts.parent === urn)) return [];
+      const isRead = type === resourceType.chart || type.includes(":yaml");
+      const doubts = [{ reason: "its objects are unknown until the cluster exists" }];
+      if (!isRead || Object.keys(props).length === 0)
+        return { resource, subject: shownResource(resource), requests: [], doubts };
+    }
+    return requestersOf(resource).all.map((one) => ({ ...one, resource }));
+  });
+}
+
+/** A StatefulSet takes the existing claims that have its names. */
+function adoptedBy(
+  { object: set }: Requester,
+  { name, count }: Request,
+  all: readonly Requester[],
+): number {
+  if (set?.kind !== "StatefulSet") return 0;
+  const isAdopted = ({ object: claim }: Requester): boolean => {
+    if (claim?.kind !== "PersistentVolumeClaim" || claim.namespace !== set.namespace) return false;
+    const [, prefix, ordinal] = /^(.*)-(\d+)$/.exec(claim.name) ?? [];
+    const index = Number(ordinal) - Number(valueAt(set.object, "spec", "ordinals", "start") ?? 0);
+    return prefix === `${name}-${set.name}` && index >= 0 && index < count;
+  };
+  return all.filter((one) => known(() => isAdopted(one))?.value).length;
+}
+
+/**
+ * The volumes that Kubernetes creates for a program.
+ *
+ * @param stated they replace the reading of a subject that is in doubt
+ * @param ofHetzner the classes of Hetzner besides those of the program
+ */
+export function programVolumes(
+  resources: readonly ResourceValidationArgs[],
+  stated: readonly StatedVolumes[],
+  ofHetzner?: readonly string[],
+): ProgramVolumes {
+  const classes = storageClassesOf(resources, ofHetzner);
+  const requesters = withPatches(requestersIn(resources));
+  const resolve = (requester: Origin & Requester) => {
+    const { subject, resource } = requester;
+    const doubts = [...requester.doubts];
+    const counted = requester.requests.flatMap((request): readonly Volumes[] => {
+      const { storageClass = classes.defaultClass, gib } = request;
+      const place = classes.places.get(storageClass ?? "-");
+      if (place === undefined) {
+        const what = storageClass === undefined ? "the default" : "its";
+        doubts.push({ reason: `the program does not create ${what} storage class` });
+        return [];
+      }
+      if (gib === undefined) doubts.push({ reason: unsized, storageClass });
+      const count = request.count - adoptedBy(requester, request, requesters);
+      const newTo = request.storageClass === undefined ? "all" : request.newTo;
+      return count > 0
+        ? [{ ...request, subject, resource, storageClass, place, count, newTo }]
+        : [];
+    });
+    const open = doubts.flatMap((doubt) => {
+      const place = classes.places.get(doubt.storageClass ?? "-");
+      const canCost = place === undefined ? classes.canCost : place === "vps";
+      return place === "elsewhere" ? [] : { ...doubt, subject, resource, canCost };
+    });
+    return { counted, doubts: open };
+  };
+  const readings = requesters.map((requester) => {
+    const [read, own] = [
+      resolve(requester),
+      stated.filter((one) => one.resource === requester.subject),
+    ];
+    if (read.doubts.length === 0 || own.length === 0) return read;
+    const requests = own
+      .filter(({ count }) => count > 0)
+      .map(({ count, sizeGiB: gib, storageClass = classes.defaultClass }) => ({
+        name: "",
+        count,
+        gib,
+        storageClass,
+      }));
+    return resolve({ ...requester, requests, doubts: [] });
+  });
+  const doubts = readings.flatMap((one) => one.doubts);
+  const requireAll = (): void => {
+    collectUnknowns([
+      classes.requireAll,
+      ...doubts.map(({ resource }) => requestersOf(resource).requireAll),
+    ]);
+  };
+  return { counted: readings.flatMap((one) => one.counted), doubts, requireAll };
+}
+
+const unsized = "the size of a claim is unknown";
+
+/** The items of the bill for the volumes at Hetzner. */
+export const volumeCosts = ({
+  counted,
+  doubts,
+}: Omit<ProgramVolumes, "requireAll">): readonly CostItems[] => [
+  ...counted
+    .filter(({ place }) => place === "vps")
+    .map(({ resource, count, gib }): CostItems => {
+      const name = `of ${resource.name}${count === 1 ? "" : ` ×${count}`}`;
+      const sizeGb = gib === undefined ? undefined : volumeGb(`${Math.ceil(gib)}Gi`);
+      return sizeGb === undefined
+        ? { billables: [], unknown: [`size of the volume ${name}`] }
+        : { billables: [{ kind: "volume", name, sizeGb: sizeGb * count }], unknown: [] };
+    }),
+  {
+    billables: [],
+    unknown: [
+      ...new Set(
+        doubts
+          .filter(({ canCost, reason }) => canCost && reason !== unsized)
+          .map(({ resource }) => `volumes that ${resource.name} may claim`),
+      ),
+    ],
+  },
+];

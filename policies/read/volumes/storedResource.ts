@@ -1,0 +1,34 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { signatureKey } from "../../../config/pulumi/state";
+import { isRecord, withoutNulls } from "../../../config/values";
+import { throwingOnUnknown, unknownText } from "../../engine/unknown";
+
+/** Keys that decide about claims. A secret below another key does not matter. */
+const claimKey = /^(spec|values|items|replicas|instances|persistence|storageClass(Name)?)$/;
+
+function withoutSecrets(value: unknown, key = ""): unknown {
+  if (Array.isArray(value)) return value.map((one) => withoutSecrets(one));
+  if (value === "[secret]" || (isRecord(value) && signatureKey in value))
+    return claimKey.test(key) ? unknownText : "[secret]";
+  if (!isRecord(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([at, one]) => [at, withoutSecrets(one, at)]),
+  );
+}
+
+/** A resource of a state or a plan, as the readers get it from the engine. */
+export const storedResource = (
+  urn: string,
+  {
+    type,
+    inputs = {},
+    parent,
+  }: { readonly type: string; readonly inputs?: unknown; readonly parent?: string | undefined },
+): ResourceValidationArgs =>
+  ({
+    urn,
+    type,
+    name: urn.split("::").slice(3).join("::"),
+    opts: { parent },
+    props: throwingOnUnknown(withoutSecrets(withoutNulls(inputs)) as object),
+  }) as ResourceValidationArgs;

@@ -1,0 +1,42 @@
+import type { Placement } from "../../catalog";
+
+/** Pods of the program: of a manifest, of a Helm release, or of an operator's custom resource. */
+export interface Workload {
+  /** Its name in messages and exemptions. */
+  readonly subject: string;
+  readonly kind: string;
+  readonly name: string;
+  /** Its namespace. It is often unknown in the first preview, so only rules that need it read it. */
+  readonly namespace: () => string;
+  /** Chart of its release; undefined for a manifest. */
+  readonly chart?: string;
+  /** Placement of its pods by the catalogue or its operator; undefined for any other workload. */
+  readonly placement?: Placement;
+  /** False where neither a value nor a field sets the placement. */
+  readonly isPlaceable: boolean;
+  /** Key under which the owner sets a field of the pods, such as `values.webhook.nodeSelector`. */
+  readonly keyOf: (field: string) => string;
+  /** The Kubernetes PodSpec, without what a chart sets by itself. */
+  readonly podSpec: unknown;
+  readonly podMetadata: unknown;
+  /** Spec of the controller, without what a chart sets by itself. */
+  readonly spec: unknown;
+  /** Number of pods. */
+  readonly replicas: () => number;
+  /** Claims that it creates. */
+  readonly claims: () => readonly ClaimSpec[];
+}
+
+/** A PersistentVolumeClaim that a workload creates. */
+export interface ClaimSpec {
+  readonly name: string;
+  readonly spec: unknown;
+  /** Number of volumes. */
+  readonly count: number;
+  /** Key of the storage class in the values of a chart. */
+  readonly classKey?: string;
+  /** Each new pod gets a new one. */
+  readonly isEphemeral?: boolean;
+  /** The limits for which 0.5.0 did not count it in full: those of the sites, or also those of Hetzner. */
+  readonly newTo?: "sites" | "all" | undefined;
+}

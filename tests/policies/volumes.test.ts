@@ -1,0 +1,135 @@
+import { restoreVariable } from "../../config/backups/restoreRun";
+import type { StatedVolumes } from "../../config/policySettings";
+import type { StateResource } from "../../config/pulumi/state";
+import { setCurrentStack } from "../../policies/engine/currentStack";
+import { programVolumes } from "../../policies/read/volumes/programVolumes";
+import { storedResource } from "../../policies/read/volumes/storedResource";
+import { rules } from "../../policies/rules";
+import { type Subject, urnOf, violationsOf } from "../support/violationsOf";
+import { documentedWays, kubernetesWays, waySet } from "../support/volumeWays";
+import { manifest, release } from "./subjects";
+
+const driver = release("hcloud-csi", {
+  storageClasses: [{ name: "hcloud-volumes", defaultStorageClass: true }],
+});
+const named = { storageClassName: "hcloud-volumes" };
+const limits = [
+  "hetzner-volumes-are-capped",
+  "claims-per-site-are-bounded",
+  "monthly-cost-is-within-budget",
+];
+
+async function preview(
+  own: readonly Subject[],
+  deployed: readonly Subject[] = [],
+  statedVolumes: readonly StatedVolumes[] = [],
+) {
+  const state = [driver, ...deployed].map((one) => ({ ...one, urn: urnOf(one) }));
+  setCurrentStack({ statedVolumes, deployed: () => state as unknown as readonly StateResource[] });
+  const texts = new Map<string, string>();
+  for (const rule of rules.filter(({ name }) => /volumes|claims-per|cost/.test(name)))
+    texts.set(rule.name, (await violationsOf(rule, [driver, ...own])).violations.join("\n"));
+  const [cost, advice] = [texts.get("monthly-cost-is-shown"), texts.get("volumes-are-counted")];
+  return { refused: limits.filter((name) => texts.get(name)), cost, advice, texts };
+}
+
+describe("the reader of claims", () => {
+  it.each([...kubernetesWays, ...documentedWays])(
+    "counts $name",
+    async ({ resources, sizes, isOpen = false, name }) => {
+      const stored = [driver, ...resources].map((one) =>
+        storedResource(urnOf(one), { type: one.type, inputs: one.inputs }),
+      );
+      const atHetzner = programVolumes(stored, []).counted.filter(({ place }) => place === "vps");
+      expect(atHetzner.flatMap(({ count, gib }) => Array<unknown>(count).fill(gib))).toEqual(sizes);
+      const { cost, advice } = await preview(resources);
+      expect([cost?.includes("at least"), advice?.includes(name)]).toEqual([isOpen, isOpen]);
+    },
+  );
+
+  it("takes the default class that the owner has added", async () => {
+    const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+    const nfs = manifest("storage.k8s.io/v1:StorageClass", "nfs", {
+      metadata: { annotations },
+      provisioner: "nfs.csi.k8s.io",
+    });
+    expect(await preview([nfs, waySet("store", 5, 1_000)])).toMatchObject({
+      refused: [],
+      cost: "",
+      advice: "",
+    });
+  });
+
+  it("counts an object of a YAML file once", async () => {
+    const set = waySet("store", 2, 10);
+    const parent = {
+      type: "kubernetes:yaml/v2:ConfigGroup",
+      name: "all",
+      inputs: { objs: [set.inputs] },
+    };
+    expect((await preview([parent, { ...set, parent }])).cost).toContain("cost: 1.14 EUR");
+  });
+
+  it("takes stated volumes only for a resource that it cannot count", async () => {
+    const stated = [
+      { resource: "release 'other'", count: 2, sizeGiB: 10 },
+      { resource: "StatefulSet 'default/store'", count: 0 },
+    ];
+    const { cost, advice } = await preview([release("other"), waySet("store", 1, 10)], [], stated);
+    expect(cost).toContain("cost: 1.72 EUR");
+    expect(advice).toBe("");
+  });
+});
+
+describe("five claims of 1,000 GiB", () => {
+  const store = waySet("store", 5, 1_000);
+  afterEach(() => Reflect.deleteProperty(process.env, restoreVariable));
+
+  it("get the same refusal with and without their class", async () => {
+    const { refused, texts } = await preview([store]);
+    expect(refused).toEqual(limits);
+    expect(texts.get("monthly-cost-is-within-budget")).toContain('"storageEuros":286');
+    expect(texts).toEqual((await preview([waySet("store", 5, 1_000, named)])).texts);
+  });
+
+  it.each([{}, named])(
+    "stop no further small claim with %j once they are deployed",
+    async (more) => {
+      const { refused, advice } = await preview([store, waySet("small", 1, 10, more)], [store]);
+      expect(refused).toEqual([]);
+      expect(advice).toMatch(
+        /286\.57 EUR with the volumes of StatefulSet 'default\/store'.*"storageEuros":287/,
+      );
+    },
+  );
+
+  it.each([
+    ["more replicas", [waySet("store", 6, 1_000)]],
+    ["a larger size", [waySet("store", 5, 1_001)]],
+    ["a second set", [store, waySet("second", 5, 1_000)]],
+  ])("excuse not %s", async (_what, own) => {
+    expect((await preview(own, [store])).refused).toEqual(limits);
+  });
+
+  it("stay refused with their class, which earlier releases counted", async () => {
+    const own = [waySet("store", 5, 1_000, named)];
+    expect((await preview(own, own)).refused).toEqual(limits);
+  });
+
+  it("cannot be reached in steps that each fit", async () => {
+    const first = waySet("first", 3, 10);
+    expect((await preview([first, waySet("second", 3, 10)], [first])).refused).toEqual(limits);
+  });
+
+  it("stop no restore", async () => {
+    process.env[restoreVariable] = "true";
+    expect((await preview([store])).refused).toEqual([]);
+  });
+
+  it("refuse no stack file", async () => {
+    const parent = { type: "hybrid:secrets:Vault", name: "vault" };
+    const { refused, advice } = await preview([{ ...store, parent }]);
+    expect(refused).toEqual([]);
+    expect(advice).toContain("286.00 EUR");
+  });
+});
