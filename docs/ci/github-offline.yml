@@ -25,4 +25,4 @@ jobs:
           node-version: "24"
           cache: npm
       - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
-      - run: hybrid preview --stack "$STACK"
+      - run: hybrid preview --stack "$STACK" --summary "$GITHUB_STEP_SUMMARY"

@@ -25,12 +25,6 @@ jobs:
     timeout-minutes: 120
     # One job at a time. The other one waits.
     concurrency: apply
-    env:
-      PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
-      PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
-      # For a backend in a bucket.
-      AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
-      AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
     steps:
       # GitHub does not guarantee the order of waiting runs, so each applies the newest commit of the branch.
       - uses: actions/checkout@v6
@@ -42,28 +36,23 @@ jobs:
           node-version: "24"
           cache: npm
       - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
-      # The Kubernetes plugin leaves a kubeconfig there.
-      - run: echo "TMPDIR=$RUNNER_TEMP" >> "$GITHUB_ENV"
       # The runner keeps the plugins in ~/.pulumi/plugins.
       - run: hybrid tools
-      # Checked again: the state may have changed since the pull request, and a direct push had no check.
-      - if: github.event_name == 'push'
-        run: >-
-          pulumi preview --stack "$STACK" --policy-pack policies --non-interactive
-          --json --show-sames > plan.json ||
-          { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
+      # Only a push deploys. `hybrid up` checks the plan again, and backs up applications and the state.
+      - run: |
+          if [ "$GITHUB_EVENT_NAME" = push ]; then
+            hybrid up --stack "$STACK" --yes
+          else
+            hybrid state backup --stack "$STACK"
+          fi
         env:
+          PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
+          PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          # For a backend in a bucket.
+          AWS_ACCESS_KEY_ID: ${{ secrets.AWS_ACCESS_KEY_ID }}
+          AWS_SECRET_ACCESS_KEY: ${{ secrets.AWS_SECRET_ACCESS_KEY }}
           # Pulumi downloads a missing plugin through GitHub's API, which limits anonymous callers.
           GITHUB_TOKEN: ${{ github.token }}
-      - if: github.event_name == 'push'
-        run: hybrid plan-guard --overrides plan-guard.yaml plan.json
-      - if: github.event_name == 'push'
-        run: pulumi up --stack "$STACK" --policy-pack policies --yes --non-interactive
-      # Also after a failed apply, which has changed the state too. The recipients are in backup.yaml;
-      # the runner needs no age private key.
-      - if: always()
-        run: hybrid state backup --stack "$STACK"
-        env:
           RCLONE_CONFIG: ${{ runner.temp }}/rclone.conf
           RCLONE_CONFIG_GDRIVE_TYPE: drive
           RCLONE_CONFIG_GDRIVE_SCOPE: drive.file

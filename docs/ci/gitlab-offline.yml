@@ -3,12 +3,19 @@ variables:
 
 preview:
   image: node:24-bookworm
+  # A runner of gitlab.com. Never run the code of a fork on a runner that reaches your cluster.
+  tags: [saas-linux-small-amd64]
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   timeout: 30m
   # A new commit cancels the preview of the previous one.
   interruptible: true
   script:
-    - npm ci
+    # GitLab gives each line all variables. The installation gets only these.
+    - env -i PATH="$PATH" HOME="$HOME" npm ci
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
-    - hybrid preview --stack "$STACK"
+    - hybrid preview --stack "$STACK" --summary summary.md
+  artifacts:
+    when: always
+    expose_as: verdict
+    paths: [summary.md]

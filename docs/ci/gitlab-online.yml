@@ -1,14 +1,12 @@
 variables:
   STACK: main
 
-# Masked CI/CD variables: PULUMI_CONFIG_PASSPHRASE, PULUMI_BACKEND_URL, HCLOUD_READ_TOKEN, NOTES_TOKEN (a
-# project access token that can write notes), and for a backend in a bucket AWS_ACCESS_KEY_ID and
-# AWS_SECRET_ACCESS_KEY.
-# Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
+# Give the variables of README.md the environment scope `cluster`, so that the job `fork` lacks them.
 preview:
   image: node:24-bookworm
   rules:
-    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID == $CI_MERGE_REQUEST_PROJECT_ID
+  environment: { name: cluster, action: verify }
   timeout: 30m
   # A new commit cancels the preview of the previous one.
   interruptible: true
@@ -17,20 +15,33 @@ preview:
   cache:
     paths: [.pulumi-home/plugins]
   before_script:
-    - npm ci
+    # GitLab gives each line all variables. The installation gets only these.
+    - env -i PATH="$PATH" HOME="$HOME" npm ci
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
   script:
     - hybrid tools
-    # Replaces the stack's Hetzner token by a read-only one. The preview shows an update of the provider.
-    - printf %s "$HCLOUD_READ_TOKEN" | hybrid secret set hcloudToken --stack "$STACK"
-    - >-
-      pulumi preview --stack "$STACK" --policy-pack policies --non-interactive
-      --json --show-sames > plan.json ||
-      { pulumi preview --stack "$STACK" --policy-pack policies --non-interactive; exit 1; }
-    # Exit code 1: the plan is refused. 2: the plan could not be checked.
-    - hybrid plan-guard --overrides plan-guard.yaml --summary summary.md plan.json
+    - hybrid preview --stack "$STACK" --live --summary summary.md
   after_script:
     - >-
-      test ! -f summary.md || curl -fsS --request POST --header "PRIVATE-TOKEN: $NOTES_TOKEN"
-      --data-urlencode "body@summary.md"
+      test ! -f summary.md || echo "PRIVATE-TOKEN: $NOTES_TOKEN" |
+      curl -fsS --header @- --data-urlencode "body@summary.md"
       "$CI_API_V4_URL/projects/$CI_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"
+
+fork:
+  image: node:24-bookworm
+  # A runner of gitlab.com. Never run the code of a fork on a runner that reaches your cluster.
+  tags: [saas-linux-small-amd64]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_MERGE_REQUEST_SOURCE_PROJECT_ID != $CI_MERGE_REQUEST_PROJECT_ID
+  timeout: 30m
+  # A new commit cancels the preview of the previous one.
+  interruptible: true
+  script:
+    # GitLab gives each line all variables. The installation gets only these.
+    - env -i PATH="$PATH" HOME="$HOME" npm ci
+    - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
+    - hybrid preview --stack "$STACK" --summary summary.md
+  artifacts:
+    when: always
+    expose_as: verdict
+    paths: [summary.md]

@@ -11,6 +11,11 @@ export const previewCommand = defineCommand({
     live: { description: "show what a deployment would change in the running stack" },
     diff: { description: "show every property of every resource" },
     json: { description: "print the JSON of pulumi preview" },
+    summary: {
+      value: "file",
+      isPath: true,
+      description: "also write the verdict in Markdown; with --live, the plan guard judges too",
+    },
     verbose: { description: "also list the resources, and what does not change" },
     skipTypes: { description: "in a clone, do not check the types of changed TypeScript code" },
   },

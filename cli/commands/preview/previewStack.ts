@@ -22,18 +22,35 @@ import { installPlugins } from "../../../simulation/plugins/install";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { Progress } from "../../base/terminal/progress";
 import { shellWord } from "../../base/terminal/shell";
+import { readPlan } from "../../deploy/guard/readPlan";
 import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
+import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { checkBeforePreview } from "./checks";
+import { summaryOf } from "./summary";
 
 type Context = Pick<
   StackContext,
   "directory" | "stack" | "interruption" | "terminal" | "pulumi" | "state" | "progress"
 >;
 
+interface Run {
+  readonly args?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  readonly isLive?: boolean;
+  readonly summaryFile: string | undefined;
+}
+
 /** Options with an output of their own. */
-const outputOptions = ["--diff", "--json", "-j", "--help", "-h", "--event-log"];
+export const outputOptions: readonly string[] = [
+  "--diff",
+  "--json",
+  "-j",
+  "--help",
+  "-h",
+  "--event-log",
+];
 
 /**
  * Runs `pulumi preview` with the policy pack, and prints a summary in place of the engine's output.
@@ -45,8 +62,7 @@ async function runPreview(
   { directory: root, stack, interruption, terminal, pulumi, progress }: Context,
   options: readonly string[],
   settings: Settings | undefined,
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
+  { args = [], env = process.env, isLive = false, summaryFile }: Run,
 ): Promise<number> {
   interruption.throwIfAborted();
   const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
@@ -60,28 +76,49 @@ async function runPreview(
   const display = new Progress({ screen: terminal.streams.stderr });
   return withTemporaryFolder("preview", async (folder) => {
     const log = path.join(folder, "events.json");
-    const { code, output } = await display.phase(`previewing ${stack}`, () =>
+    const isGuarded = isLive && summaryFile !== undefined;
+    const { code, stdout, stderr, output } = await display.phase(`previewing ${stack}`, () =>
       engine
-        .with({ env: { ...env, PULUMI_DEBUG_COMMANDS: "true" } })
-        .run([...command, "--event-log", log]),
+        .with({
+          env: {
+            ...env,
+            PULUMI_DEBUG_COMMANDS: "true",
+            PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
+          },
+        })
+        .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
     );
-    const report = existsSync(log)
-      ? previewReport(
-          stack,
-          readEvents(readFileSync(log, "utf8")),
-          objectAt(policy),
-          settings?.features,
-          settings,
-          progress.isVerbose,
-        )
-      : "";
+    const events = readEvents(existsSync(log) ? readFileSync(log, "utf8") : "");
+    const report = previewReport(
+      stack,
+      events,
+      objectAt(policy),
+      settings?.features,
+      settings,
+      progress.isVerbose,
+    );
     // Without any event, the engine has explained why it did not start.
-    terminal.show(report || output.trim());
+    terminal.show(report || (isGuarded ? stderr : output).trim());
     // The size of secrets is an estimate. The program, which prints this warning, has not started.
     const size = problems.find(({ label }) => label === "config");
     if (size && output.includes("argument list too long"))
       terminal.warn(formatProblem(size, stack));
-    return code;
+    if (summaryFile === undefined || interruption.aborted) return code;
+    const [today, plan] = [
+      new Date().toISOString(),
+      isGuarded && code === 0 ? readPlan(stdout) : undefined,
+    ];
+    const guarded = plan && { plan, today, ...guardPlan(root, plan, today) };
+    if (guarded) terminal.show(`\n${guarded.text}`);
+    const isAccepted = code === 0 && !guarded?.isRefused;
+    // A section can be JSON text, and the settings have the values of encrypted ones.
+    const written = Object.entries(config).map(([key, value]) => ({ [key]: parseSection(value) }));
+    const sections = [written, settings?.apps, { helmValues: settings?.helmValues }];
+    writeFileSync(
+      summaryFile,
+      summaryOf({ stack, isLive, isAccepted, events, settings, sections, guarded }),
+    );
+    return isAccepted ? 0 : code || 1;
   });
 }
 
@@ -93,6 +130,7 @@ async function runPreview(
 export async function previewRunningStack(
   context: Context,
   options: readonly string[],
+  summaryFile?: string,
 ): Promise<number> {
   const { directory: root, terminal, state } = context;
   const stack = path.basename(context.stack);
@@ -104,7 +142,7 @@ export async function previewRunningStack(
     { stack, terminal },
     { isLive: true, readState: state.resourcesNow },
   );
-  return runPreview(context, options, settings, [], process.env);
+  return runPreview(context, options, settings, { isLive: true, summaryFile });
 }
 
 /**
@@ -116,6 +154,7 @@ export async function previewRunningStack(
 export async function offlinePreview(
   context: Context,
   options: readonly string[],
+  summaryFile?: string,
 ): Promise<number> {
   const { directory: root, stack, terminal, pulumi } = context;
   const written = readStackFile(root, stack);
@@ -149,7 +188,11 @@ export async function offlinePreview(
   });
   const salt = encryptionSaltOf(readFileSync(stackFile, "utf8"));
   writeFileSync(configFile, dummyStackFile(text, salt, features));
-  const code = await runPreview(context, options, settings, ["--config-file", configFile], env);
+  const code = await runPreview(context, options, settings, {
+    args: ["--config-file", configFile],
+    env,
+    summaryFile,
+  });
   const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);
   for (const note of notes) terminal.note(`note: ${note}`);
   return code;

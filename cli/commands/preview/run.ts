@@ -1,11 +1,16 @@
+import { writeFileSync } from "node:fs";
 import path from "node:path";
+import { messageOf } from "../../../config/messageOf";
 import { packageDirectory } from "../../../config/root";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { checkPolicyConfigFiles } from "./policyConfigFile";
-import { previewRunningStack, offlinePreview } from "./previewStack";
+import { previewRunningStack, offlinePreview, outputOptions } from "./previewStack";
+import { unfinishedSummary } from "./summary";
 
-type Options = Readonly<Record<"live" | "diff" | "json" | "skipTypes", boolean>>;
+type Options = Readonly<
+  Record<"live" | "diff" | "json" | "skipTypes", boolean> & { summary?: string | undefined }
+>;
 
 /** Previews a stack, and prints the duration. @returns the exit code of `pulumi preview` */
 export async function timedPreview(invocation: Invocation<Options>): Promise<number> {
@@ -13,10 +18,11 @@ export async function timedPreview(invocation: Invocation<Options>): Promise<num
   const flags = (["diff", "json"] as const).flatMap((name) => (options[name] ? `--${name}` : []));
   checkPolicyConfigFiles(args);
   const start = performance.now();
-  const code = await (options.live ? previewRunningStack : offlinePreview)(invocation, [
-    ...flags,
-    ...args,
-  ]);
+  const code = await (options.live ? previewRunningStack : offlinePreview)(
+    invocation,
+    [...flags, ...args],
+    options.summary,
+  );
   const seconds = (performance.now() - start) / 1_000;
   // Standard output can be JSON for another program. A rejected preview ends with its findings.
   if (code === 0) terminal.note(`preview of ${stack}: ${seconds.toFixed(1)} s`);
@@ -35,6 +41,27 @@ async function hasTypeErrors({ directory, run: runProgram }: Invocation): Promis
   return code !== 0;
 }
 
+/** No earlier verdict may remain in the file. */
+function beginSummary({
+  stack,
+  args,
+  options: { summary, diff, json },
+}: Invocation<Options>): void {
+  if (summary === undefined) return;
+  const other = diff ? "--diff" : json ? "--json" : args.find((one) => outputOptions.includes(one));
+  if (other)
+    throw new UsageError(
+      `--summary: expected no other output, got ${other}. Fix: remove one of them`,
+    );
+  try {
+    writeFileSync(summary, unfinishedSummary(stack));
+  } catch (error) {
+    throw new UsageError(
+      `--summary: ${messageOf(error)}. Fix: name a file in a folder that exists`,
+    );
+  }
+}
+
 export async function run(invocation: Invocation<Options>): Promise<number> {
   const { args, options } = invocation;
   const [first = "-"] = args;
@@ -43,6 +70,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
       `arguments: expected options of pulumi preview, got "${first}". Fix: select a stack with --stack <name>`,
     );
   }
+  beginSummary(invocation);
   if (!options.skipTypes && (await hasTypeErrors(invocation))) return exitCodes.failure;
   return (await timedPreview(invocation)) === 0 ? exitCodes.success : exitCodes.failure;
 }

@@ -10,10 +10,12 @@ import { root } from "../../../config/root";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
+import { prepareForLab } from "../../harness/owner";
+import { checkOutRelease, releaseCommit } from "../../harness/releaseSources";
 import type { Finished } from "../../../lab/lab";
 import { writeFiles } from "../package/npmUser";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
-import { Runner } from "./runner";
+import { Runner, secretAtInstall } from "./runner";
 
 async function lint(context: DrillContext): Promise<void> {
   const bin = path.join(root, ".tools", "actionlint", "bin");
@@ -35,7 +37,12 @@ async function lint(context: DrillContext): Promise<void> {
 /** @param notes receives each request to GitLab's API at `api` */
 async function jobs(context: DrillContext, api: string, notes: readonly string[]): Promise<void> {
   const { lab, signal } = context.stage;
-  const runner = new Runner(lab, signal);
+  const stackFile = lab.adopt(
+    readFileSync(path.join(root, "examples", "Pulumi.one-vps.yaml"), "utf8"),
+  );
+  await lab.start();
+  const owner = await context.stage.owner();
+  const runner = new Runner(lab, signal, owner.env);
   const { PULUMI_BACKEND_URL = "", PULUMI_CONFIG_PASSPHRASE = "" } = lab.forOperators.env;
   const secrets = {
     PULUMI_CONFIG_PASSPHRASE,
@@ -85,65 +92,107 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
         true,
       );
       context.check("new state backups", backups() - before, newBackups);
+      context.check(
+        secretAtInstall,
+        result.output.includes(secretAtInstall),
+        name.startsWith("0.5.0"),
+      );
     });
 
-  const stackFile = lab.adopt(
-    readFileSync(path.join(root, "examples", "Pulumi.one-vps.yaml"), "utf8"),
-  );
   const push = (edited: string, files?: Variables): Promise<void> => {
     lab.configure(edited);
+    prepareForLab(context, owner);
     return runner.commit(files);
   };
-  await lab.start();
   await runner.createRepository();
   const recipients = [await identityToRecipient(await generateX25519Identity())];
   await push(stackFile, { "backup.yaml": JSON.stringify({ remote: "gdrive:state", recipients }) });
 
-  await job("GitHub: offline preview", () => github("offline", "pull_request"), 0, /EUR|€/);
-  await job("GitLab: offline preview", () => gitlab("offline", "preview", {}), 0, /EUR|€/);
-  await job("GitHub: a push deploys", () => github("state-backup", "push"), 0, /\d+ created/, 1);
+  const hasVerdict = (expected: RegExp): void => {
+    const summary = readFileSync(runner.at("job", "summary.md"), "utf8");
+    context.check(
+      "the verdict",
+      (expected.test(summary) && !summary.includes("of-env")) || summary,
+      true,
+    );
+  };
+  for (const [name, start] of Object.entries({
+    "GitHub: offline preview": () => github("offline", "pull_request"),
+    "GitHub: a fork": () => runner.run(githubSteps("github-online.yml", "fork", {})),
+    "GitLab: offline preview": () => gitlab("offline", "preview", {}),
+    "GitLab: a fork": () => gitlab("online", "fork", {}),
+  })) {
+    await job(name, start, 0, /EUR|€/);
+    hasVerdict(/accepted[^]*empty stack[^]*EUR a month/);
+  }
+  await job("GitHub: a push deploys", () => github("state-backup", "push"), 0, /main: deployed/, 1);
+  // The example has no bucket.
+  await job("GitHub: the check of the backups", () => github("copies", "schedule"), 1, /etcd/);
+
+  const app =
+    '{ name: blog, image: "traefik/whoami:latest", env: { A: of-env }, volumes: { /data: 10 } }';
+  const changed = `${stackFile}  hybrid:apps: [${app}]\n`;
+  await push(changed);
+  const noDeployment = /^(?![^]*(previewing|deploying))/;
   await job(
     "GitHub: the daily backup",
     () => github("state-backup", "schedule"),
     0,
-    /^(?![^]*Resources:)/,
+    noDeployment,
     1,
   );
-  // The example has no bucket.
-  await job("GitHub: the check of the backups", () => github("copies", "schedule"), 1, /etcd/);
-
-  const changed = stackFile.replace("www.example.org", "blog.example.org");
-  await push(changed);
+  await job(
+    "GitLab: the daily backup",
+    () => gitlab("state-backup", "state-backup"),
+    0,
+    noDeployment,
+    1,
+  );
   await job(
     "GitHub: online preview",
     () => github("online", "pull_request"),
     0,
     /^gh pr comment 7 .*\n./m,
   );
+  hasVerdict(/accepted[^]*\(\+0\.57 EUR\)[^]*images-are-pinned[^]*\+ +blog/);
   await job("GitLab: online preview", () => gitlab("online", "preview"), 0, /plan/i);
   context.check(
     "its note",
     notes.map((note) => /^POST \/projects\/3\/merge_requests\/7\/notes notes body=./.test(note)),
     [true],
   );
-  await job("GitLab: a push deploys", () => gitlab("state-backup", "apply"), 0, /\d+ updated/, 1);
   await job(
-    "GitLab: the daily backup",
-    () => gitlab("state-backup", "state-backup"),
+    "GitLab: a push deploys",
+    () => gitlab("state-backup", "apply"),
     0,
-    /^(?![^]*Resources:)/,
+    /main: deployed/,
     1,
   );
 
-  await push(changed.replace(/serverType: \w+/, "serverType: none"));
-  await job("GitHub: a wrong push fails", () => github("state-backup", "push"), 1, /serverType/, 1);
+  await push(changed.replace("www.example.org", "blog.example.org"));
+  checkOutRelease(root, runner.at("release"), releaseCommit);
+  const released = (name: string, event: string) =>
+    runner.run(
+      githubSteps(runner.at("release", "docs", "ci", `github-${name}.yml`), event, contexts),
+    );
   await job(
-    "GitLab: a wrong push fails",
-    () => gitlab("state-backup", "apply"),
-    1,
-    /serverType/,
-    1,
+    "0.5.0: online preview",
+    () => released("online", "pull_request"),
+    0,
+    /^gh pr comment 7 .*\n./m,
   );
+  await job("0.5.0: a push deploys", () => released("state-backup", "push"), 0, /\d+ updated/, 1);
+
+  await push(changed.replace(/serverType: \w+/, "serverType: none"));
+  await job(
+    "GitHub: a wrong pull request",
+    () => github("online", "pull_request"),
+    1,
+    /^gh pr comment/m,
+  );
+  hasVerdict(/refused[^]*serverType/);
+  await job("GitHub: a wrong push fails", () => github("state-backup", "push"), 1, /serverType/);
+  await job("GitLab: a wrong push fails", () => gitlab("state-backup", "apply"), 1, /serverType/);
 }
 
 export const pipelines: Declaration = {

@@ -18,22 +18,25 @@ export interface Step {
 
 export const pipelinesDirectory = path.join(root, "docs", "ci");
 
+const head = "github.event.pull_request.head.repo.full_name";
+const unlessCancelled = "${{ !cancelled() }}";
+
 const read = (file: string): JsonObject =>
-  parse(readFileSync(path.join(pipelinesDirectory, file), "utf8")) as JsonObject;
+  parse(readFileSync(path.resolve(pipelinesDirectory, file), "utf8")) as JsonObject;
 
 function mapped(texts: JsonObject, change: (text: string) => string): Variables {
   return Object.fromEntries(Object.keys(texts).map((key) => [key, change(textAt(texts, key))]));
 }
 
 /**
- * The steps of the only job of a workflow. Those with `uses` are left out.
+ * The steps of the job of a workflow whose condition holds. Those with `uses` are left out.
  *
+ * @param event `fork` is the pull request of a fork
  * @param contexts values by their expression, such as `secrets.TOKEN`
  * @throws Error for an expression or a condition that it does not know
  */
 export function githubSteps(file: string, event: string, contexts: Variables): readonly Step[] {
   const workflow = read(file);
-  const job = objectAt(Object.values(objectAt(workflow, "jobs"))[0]);
   const known = <Value>(table: Readonly<Record<string, Value>>, expression: string): Value => {
     const value = table[expression];
     if (value !== undefined) return value;
@@ -43,7 +46,13 @@ export function githubSteps(file: string, event: string, contexts: Variables): r
     "": true,
     "always()": true,
     "github.event_name == 'push'": event === "push",
+    [unlessCancelled]: true,
+    [`${head} == github.repository && github.actor != 'dependabot[bot]'`]: event !== "fork",
+    [`${head} != github.repository || github.actor == 'dependabot[bot]'`]: event === "fork",
   };
+  const job = Object.values(objectAt(workflow, "jobs")).find((one) =>
+    known(conditions, textAt(one, "if")),
+  );
   const evaluated = (text: string): string =>
     text.replaceAll(/\$\{\{ (.*?) \}\}/g, (_all, name: string) => known(contexts, name));
   return objectsAt(job, "steps")
@@ -51,10 +60,15 @@ export function githubSteps(file: string, event: string, contexts: Variables): r
     .map((step) => ({
       script: evaluated(textAt(step, "run")),
       env: mapped(
-        { ...objectAt(workflow, "env"), ...objectAt(job, "env"), ...objectAt(step, "env") },
+        {
+          GITHUB_EVENT_NAME: event,
+          ...objectAt(workflow, "env"),
+          ...objectAt(job, "env"),
+          ...objectAt(step, "env"),
+        },
         evaluated,
       ),
-      isAlways: step["if"] === "always()",
+      isAlways: ["always()", unlessCancelled].includes(textAt(step, "if")),
     }));
 }
 

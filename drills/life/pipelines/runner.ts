@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../../cli/base/terminal/shell";
 import { outputOf, run } from "../../../config/processes";
@@ -11,11 +11,15 @@ import type { Step, Variables } from "./jobs";
 /** A job gets these only if its file passes them on. */
 const ofPipeline = new Set(["PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE"]);
 
+export const secretAtInstall = "npm has a secret";
+
 /** Runs each job in a new clone of a repository with the lab's stack, and without hybrid's tools on its path. */
 export class Runner {
   public constructor(
     private readonly lab: Lab,
     private readonly signal: AbortSignal,
+    /** With the way to the simulated vendors. */
+    private readonly env: NodeJS.ProcessEnv,
   ) {}
 
   public at(...names: readonly string[]): string {
@@ -26,6 +30,7 @@ export class Runner {
     await copyCheckout(this.at("origin"));
     await this.#git("branch", "--move", "main");
     mkdirSync(this.at("drive"));
+    this.#writePrograms();
   }
 
   /** Commits the lab's stack file, and other files. */
@@ -46,7 +51,7 @@ export class Runner {
     let result: Finished = { code: 0, output: "" };
     for (const { script, env, isAlways } of steps) {
       if (result.code !== 0 && !isAlways) continue;
-      const args = ["-eo", "pipefail", "-c", `${this.#prelude()}\n${script}`];
+      const args = ["-eo", "pipefail", "-c", script];
       const options = { cwd, env: this.#environment(env), signal: this.signal };
       const { code, output } = await run("bash", args, options);
       this.signal.throwIfAborted();
@@ -55,16 +60,20 @@ export class Runner {
     return result;
   }
 
-  /** The drill `package` installs the real package. */
-  #prelude(): string {
-    return [
-      `npm() { test "$*" = ci && ln -s ${shellWord(path.join(root, "node_modules"))} .; }`,
-      'gh() { echo "gh $*" && cat "${@: -1}"; }',
-    ].join("\n");
+  /** The drill `package` installs the real package. This `npm` reports a secret among its variables. */
+  #writePrograms(): void {
+    const scripts = {
+      npm: `env | grep -qE '^(PULUMI_CONFIG_PASSPHRASE|NOTES_TOKEN|RCLONE.*TOKEN)=' && echo ${secretAtInstall}
+        test "$*" = ci && ln -s ${shellWord(path.join(root, "node_modules"))} .`,
+      gh: 'echo "gh $*" && cat "${@: -1}"',
+    };
+    mkdirSync(this.at("bin"));
+    for (const [name, script] of Object.entries(scripts))
+      writeFileSync(this.at("bin", name), `#!/bin/bash\n${script}\n`, { mode: 0o700 });
   }
 
   #environment(ofStep: Variables): NodeJS.ProcessEnv {
-    const { env } = this.lab.forOperators;
+    const { env } = this;
     const lines = (name: string): readonly string[] =>
       readFileSync(this.at("temp", name), "utf8").match(/.+/g) ?? [];
     const ofMachine = (env["PATH"] ?? "")
@@ -74,9 +83,11 @@ export class Runner {
       ...Object.fromEntries(Object.entries(env).filter(([name]) => !ofPipeline.has(name))),
       ...Object.fromEntries(lines("env").map((line) => line.split("=", 2) as [string, string])),
       ...ofStep,
-      PATH: [...lines("path").toReversed(), ...ofMachine].join(path.delimiter),
+      PATH: [...lines("path").toReversed(), this.at("bin"), ...ofMachine].join(path.delimiter),
       GITHUB_PATH: this.at("temp", "path"),
       GITHUB_ENV: this.at("temp", "env"),
+      GITHUB_STEP_SUMMARY: this.at("job", "summary.md"),
+      CI: "true",
       RUNNER_TEMP: this.at("temp"),
       STACK: stack,
       RELEASES: "off",

@@ -1,0 +1,88 @@
+import type { Settings } from "../../../config/schema";
+import type { Plan } from "../../deploy/guard/plan";
+import { planCost } from "../../deploy/guard/prices";
+import { costChange } from "../../deploy/guard/summary";
+import { isRejected, type PreviewEvents } from "../../deploy/preview/events";
+import { previewReport } from "../../deploy/preview/report";
+import type { GuardResult } from "../../deploy/up/guard";
+import { costPolicy } from "../../stack/state/engineOutput";
+import { valueHider } from "./hiddenValues";
+
+export interface Verdict {
+  readonly stack: string;
+  readonly isLive: boolean;
+  readonly isAccepted: boolean;
+  readonly events: PreviewEvents;
+  readonly settings?: Settings | undefined;
+  /** Of the stack file. */
+  readonly sections: unknown;
+  /** Of a live preview that has passed. */
+  readonly guarded?:
+    ({ readonly plan: Plan; readonly today: string } & Pick<GuardResult, "text">) | undefined;
+}
+
+/** GitHub refuses a comment of more than 65,536 characters. */
+const mostCharacters = 60_000;
+
+/** No text can end an indented code block, and nothing in it is a link, a mention or a command of GitLab. */
+const block = (title: string, text: string): string =>
+  text === ""
+    ? ""
+    : `\n### ${title}\n\n${text.replaceAll(/(?!\n)[\p{Cc}\p{Cf}]/gu, " ").replaceAll(/^(?=.)/gm, "    ")}\n`;
+
+const heading = (stack: string, result: string): string =>
+  `## Stack \`${stack.replaceAll(/[^\w./-]/g, "?")}\`: ${result}\n`;
+
+/** It stays if the command ends early. */
+export const unfinishedSummary = (stack: string): string =>
+  `${heading(stack, "not checked")}\nThe preview has not ended. Its log has the reason.\n`;
+
+/** An error can quote any value, also one of the owner's code. */
+function errorText(errors: readonly string[]): string {
+  const paths = new Set(
+    errors.flatMap((text) => text.match(/(?<=^\s*)hybrid:[\w.[\]-]+(?=: )/gm) ?? []),
+  );
+  return [...paths, "The log of the preview has the messages."].join("\n");
+}
+
+/** The result of a preview in Markdown, for a pull request. */
+export function summaryOf({
+  stack,
+  isLive,
+  isAccepted,
+  events,
+  settings,
+  sections,
+  guarded,
+}: Verdict): string {
+  const hide = valueHider(sections);
+  const messages = (isShown: (policy: string, isMandatory: boolean) => boolean) =>
+    events.findings
+      .filter(({ policy, isMandatory }) => isShown(policy, isMandatory))
+      // The first line is the description of the policy.
+      .map(({ policy, message }) => ({ policy, text: message.replace(/^.*\n/, "") }));
+  const findings = (level: boolean): string =>
+    messages((policy, isMandatory) => policy !== costPolicy && isMandatory === level)
+      .map(({ policy, text }) => `${policy}\n${hide(text).replaceAll(/^/gm, "  ")}`)
+      .join("\n");
+  const cost = [
+    ...(guarded ? [costChange(planCost(guarded.plan, guarded.today))] : []),
+    ...messages((policy) => policy === costPolicy).map(({ text }) => text),
+  ];
+  const hasFailed = events.errors.length > 0 || (!isAccepted && !guarded && !isRejected(events));
+  const plain = { ...events, findings: [], errors: [], warnings: events.warnings.map(hide) };
+  const text = [
+    heading(stack, isAccepted ? "accepted" : "refused"),
+    isLive
+      ? ""
+      : "\nThis offline preview compares with an empty stack, and the plan guard has not run.\n",
+    block("Errors", hasFailed ? errorText(events.errors) : ""),
+    block("Violations", findings(true)),
+    block("Plan guard", (guarded?.text ?? "").replace(/^[^]*?(?=\nFix: undo|$)/, hide)),
+    block("Cost", cost.join("\n")),
+    block("Advisories", findings(false)),
+    block("Plan", hasFailed ? "" : previewReport(stack, plain, {}, settings?.features, settings)),
+  ].join("");
+  if (text.length <= mostCharacters) return text;
+  return `${text.slice(0, text.lastIndexOf("\n", mostCharacters))}\n\nThe log of the preview has the rest.\n`;
+}

@@ -1,0 +1,67 @@
+import { summaryOf, type Verdict } from "../../cli/commands/preview/summary";
+import { type PreviewEvents, readEvents } from "../../cli/deploy/preview/events";
+
+const sections = {
+  apps: [{ name: "wiki", env: { NAME: "wiki", KEY: "of-env" }, files: { "/a": "one\nof-file\n" } }],
+  helmValues: { reloader: { image: { tag: "of-helm" } } },
+};
+
+const finding = (text: string, isMandatory = false) => ({
+  policy: "a-rule",
+  isMandatory,
+  message: `Its description.\n${text}`,
+});
+
+const summary = (events: Partial<PreviewEvents>, more: Partial<Verdict> = {}): string =>
+  summaryOf({
+    stack: "main",
+    isLive: true,
+    isAccepted: true,
+    sections,
+    events: { ...readEvents(""), unchangedCount: 1, ...events },
+    ...more,
+  });
+
+describe("the summary of a preview", () => {
+  it("has each violation with its setting, and each advisory", () => {
+    const offer = 'To allow it, write in the stack file: hybrid:policy: {"openPorts":["25/tcp"]}';
+    const text = summary(
+      { findings: [finding("wiki: is old"), finding(`port: is open\n${offer}`, true)] },
+      { isAccepted: false },
+    );
+    expect(text).toMatch(
+      /^## Stack `main`: refused\n\n### Violations\n\n +a-rule\n +port: is open/,
+    );
+    expect(text).toContain(offer);
+    expect(text).toMatch(/### Advisories\n\n +a-rule\n +wiki: is old\n/);
+  });
+
+  it("keeps users' text in its code block", () => {
+    const text = summary({ findings: [finding("```\n/merge\r# x\n\n@all <img>\u202e")] });
+    expect(text.split(/[\r\n]/).filter((line) => /^(?! {4})./.test(line))).toEqual([
+      "## Stack `main`: accepted",
+      "### Advisories",
+      "### Plan",
+    ]);
+  });
+
+  it.each([
+    { findings: [finding('x: has of-env, of-file, x:of-helm and {"key":"of-code"}')] },
+    { warnings: ["hybrid:apps[0].env.KEY: expected a secret, got of-e…"] },
+    { errors: ["  hybrid:apps[0].env.KEY: is wrong\nError: of-code"] },
+  ])("shows no value of %j", (events) => {
+    expect(summary(events)).not.toContain("of-");
+    expect(summary(events)).toMatch(/"key":|hybrid:apps\[0\]\.env\.KEY/);
+  });
+
+  it("reports no plan after a failure without a message", () => {
+    expect(summary({}, { isAccepted: false })).toMatch(/refused\n\n### Errors\n\n.*log.*\n$/);
+  });
+
+  it("fits a comment, and keeps the violations", () => {
+    const many = Array.from({ length: 5_000 }, () => finding("an advisory"));
+    const text = summary({ findings: [...many, finding("the violation", true)] });
+    expect(text.length).toBeLessThan(65_536);
+    expect(text).toMatch(/the violation[^]*has the rest/);
+  });
+});
