@@ -121,6 +121,13 @@ describe("five claims of 1,000 GiB", () => {
     expect((await preview([first, waySet("second", 3, 10)], [first])).refused).toEqual(limits);
   });
 
+  it("stop no claim that registers between them", async () => {
+    const [first, last] = [waySet("first", 3, 1_000), waySet("last", 2, 1_000)];
+    expect((await preview([first, waySet("small", 1, 10), last], [first, last])).refused).toEqual(
+      [],
+    );
+  });
+
   it("stop no restore", async () => {
     process.env[restoreVariable] = "true";
     expect((await preview([store])).refused).toEqual([]);

@@ -196,6 +196,7 @@ export const documentedWays: readonly VolumeWay[] = [
   open("extra-objects", [], release("reloader", { extraObjects: ["text"] })),
   open("value-files", [], release("reloader", {}, { valueYamlFiles: [{}] })),
   open("subcharts", [10], release("gitea", {})),
+  open("chart-replicas", [10, 10], release("loki", { singleBinary: { replicas: 2 } })),
   open("unrendered", [], other("kubernetes:helm.sh/v4:Chart", {})),
   open("kustomize", [], other("kubernetes:kustomize/v2:Directory", { directory: "." })),
   open("url", [], other("kubernetes:yaml/v2:ConfigFile", { file: "https://example.org/a.yaml" })),

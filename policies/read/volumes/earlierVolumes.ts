@@ -6,9 +6,7 @@ import { storedResource } from "./storedResource";
 
 const readings = new WeakMap<object, ProgramVolumes>();
 
-function isDeployed(now: Volumes): boolean {
-  // A restore has removed the lost claims from the state.
-  if (process.env[restoreVariable] === "true") return true;
+function deployedVolumes(): ProgramVolumes {
   const stack = currentStack();
   const before =
     readings.get(stack) ??
@@ -17,6 +15,13 @@ function isDeployed(now: Volumes): boolean {
       [],
     );
   readings.set(stack, before);
+  return before;
+}
+
+function isDeployed(now: Volumes): boolean {
+  // A restore has removed the lost claims from the state.
+  if (process.env[restoreVariable] === "true") return true;
+  const before = deployedVolumes();
   const isSame = ({ subject, resource }: Pick<Volumes, "subject" | "resource">): boolean =>
     subject === now.subject || resource.urn === now.resource.urn;
   const found = before.counted.filter((one) => isSame(one) && one.name === now.name);
@@ -29,6 +34,7 @@ function isDeployed(now: Volumes): boolean {
  * The volumes that exceed a limit without a refusal: 0.5.0 did not count them, and they are deployed or come from the
  * stack file. Further such claims get no room from those that fit the limit, or small steps could pass any limit.
  *
+ * @param all those of one place
  * @param limit which of the two counts of 0.5.0 the rule had
  * @returns their subjects; none if the limit is exceeded without them too
  */
@@ -38,10 +44,14 @@ export function earlierVolumes(
   exceeds: (some: readonly Volumes[]) => boolean,
 ): readonly string[] {
   const without = (some: readonly Volumes[]) => all.filter((one) => !some.includes(one));
-  const missed = all.filter(({ newTo }) => newTo === "all" || newTo === limit);
+  const isMissed = ({ newTo, place }: Volumes): boolean =>
+    place === all[0]?.place && (newTo === "all" || newTo === limit);
+  const missed = all.filter(isMissed);
   if (exceeds(without(missed))) return [];
   const earlier = missed.filter((one) => isOfHybrid(one.resource) || isDeployed(one));
+  // From the state, because not all resources have registered yet.
+  const wasExceeded = (): boolean => exceeds(deployedVolumes().counted.filter(isMissed));
   const isTolerated =
-    earlier.length === missed.length || (exceeds(earlier) && !exceeds(without(earlier)));
+    earlier.length === missed.length || (!exceeds(without(earlier)) && wasExceeded());
   return isTolerated ? [...new Set(earlier.map(({ subject }) => subject))] : [];
 }

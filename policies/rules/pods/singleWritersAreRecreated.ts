@@ -23,7 +23,9 @@ export const singleWritersAreRecreated = programRule(
     eachProgramWorkload(program, (workload, _nodes, urn) => {
       const { subject, kind, spec, replicas, keyOf } = workload;
       if (kind !== "Deployment") return;
-      const mounted = [...mountedClaims(workload, program.inputs), ...workload.claims()];
+      // Each pod has its own ephemeral volume.
+      const shared = workload.claims().filter(({ isEphemeral }) => !isEphemeral);
+      const mounted = [...mountedClaims(workload, program.inputs), ...shared];
       const claim = mounted.find((one) => isSingle(one.spec));
       if (claim === undefined) return;
       const strategy = valueAt(spec, "strategy", "type");

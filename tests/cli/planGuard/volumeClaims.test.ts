@@ -59,11 +59,26 @@ describe("the cost of a volume that a plan requests from Kubernetes", () => {
   });
 
   it("counts for each replica of a chart whose values name the storage class", () => {
-    const values = { server: { replicas: 3, dataStorage: { size: "10Gi", storageClass: "fast" } } };
+    const values = {
+      server: {
+        ha: { enabled: true, replicas: 3 },
+        dataStorage: { size: "10Gi", storageClass: "fast" },
+      },
+    };
     const classes = chart("hcloud-csi", { storageClasses: [{ name: "fast" }] });
     // 3 × 10 × 0.0572 = 1.716
     expect(cost(classes, chart("vault", values))).toMatchObject({ after: "1.72" });
     expect(cost(chart("vault", values))).toMatchObject({ after: "0.00" });
+  });
+
+  it("counts a claim without a class where the default one is at Hetzner", () => {
+    const classes = chart("hcloud-csi", {
+      storageClasses: [{ name: "fast", defaultStorageClass: true }],
+    });
+    expect(cost(classes, claim(claimInputs("20Gi", null)))).toMatchObject({
+      after: "1.14",
+      missing: [],
+    });
   });
 
   it("is zero for a volume at home", () => {
@@ -91,7 +106,10 @@ describe("the cost of a volume that a plan requests from Kubernetes", () => {
   });
 
   it("is known even if the plan masks an unrelated secret", () => {
-    const values = { auth: { password: "[secret]" }, storageClass: "hcloud-volumes", size: "10Gi" };
-    expect(cost(chart("database", values))).toMatchObject({ after: "0.57", missing: [] });
+    const values = {
+      auth: { password: "[secret]" },
+      persistence: { enabled: true, storageClassName: "hcloud-volumes" },
+    };
+    expect(cost(chart("grafana", values))).toMatchObject({ after: "0.57", missing: [] });
   });
 });

@@ -28,6 +28,16 @@ const needless: readonly NeedlessRead[] = [
     why: "which classes there are is read for their site; rules about classes say what they lack",
   },
   {
+    rule: /^(?!claims-per-site|claims-keep-agreed|volumes-are-counted)/,
+    kind: /:PersistentVolumeClaim inputs spec\.resources| inputs (spec\.s|values\.server\.dataS)torage\.size$/,
+    why: "these volumes are not at Hetzner, and the rules about sizes say what they lack",
+  },
+  {
+    rule: /./,
+    kind: /:PersistentVolumeClaim inputs metadata\.annotations$/,
+    why: "the class in the spec counts until the update knows the former annotation for it",
+  },
+  {
     rule: /^secrets-come-from-components$/,
     kind: /^kubernetes:core\/v1:Secret inputs (data|stringData)/,
     why: "an unknown value comes from a resource, not from the sources",
