@@ -65,7 +65,9 @@ export class RestoreCommand {
     this.#process?.kill(name);
   }
 
-  public kill(): Promise<number> {
+  public async kill(): Promise<number> {
+    // The process is known only after its first output.
+    await this.runsUntil(() => this.#process !== undefined);
     if (this.#process && !this.#hasEnded) killCommand(this.#process);
     return this.end;
   }
