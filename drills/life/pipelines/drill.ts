@@ -17,6 +17,9 @@ import { writeFiles } from "../package/npmUser";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
 import { Runner, secretAtInstall } from "./runner";
 
+/** It is not contacted. A deployment refuses the domains of the documentation. */
+const domain = "pipelines.test";
+
 async function lint(context: DrillContext): Promise<void> {
   const bin = path.join(root, ".tools", "actionlint", "bin");
   const findings = async (...files: readonly string[]): Promise<string> => {
@@ -38,7 +41,10 @@ async function lint(context: DrillContext): Promise<void> {
 async function jobs(context: DrillContext, api: string, notes: readonly string[]): Promise<void> {
   const { lab, signal } = context.stage;
   const stackFile = lab.adopt(
-    readFileSync(path.join(root, "examples", "Pulumi.one-vps.yaml"), "utf8"),
+    readFileSync(path.join(root, "examples", "Pulumi.one-vps.yaml"), "utf8").replaceAll(
+      "example.org",
+      domain,
+    ),
   );
   await lab.start();
   const owner = await context.stage.owner();
@@ -130,7 +136,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
   await job("GitHub: the check of the backups", () => github("copies", "schedule"), 1, /etcd/);
 
   const app =
-    '{ name: blog, image: "traefik/whoami:latest", env: { A: of-env }, volumes: { /data: 10 } }';
+    '{ name: blog, image: "traefik/whoami:v1.11.0", user: 1000, env: { A: of-env }, volumes: { /a: 10, /b: 10, /c: 10 } }';
   const changed = `${stackFile}  hybrid:apps: [${app}]\n`;
   await push(changed);
   const noDeployment = /^(?![^]*(previewing|deploying))/;
@@ -154,7 +160,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
     0,
     /^gh pr comment 7 .*\n./m,
   );
-  hasVerdict(/accepted[^]*\(\+0\.57 EUR\)[^]*images-are-pinned[^]*\+ +blog/);
+  hasVerdict(/accepted[^]*\(\+1\.72 EUR\)[^]*hetzner-volumes-are-few[^]*\+ +blog/);
   await job("GitLab: online preview", () => gitlab("online", "preview"), 0, /plan/i);
   context.check(
     "its note",
@@ -169,7 +175,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
     1,
   );
 
-  await push(changed.replace("www.example.org", "blog.example.org"));
+  await push(changed.replace("www.", "blog."));
   checkOutRelease(root, runner.at("release"), releaseCommit);
   const released = (name: string, event: string) =>
     runner.run(

@@ -78,7 +78,7 @@ export class Runner {
       readFileSync(this.at("temp", name), "utf8").match(/.+/g) ?? [];
     const ofMachine = (env["PATH"] ?? "")
       .split(path.delimiter)
-      .filter((one) => !one.startsWith(root));
+      .filter((one) => !one.startsWith(root) || one.startsWith(this.lab.directory));
     return {
       ...Object.fromEntries(Object.entries(env).filter(([name]) => !ofPipeline.has(name))),
       ...Object.fromEntries(lines("env").map((line) => line.split("=", 2) as [string, string])),
