@@ -59,7 +59,7 @@ function showObjects(
     show(ownGroup ?? group, textOrEmpty(valueAt(item, "kind")) || kind, fallback, item);
   };
   const show = (group: string, kind: string, fallback: string, object: unknown): void => {
-    if (!kind.endsWith("List")) {
+    if (!kind.endsWith("List") || valueAt(object, "items") === undefined) {
       visit(named(group, kind, fallback, object));
       return;
     }

@@ -2,7 +2,7 @@ import { elementReaders, lazyRecord, toText, valueAt } from "../../config/values
 import type { KubernetesObject } from "./kubernetesObjects";
 import type { ClaimSpec } from "./workloadTypes";
 
-/* The claims that CloudNativePG and mariadb-operator create. The first one of a database has its data. */
+/* The claims that the operators of the platform create. */
 
 export const replicasIn = (value: unknown): number => (typeof value === "number" ? value : 1);
 
@@ -20,7 +20,12 @@ const sizeOf = (template: unknown): unknown =>
 function ofStorage(storage: unknown, templateKey: string, classKey: string): unknown {
   const template = valueAt(storage, templateKey);
   const size = (): unknown => valueAt(storage, "size") ?? sizeOf(template);
-  return storage && specOf(template, size, () => valueAt(storage, classKey));
+  // mariadb-operator takes "" for no value.
+  const isUnset = (): boolean =>
+    classKey === "storageClassName" && valueAt(storage, classKey) === "";
+  return (
+    storage && specOf(template, size, () => (isUnset() ? undefined : valueAt(storage, classKey)))
+  );
 }
 
 /** The volume for the configuration of Galera or MaxScale. */
@@ -57,6 +62,24 @@ const ofJob = (spec: unknown): readonly ClaimSpec[] =>
     newTo: "sites",
   }));
 
+const ofMaxScale = (spec: unknown): readonly ClaimSpec[] => [
+  {
+    name: "config",
+    count: replicasIn(valueAt(spec, "replicas")),
+    spec: ofConfig(spec),
+    newTo: "all",
+  },
+];
+
+/** Of several kinds of storage, Prometheus Operator takes the first. */
+function ofMonitoring(spec: unknown): readonly ClaimSpec[] {
+  const at = (...keys: readonly string[]): unknown => valueAt(spec, "storage", ...keys);
+  const scratch = at("ephemeral", "volumeClaimTemplate", "spec");
+  const count = replicasIn(valueAt(spec, "replicas")) * replicasIn(valueAt(spec, "shards"));
+  const claim = at("emptyDir") ? undefined : (scratch ?? at("volumeClaimTemplate", "spec"));
+  return [{ name: "data", count, spec: claim, isEphemeral: Boolean(scratch), newTo: "sites" }];
+}
+
 function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
   const count = replicasIn(valueAt(spec, "replicas"));
   const [storage = {}, galera] = [valueAt(spec, "storage"), valueAt(spec, "galera")];
@@ -71,6 +94,7 @@ function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
       ...(!isShort && { newTo }),
     },
     { name: "galera", count, spec: valueAt(galera, "enabled") && ofConfig(galera), newTo },
+    ...(valueAt(spec, "maxScale", "enabled") ? ofMaxScale(valueAt(spec, "maxScale")) : []),
     ...ofJob(valueAt(spec, "bootstrapFrom")),
     ...elementReaders(valueAt(spec, "volumes")).map((read) => ({
       name: toText(valueAt(read(), "name")),
@@ -85,14 +109,9 @@ function ofMariaDb(spec: unknown): readonly ClaimSpec[] {
 const readers: Readonly<Record<string, (spec: unknown) => readonly ClaimSpec[]>> = {
   "Cluster.postgresql.cnpg.io": ofPostgres,
   "MariaDB.k8s.mariadb.com": ofMariaDb,
-  "MaxScale.k8s.mariadb.com": (spec) => [
-    {
-      name: "config",
-      count: replicasIn(valueAt(spec, "replicas")),
-      spec: ofConfig(spec),
-      newTo: "all",
-    },
-  ],
+  "MaxScale.k8s.mariadb.com": ofMaxScale,
+  "Prometheus.monitoring.coreos.com": ofMonitoring,
+  "Alertmanager.monitoring.coreos.com": ofMonitoring,
   "Backup.k8s.mariadb.com": ofJob,
   "PhysicalBackup.k8s.mariadb.com": ofJob,
   "Restore.k8s.mariadb.com": ofJob,

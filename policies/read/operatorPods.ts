@@ -8,6 +8,8 @@ const placementPaths: Readonly<Record<string, string>> = {
   "Cluster.postgresql.cnpg.io": "spec.affinity",
   "Pooler.postgresql.cnpg.io": "spec.template.spec",
   "MaxScale.k8s.mariadb.com": "spec",
+  "Prometheus.monitoring.coreos.com": "spec",
+  "Alertmanager.monitoring.coreos.com": "spec",
   "KnativeServing.operator.knative.dev": "spec.workloads",
   "KnativeEventing.operator.knative.dev": "spec.workloads",
   "DeploymentRuntimeConfig.pkg.crossplane.io": "spec.deploymentTemplate.spec.template.spec",

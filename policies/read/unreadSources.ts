@@ -14,7 +14,7 @@ const knownGroups =
 
 /** Their kinds with pods that no rule reads. */
 const unreadKinds =
-  /^((Prometheus(Agent)?|Alertmanager|ThanosRuler)\.monitoring\.|(Configuration|(Container|ApiServer|Integration)Source|\w+Sink)\..*(knative|crossplane))/;
+  /^((PrometheusAgent|ThanosRuler)\.monitoring\.|(Configuration|(Container|ApiServer|Integration)Source|\w+Sink)\..*(knative|crossplane))/;
 
 export function unreadInObject({ kind, group, object }: KubernetesObject): string | undefined {
   if (/^(helm|kustomize)\.toolkit\.fluxcd\.io$/.test(group)) return "Flux applies its objects";

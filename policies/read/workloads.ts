@@ -169,7 +169,7 @@ function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
     const newTo = known(() => release.value(claim.size))?.value === undefined ? "all" : undefined;
     const classKey = `values.${claim.storageClass}`;
     const pods = replicas ? count() : replicasIn(placed("replicas")());
-    return [{ name: "data", spec, count: kind === "Deployment" ? 1 : pods, classKey, newTo }];
+    return [{ name: "data", spec, count: pods, classKey, newTo }];
   };
   return [
     {

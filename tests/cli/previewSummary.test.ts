@@ -2,7 +2,13 @@ import { summaryOf, type Verdict } from "../../cli/commands/preview/summary";
 import { type PreviewEvents, readEvents } from "../../cli/deploy/preview/events";
 
 const sections = {
-  apps: [{ name: "wiki", env: { NAME: "wiki", KEY: "of-env" }, files: { "/a": "one\nof-file\n" } }],
+  apps: [
+    {
+      name: "wiki",
+      env: { NAME: "wiki", PORT: "25/tcp", KEY: "of-env" },
+      files: { "/a": "one\nof-file\n" },
+    },
+  ],
   helmValues: { reloader: { image: { tag: "of-helm" } } },
 };
 

@@ -77,7 +77,23 @@ describe("the reader of claims", () => {
     ];
     const { cost, advice } = await preview([release("other"), waySet("store", 1, 10)], [], stated);
     expect(cost).toContain("cost: 1.72 EUR");
-    expect(advice).toBe("");
+    expect(advice).toMatch(/^StatefulSet 'default\/store': has an entry .* without an effect.*$/);
+  });
+
+  it("refuses stated volumes above a limit, unless their resource is deployed", async () => {
+    const [own, stated] = [
+      [release("other")],
+      [{ resource: "release 'other'", count: 4, sizeGiB: 100 }],
+    ];
+    expect((await preview(own, [], stated)).refused).toEqual(limits);
+    expect((await preview(own, own, stated)).refused).toEqual([]);
+  });
+
+  it("keeps a claim with a class that a statement omits", async () => {
+    const own = release("other", { persistence: { ...named, size: "1000Gi" } });
+    const { cost, advice } = await preview([own], [], [{ resource: "release 'other'", count: 0 }]);
+    expect(cost).toContain("at least 57.20 EUR");
+    expect(advice).toContain("requests more than is stated");
   });
 });
 

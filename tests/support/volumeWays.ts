@@ -180,6 +180,37 @@ export const documentedWays: readonly VolumeWay[] = [
   way("in-memory", [], custom(mariaDb, "MariaDB", { storage: { ephemeral: true } })),
   way("max-scale", [100 / 1_024], custom(mariaDb, "MaxScale", {})),
   way("dump", [9], custom(mariaDb, "Backup", { storage: { persistentVolumeClaim: claimSpec(9) } })),
+  way(
+    "empty-class",
+    [9],
+    custom(mariaDb, "MariaDB", { storage: { size: "9Gi", storageClassName: "" } }),
+  ),
+  way(
+    "metrics",
+    [6, 6],
+    custom("monitoring.coreos.com/v1", "Prometheus", {
+      shards: 2,
+      storage: { volumeClaimTemplate: { spec: claimSpec(6) } },
+    }),
+  ),
+  way("reserved", [], (name) => [
+    claim(name, 500),
+    custom("v1", "PersistentVolume", { claimRef: { name, namespace: wayNamespace } })(name),
+  ]),
+  open(
+    "global-class",
+    [],
+    release("redis", { global: { storageClass: "local-path" }, persistence: { size: "8Gi" } }),
+  ),
+  open("shared-claim", [8], release("other", { replicaCount: 4, persistence: { size: "8Gi" } })),
+  open("empty-dir", [], release("other", { persistence: { type: "emptyDir", size: "8Gi" } })),
+  open("scaled-down", [17, 17], (name) => [
+    waySet(name, 2, 17),
+    custom("autoscaling/v2", "HorizontalPodAutoscaler", {
+      minReplicas: 1,
+      scaleTargetRef: { kind: "StatefulSet", name },
+    })(name),
+  ]),
   open("cron", [11], custom("batch/v1", "CronJob", { jobTemplate: { spec: job } })),
   open("autoscaled", [17, 17], (name) => [
     waySet(name, 1, 17),
@@ -204,7 +235,7 @@ export const documentedWays: readonly VolumeWay[] = [
   open(
     "other-operator",
     [6],
-    custom("monitoring.coreos.com/v1", "Prometheus", {
+    custom("example.org/v1", "AccessList", {
       storage: { volumeClaimTemplate: { spec: claimSpec(6) } },
     }),
   ),

@@ -21,13 +21,18 @@ export function valueHider(sections: unknown): (message: string) => string {
   // The name of an application stays, although a variable repeats it.
   const values = [...hidden]
     .filter((one) => one.length >= leastLength && !others.has(one))
-    .toSorted((one, other) => other.length - one.length);
+    .toSorted((one, other) => other.length - one.length)
+    .map((one) => one.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&"))
+    .map((one) => new RegExp(`(?<![a-zA-Z0-9])${one}(?![a-zA-Z0-9])`, "g"));
   const hideQuoted = (finding: string): string =>
     finding
       .replaceAll(/"(?:\\.|[^"\\])*"(:(?! ))?/g, (text, ofKey?: string) => (ofKey ? text : mask))
       .replace(/(?<=\b(?:env|files|helmValues)\b.*, got ).*/, mask);
+  const hideValues = (line: string): string =>
+    values.reduce((text, value) => text.replaceAll(value, mask), line);
+  // The offered settings stay ready to paste.
   return (message) =>
-    values
-      .reduce((text, value) => text.replaceAll(value, mask), message)
+    message
+      .replaceAll(/^.*?(?=hybrid:policy: \{|$)/gm, hideValues)
       .replaceAll(/^.*?(?=\. Fix: |To allow it, |$)/gm, hideQuoted);
 }

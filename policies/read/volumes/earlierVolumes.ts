@@ -12,7 +12,7 @@ function deployedVolumes(): ProgramVolumes {
     readings.get(stack) ??
     programVolumes(
       stack.deployed().map((one) => storedResource(one.urn, one)),
-      [],
+      stack.statedVolumes,
     );
   readings.set(stack, before);
   return before;

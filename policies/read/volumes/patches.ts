@@ -1,6 +1,7 @@
 import { isRecord, lazyRecord, toText, valueAt } from "../../../config/values";
 import { known } from "../../engine/unknown";
 import type { KubernetesObject } from "../kubernetesObjects";
+import { replicasIn } from "../operatorClaims";
 import { addObject, pending, type Requester } from "./requests";
 
 /** The entries of a list are added, as those of `volumes` are. */
@@ -49,7 +50,10 @@ export function withPatches<One extends Requester>(all: readonly One[]): readonl
       const requests = change.requests.filter(({ gib }) => gib !== undefined);
       return void result.push({ ...change, requests, doubts });
     }
-    const object = { ...target.object, object: merged(target.object.object, { spec }) };
+    // The volumes of the first replicas remain after a scale-down.
+    const counts = [valueAt(target.object.object, "spec", "replicas"), valueAt(spec, "replicas")];
+    const highest = doubt ? { replicas: Math.max(...counts.map(replicasIn)) } : spec;
+    const object = { ...target.object, object: merged(target.object.object, { spec: highest }) };
     const read: Requester = { subject: target.subject, requests: [], doubts: [] };
     addObject(read, object);
     const byName = new Map(read.requests.map((one) => [one.name, { ...one, newTo: "all" }]));

@@ -1,6 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import type { CostItems } from "../../../config/cost/hetznerBillables";
 import { volumeGb } from "../../../config/cost/quantity";
+import { sum } from "../../../config/planning/sum";
 import type { StatedVolumes } from "../../../config/policySettings";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
@@ -47,6 +48,16 @@ function requestersIn(
   });
 }
 
+/** A PersistentVolume with a `claimRef` binds to that claim, which then gets none of the default class. */
+const isReserved = ({ object: claim }: Requester, all: readonly Requester[]): boolean =>
+  claim?.kind === "PersistentVolumeClaim" &&
+  all.some(({ object: volume }) => {
+    const at = (key: string): unknown => valueAt(volume?.object, "spec", "claimRef", key);
+    const isOwn = (): boolean =>
+      at("name") === claim.name && at("namespace") === (claim.namespace || "default");
+    return volume?.kind === "PersistentVolume" && known(isOwn)?.value;
+  });
+
 /** A StatefulSet takes the existing claims that have its names. */
 function adoptedBy(
   { object: set }: Requester,
@@ -80,6 +91,7 @@ export function programVolumes(
     const { subject, resource } = requester;
     const doubts = [...requester.doubts];
     const counted = requester.requests.flatMap((request): readonly Volumes[] => {
+      if (request.storageClass === undefined && isReserved(requester, requesters)) return [];
       const { storageClass = classes.defaultClass, gib } = request;
       const place = classes.places.get(storageClass ?? "-");
       if (place === undefined) {
@@ -107,10 +119,16 @@ export function programVolumes(
       stated.filter((one) => one.resource === requester.subject),
     ];
     if (read.doubts.length === 0 || own.length === 0) return read;
+    const named = requester.requests.filter(({ storageClass }) => storageClass !== undefined);
+    const statedGib = sum(own.map(({ count, sizeGiB = 0 }) => count * sizeGiB));
+    if (statedGib < sum(named.map(({ gib = 0 }) => gib)))
+      return resolve({ ...requester, doubts: [{ reason: "it requests more than is stated" }] });
+    const newTo: Request["newTo"] = named.length > 0 ? "sites" : "all";
     const requests = own
       .filter(({ count }) => count > 0)
       .map(({ count, sizeGiB: gib, storageClass = classes.defaultClass }) => ({
         name: "",
+        newTo,
         count,
         gib,
         storageClass,

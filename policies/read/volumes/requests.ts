@@ -54,18 +54,32 @@ function addGuesses(
   value: unknown,
   counted: readonly string[] = [],
 ): void {
+  const ofAll = ["storageClass", "defaultStorageClass"].map(
+    (key) => known(() => valueAt(value, "global", key))?.value,
+  );
   eachMap(value, collectUnknowns, (map, path, count) => {
     const at = (...keys: readonly string[]): unknown => known(() => valueAt(map, ...keys))?.value;
     const name = path.join(".");
     if (at("enabled") === false || at("existingClaim") || counted.includes(name)) return false;
+    if (name === "global" || /^(emptyDir|hostPath|nfs)$/.test(textOrEmpty(at("type"))))
+      return false;
     const written = classKeys.map((key) => textOrEmpty(at(key))).find(Boolean);
     const isForClaims =
       /(persistence|persistentVolume|Storage|ClaimTemplates?(\.\d+)?\.spec)$/.test(name);
     if (written === undefined && !isForClaims) return true;
     const gib = sizePaths.map((keys) => claimedGib(at(...keys))).find((one) => one !== undefined);
+    const storageClass = written ?? [at("className"), ...ofAll].map(textOrEmpty).find(Boolean);
     // By convention, "-" selects no class.
-    if (written !== "-" && count > 0 && (written ?? gib ?? at("enabled")) !== undefined)
-      requests.push({ name, count, gib, storageClass: written, newTo: "sites" });
+    if (storageClass === "-" || count === 0 || (written ?? gib ?? at("enabled")) === undefined)
+      return true;
+    // The replicas can share a claim. One that names its class keeps the count of earlier releases.
+    requests.push({
+      name,
+      gib,
+      storageClass,
+      count: written ? count : 1,
+      newTo: written ? "sites" : "all",
+    });
     return true;
   });
 }
@@ -155,7 +169,7 @@ export const requestersOf = oncePerResource((resource: ResourceValidationArgs) =
   const matters = ({ requests, doubts, object }: Requester): boolean =>
     requests.length + doubts.length > 0 ||
     object?.isPatch === true ||
-    ["StatefulSet", "HorizontalPodAutoscaler"].includes(object?.kind ?? "");
+    ["StatefulSet", "PersistentVolume", "HorizontalPodAutoscaler"].includes(object?.kind ?? "");
   const requireAll = (): void => {
     collectUnknowns(unknowns);
   };

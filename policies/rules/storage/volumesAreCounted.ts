@@ -17,7 +17,19 @@ export const volumesAreCounted = programRule(
     // A rule about single resources reports each step. The last one has the sum.
     const last = new Map(toleratedFindings.take().map((one) => [one.expected, one]));
     for (const finding of last.values()) report(finding);
-    const { doubts, requireAll } = programVolumes(inputs, currentStack().statedVolumes);
+    const { statedVolumes } = currentStack();
+    const open = statedVolumes.length === 0 ? [] : programVolumes(inputs, []).doubts;
+    for (const { resource: subject } of statedVolumes) {
+      if (open.some((one) => one.subject === subject)) continue;
+      const actual = "has an entry in hybrid:policy.volumes without an effect";
+      report({
+        subject,
+        actual,
+        expected: "a resource that is not counted",
+        fix: "correct or remove the entry.",
+      });
+    }
+    const { doubts, requireAll } = programVolumes(inputs, statedVolumes);
     for (const subject of new Set(doubts.map((one) => one.subject))) {
       const own = doubts.filter((one) => one.subject === subject);
       const reasons = [...new Set(own.map(({ reason }) => reason))].join(", and ");
