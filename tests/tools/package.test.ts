@@ -202,11 +202,9 @@ it("a package that npm has not built names the fix, without a stack trace", () =
 });
 
 describe("the project", () => {
-  it("has the overrides that the pipelines of docs/ci name", () => {
+  it("has the overrides that the pipelines of earlier releases name", () => {
     writeProjectFiles(directory);
-    const pipeline = readFileSync(path.join(root, "docs/ci/github-online.yml"), "utf8");
-    const [, name = ""] = /--overrides (\S+)/.exec(pipeline) ?? [];
-    expect(readOverrides(readFileSync(path.join(directory, name)))).toEqual([]);
+    expect(readOverrides(readFileSync(path.join(directory, "plan-guard.yaml")))).toEqual([]);
   });
 
   it("hides from Git the secrets that a clone hides", () => {

@@ -197,8 +197,8 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
     /^gh pr comment/m,
   );
   hasVerdict(/refused[^]*serverType/);
-  await job("GitHub: a wrong push fails", () => github("state-backup", "push"), 1, /serverType/);
-  await job("GitLab: a wrong push fails", () => gitlab("state-backup", "apply"), 1, /serverType/);
+  await job("GitHub: a wrong push fails", () => github("state-backup", "push"), 2, /serverType/);
+  await job("GitLab: a wrong push fails", () => gitlab("state-backup", "apply"), 2, /serverType/);
 }
 
 export const pipelines: Declaration = {
