@@ -2,6 +2,7 @@ variables:
   STACK: main
 
 # Give the variables of README.md the environment scope `cluster`, so that the job `fork` lacks them.
+# Optional: GITHUB_TOKEN, for the plugins that Pulumi downloads through GitHub's API.
 preview:
   image: node:24-bookworm
   rules:

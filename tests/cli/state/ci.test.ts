@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { runSync } from "../../../config/processes";
 
 const root = path.join(__dirname, "..", "..", "..");
 const directory = path.join(root, "docs", "ci");
@@ -12,7 +13,6 @@ const read = (file: string): { readonly text: string; readonly content: unknown 
 
 interface Step {
   readonly run?: string;
-  readonly if?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -35,7 +35,6 @@ interface GitHub {
 
 interface Job {
   readonly script: readonly string[];
-  readonly after_script?: readonly string[];
   readonly rules: readonly { readonly if: string }[];
 }
 
@@ -46,33 +45,28 @@ interface GitLab {
 }
 
 const backup = 'hybrid state backup --stack "$STACK"';
-const isApply = ({ run = "" }: Step): boolean => run.startsWith("pulumi up");
-const isPlanGuard = (command: string): boolean => command.includes("hybrid plan-guard");
+const up = 'hybrid up --stack "$STACK" --yes';
 
 describe("the example workflow for GitHub", () => {
   const { content } = read("github-state-backup.yml");
   const { on, concurrency, jobs } = content as GitHub;
   const { steps } = jobs.apply;
 
-  it("creates a backup after every deployment, also after a failed one", () => {
-    const step = steps.findIndex(({ run }) => run === backup);
-    expect(step).toBeGreaterThan(steps.findIndex(isApply));
-    expect(steps[step]?.if).toBe("always()");
+  it.each([
+    ["push", "up --stack main --yes"],
+    ["schedule", "state backup --stack main"],
+    ["workflow_dispatch", "state backup --stack main"],
+  ])("on %s runs only 'hybrid %s'", (GITHUB_EVENT_NAME, command) => {
+    const script = `hybrid() { echo "$*"; }\n${steps.at(-1)?.run ?? ""}`;
+    const env = { ...process.env, GITHUB_EVENT_NAME, STACK: "main" };
+    expect(runSync("sh", ["-c", script], { env }).stdout).toBe(`${command}\n`);
   });
 
-  it("runs the plan guard before the deployment, in the same job", () => {
-    const guard = steps.findIndex(({ run = "" }) => isPlanGuard(run));
-    expect(guard).toBeGreaterThanOrEqual(0);
-    expect(guard).toBeLessThan(steps.findIndex(isApply));
-    expect(steps[guard]?.if).toBe(steps.find(isApply)?.if);
-  });
-
-  it("creates a backup daily and on demand, without a deployment", () => {
+  it("runs daily and on demand", () => {
     expect(on["schedule"]).toEqual([
       { cron: expect.stringMatching(/^\d+ \d+ \* \* \*$/) as string },
     ]);
     expect(on).toHaveProperty("workflow_dispatch");
-    expect(steps.find(isApply)?.if).toBe("github.event_name == 'push'");
   });
 
   it("runs one job at a time, and cancels a waiting deployment only for a newer one", () => {
@@ -85,17 +79,9 @@ describe("the example pipeline for GitLab", () => {
   const { content } = read("gitlab-state-backup.yml");
   const { apply, ".state": shared, "state-backup": daily } = content as GitLab;
 
-  it("creates a backup after every deployment, also after a failed one", () => {
-    expect(apply.after_script).toContain(backup);
+  it("deploys with the guard and the backups of 'hybrid up', one job at a time", () => {
+    expect(apply.script).toEqual([up]);
     expect(shared.resource_group).toBe("apply");
-  });
-
-  it("runs the plan guard before the deployment, in the same job", () => {
-    const guard = apply.script.findIndex(isPlanGuard);
-    expect(guard).toBeGreaterThanOrEqual(0);
-    expect(guard).toBeLessThan(
-      apply.script.findIndex((command) => command.startsWith("pulumi up")),
-    );
   });
 
   it("creates a backup on a schedule and on demand", () => {
@@ -130,7 +116,7 @@ describe.each(readdirSync(directory).filter((file) => file.endsWith(".yml")))("%
 
   it("keeps the plugins that it downloads, and names the token for Pulumi's own download", () => {
     expect(/pulumi(-home)?\/plugins|self-hosted/.test(steps)).toBe(steps.includes("hybrid tools"));
-    expect(text.includes("GITHUB_TOKEN")).toBe(steps.includes("pulumi preview"));
+    expect(text.includes("GITHUB_TOKEN")).toBe(/hybrid up|--live/.test(steps));
   });
 
   it.each([
