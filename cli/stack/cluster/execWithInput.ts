@@ -6,7 +6,7 @@ const attempts = 5;
 
 /** The dot keeps the last line end. */
 const ifComplete = `input=$(cat; echo .); input=\${input%.}
-[ $(printf %s "$input" | wc -c) -eq "$1" ] || { echo '${incomplete}' >&2; exit 1; }
+[ "$(printf %s "$input" | wc -c)" -eq "$1" ] || { echo '${incomplete}' >&2; exit 1; }
 shift; printf %s "$input" | "$@"`;
 
 /**
