@@ -2,7 +2,7 @@ import { isRecord, lazyRecord, toText, valueAt } from "../../../config/values";
 import { known } from "../../engine/unknown";
 import type { KubernetesObject } from "../kubernetesObjects";
 import { replicasIn } from "../operatorClaims";
-import { addObject, pending, type Requester } from "./requests";
+import { addObject, isChange, pending, type Requester } from "./requests";
 
 /** The entries of a list are added, as those of `volumes` are. */
 function merged(base: unknown, patch: unknown): unknown {
@@ -29,9 +29,6 @@ function changeOf(one: KubernetesObject) {
     doubt,
   };
 }
-
-const isChange = ({ object }: Requester): boolean =>
-  object?.isPatch === true || object?.kind === "HorizontalPodAutoscaler";
 
 /** Applies the `…Patch` resources and the autoscalers of a program to their targets. */
 export function withPatches<One extends Requester>(all: readonly One[]): readonly One[] {

@@ -37,6 +37,10 @@ export interface Requester {
   readonly doubts: Doubt[];
 }
 
+/** Whether it changes the claims of another object. */
+export const isChange = ({ object }: Requester): boolean =>
+  object?.isPatch === true || object?.kind === "HorizontalPodAutoscaler";
+
 function addClaims({ requests, doubts }: Requester, claims: readonly ClaimSpec[]): void {
   collectUnknowns(
     claims.map(({ name, spec, count, newTo, isEphemeral }) => () => {
@@ -166,10 +170,10 @@ export const requestersOf = oncePerResource((resource: ResourceValidationArgs) =
       });
     });
   });
-  const matters = ({ requests, doubts, object }: Requester): boolean =>
-    requests.length + doubts.length > 0 ||
-    object?.isPatch === true ||
-    ["StatefulSet", "PersistentVolume", "HorizontalPodAutoscaler"].includes(object?.kind ?? "");
+  const matters = (one: Requester): boolean =>
+    one.requests.length + one.doubts.length > 0 ||
+    isChange(one) ||
+    ["StatefulSet", "PersistentVolume"].includes(one.object?.kind ?? "");
   const requireAll = (): void => {
     collectUnknowns(unknowns);
   };
