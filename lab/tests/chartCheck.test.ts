@@ -7,7 +7,7 @@ import path from "node:path";
 import { charts } from "../../catalog";
 import { releaseValues } from "../../catalog/values";
 import type { Plan } from "../../cli/deploy/guard/plan";
-import { unknownValue } from "../../cli/stack/state/engineValues";
+import { unknownValue } from "../../config/pulumi/engineValues";
 import { Progress } from "../../cli/base/terminal/progress";
 import { checkCharts } from "../../cli/deploy/up/charts";
 import { outputOf } from "../../config/processes";

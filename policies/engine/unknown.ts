@@ -1,4 +1,5 @@
 import * as policySdk from "@pulumi/policy/proxy";
+import { unknownValue } from "../../config/pulumi/engineValues";
 
 /** A value that a rule needs and a preview does not know. */
 export interface MissingValue {
@@ -26,9 +27,6 @@ const { UnknownValueError, unknownCheckingProxy } = policySdk as unknown as {
 /** Makes each read of an unknown property throw. */
 export const throwingOnUnknown = unknownCheckingProxy;
 
-/** The placeholder of an unknown text, which the constructor requires. */
-export const unknownText = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
-
 /** Missing values of an error; undefined for any other error. */
 export function missingIn(error: unknown): readonly MissingValue[] | undefined {
   if (!(error instanceof UnknownValueError)) return undefined;
@@ -39,7 +37,7 @@ function uncheckedBecause(
   statements: readonly string[],
   missing: readonly MissingValue[],
 ): UnknownValue {
-  const error = new UnknownValueError(unknownText, []);
+  const error = new UnknownValueError(unknownValue, []);
   error.message = statements.join("; ");
   error.missing = missing;
   return error;

@@ -1,7 +1,7 @@
 import { claimedGib } from "../../../config/cost/quantity";
 import { formatJson, valueAt } from "../../../config/values";
 import { minorDistance, tagOf } from "../../../config/versions";
-import { maskedSecret } from "../../stack/state/engineValues";
+import { maskedSecret } from "../../../config/pulumi/engineValues";
 import type { PlannedResource } from "./plan";
 
 interface FixedInput {

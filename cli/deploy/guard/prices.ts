@@ -8,7 +8,7 @@ import { hetznerPrices } from "../../../config/prices/hetzner";
 import { priceAgeDays, serverPrice, maximumPriceAgeDays } from "../../../config/prices/lookup";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAtPath } from "../../../config/values";
-import { unknownValue } from "../../stack/state/engineValues";
+import { unknownValue } from "../../../config/pulumi/engineValues";
 import type { Plan, PlannedResource, ResourceState } from "./plan";
 import { requestedVolumes } from "./volumeClaims";
 

@@ -8,7 +8,7 @@ import { isRecord } from "../../../config/values";
 import { features } from "../../../features";
 import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { groupBy } from "../../base/groupBy";
-import { maskedSecret } from "../../stack/state/engineValues";
+import { maskedSecret } from "../../../config/pulumi/engineValues";
 import { partsOfUrn } from "../../stack/state/resources";
 import { actionOf, operations, type Plan, type PlannedResource, type ResourceState } from "./plan";
 import { PlanError, planCommand } from "./planError";

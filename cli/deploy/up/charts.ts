@@ -6,7 +6,7 @@ import { mayConnectTo } from "../../../config/simulatedRun";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { printable } from "../../base/terminal/printable";
 import { inParallel } from "../../stack/inParallel";
-import { maskedSecret, unknownValue } from "../../stack/state/engineValues";
+import { maskedSecret, unknownValue } from "../../../config/pulumi/engineValues";
 import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
 

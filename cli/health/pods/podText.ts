@@ -1,6 +1,6 @@
 import { type Json, objectAt, templateText } from "../../../config/json";
 import { printable, withoutControls } from "../../base/terminal/printable";
-import { maskedSecret } from "../../stack/state/engineValues";
+import { maskedSecret } from "../../../config/pulumi/engineValues";
 
 /* Logs and status messages are written by other people's programs, and can contain secrets. */
 

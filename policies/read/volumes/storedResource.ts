@@ -1,15 +1,16 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { maskedSecret, unknownValue } from "../../../config/pulumi/engineValues";
 import { signatureKey } from "../../../config/pulumi/state";
 import { isRecord, withoutNulls } from "../../../config/values";
-import { throwingOnUnknown, unknownText } from "../../engine/unknown";
+import { throwingOnUnknown } from "../../engine/unknown";
 
 /** Keys that decide about claims. A secret below another key does not matter. */
 const claimKey = /^(spec|values|items|replicas|instances|persistence|storageClass(Name)?)$/;
 
 function withoutSecrets(value: unknown, key = ""): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutSecrets(one));
-  if (value === "[secret]" || (isRecord(value) && signatureKey in value))
-    return claimKey.test(key) ? unknownText : "[secret]";
+  if (value === maskedSecret || (isRecord(value) && signatureKey in value))
+    return claimKey.test(key) ? unknownValue : maskedSecret;
   if (!isRecord(value)) return value;
   return Object.fromEntries(
     Object.entries(value).map(([at, one]) => [at, withoutSecrets(one, at)]),

@@ -12,7 +12,7 @@ import {
   missingProviders,
   type PreviewStep,
 } from "../../../cli/stack/state/candidates";
-import { unknownValue } from "../../../cli/stack/state/engineValues";
+import { unknownValue } from "../../../config/pulumi/engineValues";
 import { removeCorruptAttributes, unlock } from "../../../cli/stack/state/lock";
 import { isRepeated } from "../../../cli/stack/state/stateEdits";
 import type { ExportedState } from "../../../config/pulumi/state";

@@ -1,6 +1,6 @@
 import { incompleteResources, readIncomplete } from "../../../cli/deploy/recovery/incomplete";
 import { completeServers, withUnreadInputs } from "../../../cli/deploy/recovery/servers";
-import { unknownValue } from "../../../cli/stack/state/engineValues";
+import { unknownValue } from "../../../config/pulumi/engineValues";
 import type { PulumiCli } from "../../../config/pulumi/cli";
 import type { StateResource } from "../../../config/pulumi/state";
 import { resourceType } from "../../../config/resourceTypes";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { adoptOrphans } from "../../../cli/deploy/recovery/orphans";
 import type { PreviewStep } from "../../../cli/stack/state/candidates";
-import { unknownValue } from "../../../cli/stack/state/engineValues";
+import { unknownValue } from "../../../config/pulumi/engineValues";
 import { parseState, type StateResource } from "../../../config/pulumi/state";
 import { fakePulumi, stateText } from "../../support/fakePulumi";
 
