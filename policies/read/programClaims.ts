@@ -199,24 +199,4 @@ export const standardPlaces: ReadonlyMap<string, ClassPlace> = new Map([
   ["local-path", "node"],
 ]);
 
-/** Runs a check with the place of each storage class. */
-export function withClassPlaces(
-  resources: readonly ResourceValidationArgs[],
-  check: (places: ReadonlyMap<string, ClassPlace>) => void,
-): void {
-  const places = new Map(standardPlaces);
-  const note = ({ name, provisioner }: MadeClass): void => {
-    const place = provisionerPlaces[String(provisioner)];
-    if (place !== undefined) places.set(name, place);
-  };
-  collectUnknowns([
-    ...resources.map((resource) => () => {
-      eachClass(resource, note);
-    }),
-    () => {
-      check(places);
-    },
-  ]);
-}
-
 export const knownProvisioners: readonly string[] = Object.keys(provisionerPlaces);

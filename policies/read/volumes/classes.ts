@@ -76,3 +76,14 @@ export function storageClassesOf(
   };
   return { places, defaultClass: [...defaults].at(-1), canCost, requireAll };
 }
+
+/** Runs a check with the classes that have a place. A standard name keeps its place with any provisioner. */
+export function withClassPlaces(
+  resources: readonly ResourceValidationArgs[],
+  check: (places: ReadonlyMap<string, ClassPlace>, defaultClass: string | undefined) => void,
+): void {
+  const { places, defaultClass, requireAll } = storageClassesOf(resources);
+  const placed = new Map(standardPlaces);
+  for (const [name, place] of places) if (place !== "elsewhere") placed.set(name, place);
+  collectUnknowns([requireAll, check.bind(undefined, placed, defaultClass)]);
+}

@@ -1,5 +1,6 @@
 import { nameList } from "../../engine/nameList";
-import { classOf, eachProgramClaim, withClassPlaces } from "../../read/programClaims";
+import { classOf, eachProgramClaim } from "../../read/programClaims";
+import { withClassPlaces } from "../../read/volumes/classes";
 import { programRule } from "../../engine/rule";
 
 /** A local volume is lost with its node. */

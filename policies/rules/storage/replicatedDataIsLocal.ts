@@ -1,4 +1,5 @@
-import { classOf, eachProgramClaim, withClassPlaces } from "../../read/programClaims";
+import { classOf, eachProgramClaim } from "../../read/programClaims";
+import { withClassPlaces } from "../../read/volumes/classes";
 import { programRule } from "../../engine/rule";
 
 /** The database already has three copies of its data. */

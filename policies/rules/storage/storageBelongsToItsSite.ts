@@ -2,19 +2,13 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
 import { eachObject, objectsOf } from "../../read/kubernetesObjects";
 import { eligibleNodes, nodeList, programNodes, toleratedNodes } from "../../read/placement";
-import {
-  eachClass,
-  eachMount,
-  provisionerPlaces,
-  requestedClass,
-  withClassPlaces,
-} from "../../read/programClaims";
+import { eachClass, eachMount, provisionerPlaces, requestedClass } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { programRule } from "../../engine/rule";
 import { known, collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/values";
-import { storageClassesOf } from "../../read/volumes/classes";
+import { withClassPlaces } from "../../read/volumes/classes";
 import type { Workload } from "../../read/workloads";
 
 /**
@@ -55,12 +49,10 @@ export const storageBelongsToItsSite = programRule(
     thresholds: {},
   },
   ({ inputs, resources }, _settings, report) => {
-    withClassPlaces(inputs, (places) => {
+    withClassPlaces(inputs, (places, defaultClass) => {
       const nodes = programNodes(inputs);
       const sites = new Map<Workload, string>();
-      const { defaultClass, requireAll } = storageClassesOf(inputs);
       collectUnknowns([
-        requireAll,
         () => {
           eachMount(inputs, (workload, claim, spec, urn) => {
             const { subject, podSpec, keyOf } = workload;

@@ -1,6 +1,7 @@
 import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
-import { classOf, withClassPlaces, eachClaim, mountedClaims } from "../../read/programClaims";
+import { classOf, eachClaim, mountedClaims } from "../../read/programClaims";
+import { withClassPlaces } from "../../read/volumes/classes";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { toText, valueAt } from "../../../config/values";
