@@ -32,7 +32,7 @@ export function servePack(features: Features, directory?: string): void {
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
     setCurrentStack({
       statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
-      deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }) ?? [],
+      deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }),
     });
     const enabled = declaredFeatures(config, features);
     setEnabledFeatures(enabled);

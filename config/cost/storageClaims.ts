@@ -44,6 +44,9 @@ const ignoredKeys = [
   "externalIPs",
 ];
 
+/** `Number` throws for a map with the key `toString`. */
+const numberOf = (value: unknown): number => (typeof value === "object" ? NaN : Number(value));
+
 const sizeIn = (claim: unknown, { known }: Unknowns): number | undefined =>
   sizePaths
     .map((path) => volumeGb(known(() => valueAt(claim, ...path))?.value))
@@ -61,9 +64,8 @@ export function eachMap(
 ): void {
   const walk = (current: unknown, path: readonly string[], parentReplicas: number): void => {
     if (typeof current !== "object" || current === null) return;
-    const replicas =
-      replicaKeys.map((key) => Number(valueAt(current, key))).find(Number.isFinite) ??
-      parentReplicas;
+    const stated = replicaKeys.map((key) => valueAt(current, key));
+    const replicas = stated.map(numberOf).find(Number.isFinite) ?? parentReplicas;
     if (isRecord(current) && !visit(current, path, replicas)) return;
     const keys = Object.keys(current).filter((key) => !ignoredKeys.includes(key));
     collectUnknowns(

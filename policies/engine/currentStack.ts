@@ -4,8 +4,8 @@ import type { StateResource } from "../../config/pulumi/state";
 interface CurrentStack {
   /** `hybrid:policy.volumes`. */
   readonly statedVolumes: readonly StatedVolumes[];
-  /** The engine shows a pack no state, so this starts Pulumi. None if that fails. */
-  readonly deployed: () => readonly StateResource[];
+  /** The engine shows a pack no state, so this starts Pulumi. Undefined if that fails. */
+  readonly deployed: () => readonly StateResource[] | undefined;
 }
 
 /** Set when the pack gets the configuration of its stack. */

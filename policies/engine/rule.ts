@@ -39,7 +39,7 @@ export interface Finding {
   readonly earlierVolumes?: readonly string[];
 }
 
-export const toleratedFindings = new RunNotes<Finding>();
+export const toleratedFindings = new RunNotes<Finding & { readonly limit: string }>();
 
 export type Report = (finding: Finding) => void;
 
@@ -111,6 +111,7 @@ function reporter(
     if (subjects.some((one) => isExempt(configured.exemptions ?? [], one))) return;
     if (earlierVolumes.length > 0) {
       toleratedFindings.note({
+        limit: ownUrn === "" ? subject : name,
         subject,
         actual: `${actual} with the volumes of ${earlierVolumes.join(", ")}, which earlier releases did not count`,
         expected,

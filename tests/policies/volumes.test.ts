@@ -5,6 +5,8 @@ import { setCurrentStack } from "../../policies/engine/currentStack";
 import { programVolumes } from "../../policies/read/volumes/programVolumes";
 import { storedResource } from "../../policies/read/volumes/storedResource";
 import { rules } from "../../policies/rules";
+import { monthlyCostIsWithinBudget } from "../../policies/rules/cost/monthlyCostIsWithinBudget";
+import { volumesAreCounted } from "../../policies/rules/storage/volumesAreCounted";
 import { type Subject, urnOf, violationsOf } from "../support/violationsOf";
 import { documentedWays, kubernetesWays, waySet } from "../support/volumeWays";
 import { manifest, release } from "./subjects";
@@ -21,10 +23,13 @@ const limits = [
 
 async function preview(
   own: readonly Subject[],
-  deployed: readonly Subject[] = [],
+  deployed: readonly Subject[] | "unreadable" = [],
   statedVolumes: readonly StatedVolumes[] = [],
 ) {
-  const state = [driver, ...deployed].map((one) => ({ ...one, urn: urnOf(one) }));
+  const state =
+    deployed === "unreadable"
+      ? undefined
+      : [driver, ...deployed].map((one) => ({ ...one, urn: urnOf(one) }));
   setCurrentStack({ statedVolumes, deployed: () => state as unknown as readonly StateResource[] });
   const texts = new Map<string, string>();
   for (const rule of rules.filter(({ name }) => /volumes|claims-per|cost/.test(name)))
@@ -58,6 +63,12 @@ describe("the reader of claims", () => {
       cost: "",
       advice: "",
     });
+  });
+
+  it.each([[{ toString: 1 }], [[{ toString: 1 }]]])("takes %j for no number", async (odd) => {
+    const persistence = { ...named, size: "10Gi" };
+    const values = { replicas: odd, persistence, cache: { persistence: { ...named, size: odd } } };
+    expect((await preview([release("other", values)])).cost).toContain("at least 0.57 EUR");
   });
 
   it("counts an object of a YAML file once", async () => {
@@ -142,6 +153,24 @@ describe("five claims of 1,000 GiB", () => {
     expect((await preview([first, waySet("small", 1, 10), last], [first, last])).refused).toEqual(
       [],
     );
+  });
+
+  it("get one advisory for each of two equal budgets", async () => {
+    const config = { budgetEuros: 100, storageBudgetEuros: 100, vpsBudgetEuros: 1_000 };
+    await preview([store], [store]);
+    await violationsOf(monthlyCostIsWithinBudget, [driver, store], config);
+    const { violations } = await violationsOf(volumesAreCounted, [driver, store]);
+    expect(violations.map((one) => one.split(":")[0])).toEqual([
+      "monthly cost",
+      "monthly cost of storage",
+    ]);
+  });
+
+  it("are refused with the cause if the state cannot be exported", async () => {
+    const { refused, advice } = await preview([store], "unreadable");
+    expect(refused).toEqual(limits);
+    expect(advice).toMatch(/^the state: cannot be exported, so deployed claims count as new.*$/);
+    expect((await preview([store])).advice).toBe("");
   });
 
   it("stop no restore", async () => {

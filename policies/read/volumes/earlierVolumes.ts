@@ -1,19 +1,30 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { restoreVariable } from "../../../config/backups/restoreRun";
 import { currentStack } from "../../engine/currentStack";
+import { toleratedFindings } from "../../engine/rule";
 import { isOfHybrid } from "../ancestry";
 import { programVolumes, type ProgramVolumes, type Volumes } from "./programVolumes";
 import { storedResource } from "./storedResource";
 
 const readings = new WeakMap<object, ProgramVolumes>();
 
+function deployedResources(): readonly ResourceValidationArgs[] {
+  const resources = currentStack().deployed();
+  if (resources === undefined) {
+    toleratedFindings.note({
+      limit: "",
+      subject: "the state",
+      actual: "cannot be exported, so deployed claims count as new",
+      expected: "a readable state",
+      fix: "run `pulumi stack export`, and correct the error that it prints.",
+    });
+  }
+  return (resources ?? []).map((one) => storedResource(one.urn, one));
+}
+
 function deployedVolumes(): ProgramVolumes {
   const stack = currentStack();
-  const before =
-    readings.get(stack) ??
-    programVolumes(
-      stack.deployed().map((one) => storedResource(one.urn, one)),
-      stack.statedVolumes,
-    );
+  const before = readings.get(stack) ?? programVolumes(deployedResources(), stack.statedVolumes);
   readings.set(stack, before);
   return before;
 }

@@ -15,7 +15,7 @@ export const volumesAreCounted = programRule(
   },
   ({ inputs }, _settings, report) => {
     // A rule about single resources reports each step. The last one has the sum.
-    const last = new Map(toleratedFindings.take().map((one) => [one.expected, one]));
+    const last = new Map(toleratedFindings.take().map((one) => [one.limit, one]));
     for (const finding of last.values()) report(finding);
     const { statedVolumes } = currentStack();
     const open = statedVolumes.length === 0 ? [] : programVolumes(inputs, []).doubts;
