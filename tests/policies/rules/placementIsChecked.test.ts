@@ -17,6 +17,7 @@ describe("a way to add or move a pod or a node", () => {
     ["postgresql.cnpg.io/v1:Cluster", (affinity) => ({ affinity })],
     ["postgresql.cnpg.io/v1:Pooler", (spec) => ({ template: { spec } })],
     ["k8s.mariadb.com/v1alpha1:MaxScale", (spec) => spec],
+    ["monitoring.coreos.com/v1:Alertmanager", (spec) => spec],
     ["operator.knative.dev/v1beta1:KnativeServing", (one) => ({ workloads: [one] })],
     [
       "pkg.crossplane.io/v1beta1:DeploymentRuntimeConfig",
@@ -48,6 +49,8 @@ describe("a way to add or move a pod or a node", () => {
     release("reloader", {}, { name: "own", postrender: "./move.sh" }),
     patch("machine: {pods: [{}]}"),
     patch("machine: {nodeTaints: {a: NoSchedule}}"),
+    patch("machine: {kubelet: {extraArgs: {node-labels: a=b}}}"),
+    patch("machine: {kubelet: {extraArgs: {register-with-taints: 'a:NoSchedule'}}}"),
     patch("cluster: {inlineManifests: [{}]}"),
     configuration("own", []),
     { type: "proxmoxve:cloned/vm:Vm", name: "own" },
