@@ -1,7 +1,5 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import path from "node:path";
-import { claimedGib } from "../../config/cost/quantity";
-import { textAt } from "../../config/json";
 import { sum } from "../../config/planning/sum";
 import { root } from "../../config/root";
 import { kubernetesWays, type WayResource, waySet } from "../../tests/support/volumeWays";
@@ -9,17 +7,7 @@ import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { checkEnd } from "../harness/hybrid";
 import { acceptLoopback } from "../harness/owner";
-
-/** Each resource of a group follows the one before it. */
-const programOf = (groups: readonly (readonly WayResource[])[]): string => `
-import * as pulumi from "@pulumi/pulumi";
-export default function ({ inCluster }) {
-  for (const group of ${JSON.stringify(groups)}) {
-    let dependsOn = [];
-    for (const { type, name, inputs } of group)
-      dependsOn = [new pulumi.CustomResource(type, name, inputs, pulumi.mergeOptions(inCluster, { dependsOn }))];
-  }
-}`;
+import { boundClaims, previewWays, summaryOf, totalOf } from "./ways";
 
 /** The number and the GB of a way's volumes in the printed bill. */
 function billed(output: string, name: string): readonly number[] {
@@ -28,6 +16,23 @@ function billed(output: string, name: string): readonly number[] {
   );
   return [2, 3].map((index) => sum(lines.map((line) => Number(line[index] ?? 1))));
 }
+
+const planted = {
+  secret: "planted-secret",
+  env: "planted-variable",
+  files: "planted-file",
+  helmValues: "planted-value",
+} as const;
+
+const plantedApp = {
+  name: "guestbook",
+  image: "traefik/whoami:v1.11.0",
+  site: "vps",
+  port: 8080,
+  env: { GREETING: planted.env },
+  files: { "/etc/greeting": planted.files },
+  secrets: { TOKEN: { config: "token" } },
+} as const;
 
 async function run(context: DrillContext): Promise<void> {
   const { stage } = context;
@@ -39,27 +44,28 @@ async function run(context: DrillContext): Promise<void> {
     acceptLoopback(file, lab.networks);
   });
   const ways = kubernetesWays.map(({ resources }) => resources);
-  const preview = (...more: readonly WayResource[]) => {
-    mkdirSync(path.join(owner.project, "custom"), { recursive: true });
-    writeFileSync(path.join(owner.project, "custom", "index.ts"), programOf([...ways, more]));
-    return owner.hybrid(["preview", "--live", "--summary", "summary.md"]);
-  };
-  const summary = (): string => readFileSync(path.join(owner.project, "summary.md"), "utf8");
+  const preview = (...more: readonly WayResource[]) => previewWays(owner, [...ways, more]);
+  const summary = (): string => summaryOf(owner);
 
   checkEnd(context, await preview(), 1, "hetzner-volumes-are-capped");
   const predicted = summary();
   await context.step("each way is deployed without the pack", async () => {
     const { code, output } = await lab.upAgain();
     context.check("'pulumi up' succeeds", code === 0 || output, true);
+    // At one moment, so that a way without volumes is not checked before its controllers have run.
+    await context.eventually(
+      "volumes and GiB at Hetzner",
+      kubernetesWays.map(({ name, sizes }) => [name, sizes.length, sum(sizes)]),
+      async () => {
+        const found = await boundClaims(cluster);
+        return kubernetesWays.map(({ name }) => [
+          name,
+          ...totalOf(found.filter((one) => one.site === "vps" && one.name.includes(name))),
+        ]);
+      },
+    );
     for (const { name, sizes, isOpen = false } of kubernetesWays) {
       const expected = [sizes.length, sum(sizes)];
-      await context.eventually(`${name}: volumes and GiB at Hetzner`, expected, async () => {
-        const found = (await cluster.client().list("v1", "PersistentVolume"))
-          .filter((one) => textAt(one, "spec", "claimRef", "name").includes(name))
-          .filter((one) => textAt(one, "spec", "storageClassName") === "hcloud-volumes")
-          .map((one) => claimedGib(textAt(one, "spec", "capacity", "storage")) ?? 0);
-        return [found.length, sum(found)];
-      });
       context.check(`${name}: in the bill`, billed(predicted, name), expected);
       context.check(
         `${name}: can have more`,
@@ -79,6 +85,26 @@ async function run(context: DrillContext): Promise<void> {
   });
   await context.step("five new claims of 1,000 GiB", async () => {
     checkEnd(context, await preview(waySet("store", 5, 1_000)), 1, "storageEuros");
+  });
+  await context.step("the summary has no secret and no value", async () => {
+    const set = await owner.hybrid(["secret", "set", "apps:token"], { input: planted.secret });
+    checkEnd(context, set, 0);
+    const plant = (key: string, value: unknown): void =>
+      void owner.edit((file) => {
+        file.setIn(["config", `hybrid:${key}`], value);
+      });
+    const leaks = (text: string): readonly string[] =>
+      Object.values(planted).filter((value) => text.includes(value));
+    plant("apps", [plantedApp]);
+    plant("helmValues", { "cert-manager": { podAnnotations: { note: planted.helmValues } } });
+    checkEnd(context, await preview(), 0);
+    context.check("the plan has the application", summary().includes(plantedApp.name), true);
+    context.check("values in an accepted plan", leaks(summary()), []);
+
+    plant("helmValues", { "cert-manager": { nodeSelector: { rack: planted.helmValues } } });
+    checkEnd(context, await preview(), 1, planted.helmValues);
+    context.check("the finding stays", summary().includes("matches no node"), true);
+    context.check("values in a refusal", leaks(summary()), []);
   });
 }
 

@@ -4,6 +4,8 @@ export interface WayResource {
   readonly type: string;
   readonly name: string;
   readonly inputs: Readonly<Record<string, unknown>>;
+  /** The inputs that a transform replaces. */
+  readonly transformed?: Readonly<Record<string, unknown>>;
 }
 
 export interface VolumeWay {
@@ -23,11 +25,12 @@ export function wayObject(
   kind: string,
   name: string,
   fields: object,
+  skipAwait = true,
 ): WayResource {
   const metadata = {
     name,
     namespace: wayNamespace,
-    annotations: { "pulumi.com/skipAwait": "true", "pulumi.com/patchForce": "true" },
+    annotations: { "pulumi.com/skipAwait": String(skipAwait), "pulumi.com/patchForce": "true" },
   };
   return {
     type: `kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`,
@@ -42,7 +45,7 @@ const claimSpec = (gib: number, more: object = {}) => ({
   ...more,
 });
 
-const containers = [
+export const containers = [
   { name: "main", image: "traefik/whoami:v1.11.0", resources: { limits: { memory: "8Mi" } } },
 ];
 const scratch = {
@@ -50,7 +53,7 @@ const scratch = {
 };
 const job = { template: { spec: { containers, restartPolicy: "Never", ...scratch } } };
 
-const pods = (name: string, pod: object = {}) => ({
+export const pods = (name: string, pod: object = {}): { selector: object; template: object } => ({
   selector: { matchLabels: { name } },
   template: { metadata: { labels: { name } }, spec: { containers, ...pod } },
 });
@@ -58,12 +61,15 @@ const pods = (name: string, pod: object = {}) => ({
 const claim = (name: string, gib: number, more?: object): WayResource =>
   wayObject("v1", "PersistentVolumeClaim", name, { spec: claimSpec(gib, more) });
 
-const mounted = (name: string, gib: number, more?: object): readonly WayResource[] => [
-  claim(name, gib, more),
-  wayObject("v1", "Pod", name, {
-    spec: { containers, volumes: [{ name, persistentVolumeClaim: { claimName: name } }] },
-  }),
-];
+const mounted = (
+  name: string,
+  gib: number,
+  more?: object,
+  skipAwait = true,
+): readonly WayResource[] => {
+  const spec = { containers, volumes: [{ name, persistentVolumeClaim: { claimName: name } }] };
+  return [claim(name, gib, more), wayObject("v1", "Pod", name, { spec }, skipAwait)];
+};
 
 export const waySet = (
   name: string,
@@ -105,7 +111,27 @@ const custom =
 const release = (chart: string, values: object, more?: object) =>
   other("kubernetes:helm.sh/v3:Release", { chart, values, ...more });
 
-/** The lab has the real controllers of these. */
+const autoscaler = (name: string, minReplicas: number): WayResource =>
+  custom("autoscaling/v2", "HorizontalPodAutoscaler", {
+    minReplicas,
+    maxReplicas: 9,
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "StatefulSet", name },
+  })(name);
+
+/** Only the last job keeps its pod. */
+export const everyMinute = (spec: object): object => ({
+  schedule: "* * * * *",
+  successfulJobsHistoryLimit: 1,
+  jobTemplate: { spec },
+});
+
+/** A release in the lab, which renders the model of its chart. */
+export const wayRelease = (chart: string, name: string, values: object): WayResource =>
+  release(chart, values, { name, namespace: wayNamespace, skipAwait: true })(name);
+
+const off = { enabled: false };
+
+/** The lab has the real controllers of these, and a model of the chart. */
 export const kubernetesWays: readonly VolumeWay[] = [
   way("named-class", [12], (name) => mounted(name, 12, { storageClassName: "hcloud-volumes" })),
   way("default-class", [13], (name) => mounted(name, 13)),
@@ -122,6 +148,37 @@ export const kubernetesWays: readonly VolumeWay[] = [
   ),
   open("daemons", [11], (name) => custom("apps/v1", "DaemonSet", pods(name, scratch))(name)),
   open("one-job", [11], custom("batch/v1", "Job", job)),
+  open("cron", [11], custom("batch/v1", "CronJob", everyMinute(job))),
+  // Kubernetes enlarges only a bound claim.
+  way("grown", [30], (name) => [
+    ...mounted(name, 10, {}, false),
+    custom("v1", "PersistentVolumeClaimPatch", claimSpec(30))(name),
+  ]),
+  way("existing-volume", [], (name) => mounted(name, 14, { volumeName: "nas" })),
+  way("reserved", [], (name) => [
+    wayObject("v1", "PersistentVolume", name, {
+      metadata: { name, annotations: { "pulumi.com/skipAwait": "true" } },
+      spec: {
+        accessModes: ["ReadWriteOnce"],
+        capacity: { storage: "500Gi" },
+        nfs: { server: "nas.example.org", path: "/data" },
+        claimRef: { name, namespace: wayNamespace },
+      },
+    }),
+    ...mounted(name, 500),
+  ]),
+  open("autoscaled", [17, 17], (name) => [waySet(name, 1, 17), autoscaler(name, 2)]),
+  open("scaled-down", [17, 17], (name) => [waySet(name, 2, 17), autoscaler(name, 1)]),
+  open("foreign-class", [], (name) => claim(name, 14, { storageClassName: "fast" })),
+  open("chart-claim", [18], (name) =>
+    wayRelease("loki", name, {
+      singleBinary: { persistence: { size: "18Gi" } },
+      gateway: off,
+      chunksCache: off,
+      resultsCache: off,
+      lokiCanary: off,
+    }),
+  ),
 ];
 
 const mariaDb = "k8s.mariadb.com/v1alpha1";
@@ -131,11 +188,6 @@ export const documentedWays: readonly VolumeWay[] = [
   way("annotation", [], (name) =>
     waySet(name, 1, 1, {}, { "volume.beta.kubernetes.io/storage-class": "local-path" }),
   ),
-  way("existing-volume", [], (name) => claim(name, 14, { volumeName: "nas" })),
-  way("grown", [30], (name) => [
-    claim(name, 10),
-    custom("v1", "PersistentVolumeClaimPatch", claimSpec(30))(name),
-  ]),
   way(
     "list",
     [12],
@@ -193,10 +245,6 @@ export const documentedWays: readonly VolumeWay[] = [
       storage: { volumeClaimTemplate: { spec: claimSpec(6) } },
     }),
   ),
-  way("reserved", [], (name) => [
-    claim(name, 500),
-    custom("v1", "PersistentVolume", { claimRef: { name, namespace: wayNamespace } })(name),
-  ]),
   open(
     "global-class",
     [],
@@ -204,24 +252,7 @@ export const documentedWays: readonly VolumeWay[] = [
   ),
   open("shared-claim", [8], release("other", { replicaCount: 4, persistence: { size: "8Gi" } })),
   open("empty-dir", [], release("other", { persistence: { type: "emptyDir", size: "8Gi" } })),
-  open("scaled-down", [17, 17], (name) => [
-    waySet(name, 2, 17),
-    custom("autoscaling/v2", "HorizontalPodAutoscaler", {
-      minReplicas: 1,
-      scaleTargetRef: { kind: "StatefulSet", name },
-    })(name),
-  ]),
-  open("cron", [11], custom("batch/v1", "CronJob", { jobTemplate: { spec: job } })),
-  open("autoscaled", [17, 17], (name) => [
-    waySet(name, 1, 17),
-    custom("autoscaling/v2", "HorizontalPodAutoscaler", {
-      minReplicas: 2,
-      maxReplicas: 9,
-      scaleTargetRef: { kind: "StatefulSet", name },
-    })(name),
-  ]),
   open("foreign-patch", [], custom("apps/v1", "StatefulSetPatch", { replicas: 9 })),
-  open("foreign-class", [], (name) => claim(name, 14, { storageClassName: "fast" })),
   open("other-chart", [8], release("nextcloud", { persistence: { enabled: true, size: "8Gi" } })),
   open("other-values", [8], release("reloader", { auditStorage: { enabled: true, size: "8Gi" } })),
   open("extra-objects", [], release("reloader", { extraObjects: ["text"] })),
