@@ -25,12 +25,15 @@ export function wayObject(
   kind: string,
   name: string,
   fields: object,
-  skipAwait = true,
+  waitFor?: string,
 ): WayResource {
   const metadata = {
     name,
     namespace: wayNamespace,
-    annotations: { "pulumi.com/skipAwait": String(skipAwait), "pulumi.com/patchForce": "true" },
+    annotations: {
+      ...(waitFor ? { "pulumi.com/waitFor": waitFor } : { "pulumi.com/skipAwait": "true" }),
+      "pulumi.com/patchForce": "true",
+    },
   };
   return {
     type: `kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`,
@@ -65,10 +68,10 @@ const mounted = (
   name: string,
   gib: number,
   more?: object,
-  skipAwait = true,
+  waitFor?: string,
 ): readonly WayResource[] => {
   const spec = { containers, volumes: [{ name, persistentVolumeClaim: { claimName: name } }] };
-  return [claim(name, gib, more), wayObject("v1", "Pod", name, { spec }, skipAwait)];
+  return [claim(name, gib, more), wayObject("v1", "Pod", name, { spec }, waitFor)];
 };
 
 export const waySet = (
@@ -151,7 +154,7 @@ export const kubernetesWays: readonly VolumeWay[] = [
   open("cron", [11], custom("batch/v1", "CronJob", everyMinute(job))),
   // Kubernetes enlarges only a bound claim.
   way("grown", [30], (name) => [
-    ...mounted(name, 10, {}, false),
+    ...mounted(name, 10, {}, "condition=Ready"),
     custom("v1", "PersistentVolumeClaimPatch", claimSpec(30))(name),
   ]),
   way("existing-volume", [], (name) => mounted(name, 14, { volumeName: "nas" })),
