@@ -167,9 +167,9 @@ async function run(context: DrillContext): Promise<void> {
       new RegExp(`${kind} own-${kind} \\((\\w+)`).exec(predicted)?.[1];
     context.check("the type of the server", billed("server"), server?.serverType ?? "no server");
     context.check("the GB of the volume", Number(billed("volume")), volume?.sizeGb);
-    const [message = ""] = findings(predicted, "servers-are-as-agreed", "own-server");
-    const location = server?.location ?? "no server";
-    context.check("the location of the server", message.includes(location) || message, true);
+    // The summary hides quoted values.
+    const [, location] = /'own-server': location is "(\w+)"/.exec(owner.transcript) ?? [];
+    context.check("the location of the server", location, server?.location ?? "no server");
   });
 }
 
