@@ -101,7 +101,8 @@ async function run(context: DrillContext): Promise<void> {
     context.check("the plan has the application", summary().includes(plantedApp.name), true);
     context.check("values in an accepted plan", leaks(summary()), []);
 
-    plant("helmValues", { "cert-manager": { nodeSelector: { rack: planted.helmValues } } });
+    const nodeSelector = { rack: planted.helmValues };
+    plant("helmValues", { "cert-manager": { global: { nodeSelector } } });
     checkEnd(context, await preview(), 1, planted.helmValues);
     context.check("the finding stays", summary().includes("matches no node"), true);
     context.check("values in a refusal", leaks(summary()), []);
