@@ -33,7 +33,9 @@ export async function endEngines(directory: string, say: (line: string) => void)
   // The `hybrid up` of a killed `hybrid lab` would start another engine.
   for (const { pid, command } of labProcesses(directory)) {
     const identity = hybridProgram.every((word) => command.includes(word)) && identityOf(pid);
-    if (identity) await endProcess(identity, interruptionSeconds);
+    if (!identity) continue;
+    say(`ending the engine of a killed command (pid ${pid}) …`);
+    await endProcess(identity, interruptionSeconds);
   }
   for (const { pid } of enginesOf(directory)) {
     say(`ending the engine of a killed command (pid ${pid}) …`);
