@@ -1,6 +1,7 @@
 import { messageOf } from "../../../config/messageOf";
-import { isEmpty } from "../../../config/pulumi/state";
+import { type ExportedState, isEmpty } from "../../../config/pulumi/state";
 import type { StackContext } from "../../stack/context";
+import { removeCorruptAttributes } from "../../stack/state/lock";
 import { destinationsOf, stackSettings } from "./destinations";
 import { outdatedBy, type Stock, stockAt } from "./newest";
 import type { StateBackupSettings } from "./settings";
@@ -23,6 +24,14 @@ async function stocksOf(context: StackContext, settings: StateBackupSettings): P
   return [...(await Promise.all(stocks)), ...problems.map(unknownStock)];
 }
 
+/** The state remembers a failed export, so the command could not continue a killed run. */
+const ownState = ({ state }: StackContext): Promise<ExportedState> =>
+  state.overview().catch(async (error: unknown) => {
+    if (removeCorruptAttributes(await state.backendUrl()).length === 0) throw error;
+    state.forget();
+    return state.overview();
+  });
+
 /** Stops a command before it changes the cluster with an outdated state. What cannot be compared is a warning. */
 export async function refuseOutdatedState(context: StackContext): Promise<void> {
   const { directory, stack, state, terminal, progress, interruption } = context;
@@ -35,7 +44,7 @@ export async function refuseOutdatedState(context: StackContext): Promise<void> 
   const look = () => stocksOf(context, settings).catch((error: unknown) => [unknownStock(error)]);
   // In a log, the phase would be one more line of every run.
   const stocks = await (terminal.isInteractive ? progress.phase(title, look) : look());
-  const own = await state.overview().catch(() => undefined);
+  const own = await ownState(context).catch(() => undefined);
   if (own === undefined || interruption.aborted) return;
   for (const doubt of stocks.flatMap((stock) => stock.doubt ?? []))
     terminal.warn(`${stack}: the state may be outdated: ${doubt}`);

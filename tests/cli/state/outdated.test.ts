@@ -64,9 +64,10 @@ async function machine(state: string, place = remote) {
       const context = fakeContext({ directory, stack: "prod" }, fakeMachine({ programs }));
       return (await checkDestinations(context)).findings;
     },
+    pulumi,
     /** The comparison before a deployment. @returns its warnings */
-    compare: async (): Promise<string> => {
-      const fake = fakeMachine({ programs });
+    compare: async (engine = pulumi): Promise<string> => {
+      const fake = fakeMachine({ programs: { ...programs, pulumi: engine } });
       await refuseOutdatedState(fakeContext({ directory, stack: "prod" }, fake));
       return fake.printed.output;
     },
@@ -180,4 +181,19 @@ it("warns if catching up changes files that another stack uses too", async () =>
   expect(catchUpWith("custom/a.ts", "index.ts")).toMatch(
     /warning: custom\/a.ts, index.ts: .* the stack test .*keys\/replaced/,
   );
+});
+
+it("compares a state whose attribute file a killed engine has left empty", async () => {
+  const old = await machine(deployed(first, inYear(2030), "old"));
+  await (await machine(deployed(first, inYear(2021), "new"))).hybrid("state backup");
+  const file = path.join(base, ".pulumi", "stacks", "prod.json.attrs");
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, "");
+  const engine: Answer = (args, options) => {
+    if (args.includes("whoami")) return { stdout: JSON.stringify({ url: `file://${base}` }) };
+    return readdirSync(path.dirname(file)).length > 0
+      ? { code: 255, stderr: "error: failed to load checkpoint: EOF" }
+      : old.pulumi(args, options);
+  };
+  await expect(old.compare(engine)).rejects.toThrow(catchUp);
 });
