@@ -7,6 +7,7 @@ import { projectDirectory } from "../config/root";
 import { parseSection } from "../config/stackText";
 import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
+import { withoutDefaults } from "./engine/programShape";
 import { readPropertiesOnce } from "./engine/readOnce";
 import { skipRemediation } from "./engine/skipRemediation";
 import {
@@ -41,7 +42,8 @@ export function servePack(features: Features, directory?: string): void {
         (key) => (featureFile(key, "rules", directory) as Policies | undefined) ?? [],
       ),
     );
-    policies.splice(0, policies.length, ...rules.map(suppressUnknownWarnings));
+    const served = "hybrid:nodes" in config ? rules : withoutDefaults(rules);
+    policies.splice(0, policies.length, ...served.map(suppressUnknownWarnings));
     for (const name of Object.keys(initial)) Reflect.deleteProperty(initial, name);
     Object.assign(initial, initialSettings(rules, config, stack, features));
   });

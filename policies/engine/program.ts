@@ -1,6 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { named } from "./namedResource";
 import { resourceType } from "../../config/resourceTypes";
+import { noteShape } from "./programShape";
 
 /**
  * Inputs of all resources of a run, collected while they register. Rules that compare resources need
@@ -20,6 +21,7 @@ class ProgramInputs {
       this.#messages.clear();
     }
     if (this.#resources.get(resource.urn)?.props === resource.props) return;
+    noteShape(resource);
     this.#resources.set(resource.urn, resource);
     this.#list = undefined;
   }

@@ -15,6 +15,7 @@ import {
   noteExpired,
   type SettingSchema,
 } from "./exemptions";
+import { settingsOfShape } from "./programShape";
 import { noteUnknownSettings } from "./unknownSettings";
 import { named, shownResource } from "./namedResource";
 import { programInputs } from "./program";
@@ -89,11 +90,14 @@ function metadata<T extends Thresholds>({ thresholds, ...texts }: RuleTexts<T>):
 }
 
 /** Settings in force. The defaults apply where the engine sends no configuration. */
-function settingsFor<T extends Thresholds>(thresholds: T): (configured: object) => Settings<T> {
+function settingsFor<T extends Thresholds>({
+  name: rule,
+  thresholds,
+}: RuleTexts<T>): (configured: object) => Settings<T> {
   const defaults = Object.fromEntries(
     Object.entries(thresholds).map(([name, schema]) => [name, schema.default]),
   );
-  return (configured) => ({ ...defaults, ...configured }) as Settings<T>;
+  return (configured) => ({ ...defaults, ...settingsOfShape(rule), ...configured }) as Settings<T>;
 }
 
 function reporter(
@@ -132,7 +136,7 @@ export function resourceRule<T extends Thresholds>(
   texts: RuleTexts<T>,
   check: (resource: ResourceValidationArgs, settings: Settings<T>, report: Report) => void,
 ): ResourceValidationPolicy {
-  const settingsOf = settingsFor(texts.thresholds);
+  const settingsOf = settingsFor(texts);
   return {
     ...metadata(texts),
     validateResource: (resource, reportViolation) => {
@@ -153,7 +157,7 @@ export function stackRule<T extends Thresholds>(
   texts: RuleTexts<T>,
   check: (resources: readonly PolicyResource[], settings: Settings<T>, report: Report) => void,
 ): StackValidationPolicy {
-  const settingsOf = settingsFor(texts.thresholds);
+  const settingsOf = settingsFor(texts);
   return {
     ...metadata(texts),
     validateStack: (stack, reportViolation) => {

@@ -1,0 +1,31 @@
+import type { Policies, PolicyPackConfig, ResourceValidationArgs } from "@pulumi/policy";
+import { resourceType } from "../../config/resourceTypes";
+import { isRecord } from "../../config/values";
+import { rulesConfiguration } from "./stackConfiguration";
+
+/* A HybridCluster whose settings are in code has the sections that the rules need among its inputs. */
+
+let ofProgram: PolicyPackConfig = {};
+
+/** The cluster registers before its nodes, and before everything that uses its provider. */
+export function noteShape({ type, props }: ResourceValidationArgs): void {
+  if (type === resourceType.stack) ofProgram = {};
+  const { shape, cluster } = props as Readonly<Record<string, unknown>>;
+  if (type !== resourceType.hybridCluster || !isRecord(shape)) return;
+  const sections = Object.entries({ ...shape, cluster });
+  ofProgram = rulesConfiguration(
+    Object.fromEntries(sections.map(([key, value]) => [`hybrid:${key}`, JSON.stringify(value)])),
+  );
+}
+
+/** The settings of a rule that follow from that cluster. */
+export const settingsOfShape = (rule: string): object => (ofProgram[rule] ?? {}) as object;
+
+/** The engine would fill in the defaults of a schema, and they would override those settings. */
+export const withoutDefaults = (rules: Policies): Policies =>
+  rules.map((rule) => {
+    const properties = Object.entries(rule.configSchema?.properties ?? {}).map(
+      ([name, { default: _default, ...schema }]) => [name, schema] as const,
+    );
+    return { ...rule, configSchema: { properties: Object.fromEntries(properties) } };
+  });
