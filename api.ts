@@ -9,24 +9,32 @@ export const hybridStack = (): StackOutputs => createProgram(features);
 
 export { features, type StackOutputs };
 export { App, type AppArgs } from "./components/app";
+export type { ClusterSecrets, HybridClusterInputs } from "./components/clusterDefaults";
 export type { CustomContext } from "./components/custom";
 export { EtcdSnapshots, type EtcdSnapshotsArgs } from "./components/etcdSnapshots";
 export { createFeatures, type FeaturesArgs } from "./components/features/createFeatures";
 export { GaleraDns, type GaleraDnsArgs } from "./components/galeraDns";
 export { guardChanges } from "./components/gate/changeGuard";
-export { GpuInference, type GpuInferenceArgs } from "./components/gpuInference";
+export {
+  GpuInference,
+  type GpuInferenceArgs,
+  type InferenceInCluster,
+} from "./components/gpuInference";
 export { homeAccess } from "./components/homeAccess";
 export { HybridCluster, type HybridClusterArgs } from "./components/hybridCluster";
+export type { InCluster } from "./components/inCluster";
+export { type MockedResource, type MockedRun, setMocks } from "./components/mocks";
 export { PersistentAuth, type PersistentAuthArgs } from "./components/persistentAuth";
 export { CertManager, type CertManagerArgs } from "./components/platform/certManager";
 export { ClusterNetwork, type ClusterNetworkArgs } from "./components/platform/clusterNetwork";
 export { ClusterStorage, type ClusterStorageArgs } from "./components/platform/clusterStorage";
 export { sharedGateway, type SharedGatewayArgs } from "./components/platform/sharedGateway";
 export { ProviderDns, type ProviderDnsArgs } from "./components/providerDns";
-export { TalosNode, type TalosNodeArgs } from "./components/talosNode";
+export { TalosNode, type TalosNodeArgs, type WorkerArgs } from "./components/talosNode";
 export { Vault, type VaultArgs } from "./components/vault";
 export { vendorProviders } from "./components/vendorProviders";
 export type { WrittenApp } from "./config/appSchema";
 export { gatewayApiChart } from "./config/gatewayApiChart";
 export { loadConfig, type Secrets } from "./config/load";
 export type { Settings } from "./config/schema";
+export type { ClusterSettings } from "./config/settingsInCode";

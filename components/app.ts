@@ -9,6 +9,7 @@ import { declaredPrivileges, namespaceSecurity } from "../config/planning/appPri
 import { generatedVariables } from "../config/planning/appSecrets";
 import { isHomeOnly } from "../config/planning/homeAccess";
 import { entryOf, isOn } from "../config/planning/readyMadeSettings";
+import { orRefuse } from "../config/pulumi/refusal";
 import type { Settings } from "../config/schema";
 import { valueAt } from "../config/values";
 import { placementOf } from "../config/planning/placement";
@@ -82,7 +83,7 @@ export class App extends pulumi.ComponentResource {
     const { sharedStorage, shares } = settings;
     const ofStackFile = resolvedAppsOf(settings);
     const listed = ofStackFile.find((one) => isDeepStrictEqual(one.entry, args.app));
-    const resolved = listed ?? declareInCode(args.app, settings);
+    const resolved = listed ?? orRefuse(() => declareInCode(args.app, settings));
     const { entry, app: complete } = resolved;
     const app = {
       ...complete,

@@ -21,7 +21,7 @@ import { joinAddress, kubePrismUrl, nearestControlPlane } from "./talos/cluster"
 import { serializeDocument } from "./talos/document";
 import { addressDocument, nodeDocuments } from "./talos/machineDocuments";
 import { heldVersionPatches } from "./talos/versions";
-import { TalosNode, type TalosNodeArgs } from "./talosNode";
+import { type OwnMachineArgs, TalosNode, type TalosNodeArgs } from "./talosNode";
 
 export interface ClusterMembersArgs {
   readonly settings: Settings;
@@ -38,6 +38,18 @@ export interface ClusterMembers {
   readonly controlPlanes: readonly [TalosNode, ...TalosNode[]];
   readonly bootstrap: talos.machine.Bootstrap;
 }
+
+export interface MembersWithWorkers extends ClusterMembers {
+  /** @param address of that node, once it exists */
+  readonly workerArgs: (node: NodeSettings, address: () => pulumi.Output<string>) => NodeArgs;
+}
+
+type NodeArgs = TalosNodeArgs | OwnMachineArgs;
+
+type Order = Pick<
+  TalosNodeArgs,
+  "machineDependsOn" | "configurationDependsOn" | "firstApiServerAddress"
+>;
 
 type NodeHooks = NonNullable<TalosNodeArgs["hooks"]>;
 
@@ -63,7 +75,7 @@ export function clusterMembers(
   name: string,
   { settings, auth, mtu, upgrade }: ClusterMembersArgs,
   parent: pulumi.Resource,
-): ClusterMembers {
+): MembersWithWorkers {
   const { cluster, sites } = settings;
   const { machineSecrets, clientConfiguration } = auth;
   const child = { parent };
@@ -102,27 +114,7 @@ export function clusterMembers(
     })),
   });
 
-  const hooksOf = ({ name: nodeName, role, site }: NodeSettings): NodeHooks => {
-    if (role === "controlplane") {
-      return { machine: gate.machine(nodeName), configuration: gate.configuration(nodeName) };
-    }
-    const address = (): pulumi.Output<string> =>
-      workers.find(({ hostname }) => hostname === nodeName)?.address ?? pulumi.output("");
-    return {
-      // No update restarts a VM.
-      machine: site === "vps" ? gate.worker(nodeName, "machine", address) : {},
-      // `hybrid upgrade` changes one node in each run, and waits for it.
-      configuration: upgrade === undefined ? gate.worker(nodeName, "configuration", address) : {},
-    };
-  };
-
-  const createNode = (
-    node: NodeSettings,
-    order: Pick<
-      TalosNodeArgs,
-      "machineDependsOn" | "configurationDependsOn" | "firstApiServerAddress"
-    >,
-  ): TalosNode => {
+  const argsOf = (node: NodeSettings, order: Order, hooks: NodeHooks): NodeArgs => {
     const peer = node.role === "controlplane" ? joinAddress(settings.nodes, node.name) : undefined;
     const common = {
       machineConfiguration: configurations[node.role],
@@ -132,23 +124,18 @@ export function clusterMembers(
         ...heldVersionPatches(node.role, upgrade),
       ].map(serializeDocument),
       isUpgrade: upgrade !== undefined,
-      isInStackFile: true as const,
       addressDocument: (address: string) => serializeDocument(addressDocument(node, address)),
       ...(peer !== undefined && { firstApiServerAddress: pulumi.output(peer) }),
       ...order,
-      hooks: hooksOf(node),
+      hooks,
     };
     if (isOwnMachine(node)) {
       const machineDependsOn = [...(order.machineDependsOn ?? []), images.installer(node)];
-      return new TalosNode(
-        node.name,
-        { ...common, machineDependsOn, site: node.site, node },
-        child,
-      );
+      return { ...common, machineDependsOn, site: node.site, node };
     }
     if (node.site === "home") {
       const machine = { clusterName: cluster.name, home: sites.home, imageId: images.home(node) };
-      return new TalosNode(node.name, { ...common, site: node.site, node, machine }, child);
+      return { ...common, site: node.site, node, machine };
     }
     const machine = {
       clusterName: cluster.name,
@@ -156,8 +143,18 @@ export function clusterMembers(
       ...images.hetzner,
       ...(hetzner ??= firewallAndGroup(name, settings, child)),
     };
-    return new TalosNode(node.name, { ...common, site: node.site, node, machine }, child);
+    return { ...common, site: node.site, node, machine };
   };
+
+  const create = (args: NodeArgs): TalosNode =>
+    new TalosNode(args.node.name, { ...args, isInStackFile: true }, child);
+  const createControlPlane = (node: NodeSettings, order: Order): TalosNode =>
+    create(
+      argsOf(node, order, {
+        machine: gate.machine(node.name),
+        configuration: gate.configuration(node.name),
+      }),
+    );
 
   const [firstNode, ...laterNodes] = settings.nodes.filter(({ role }) => role === "controlplane");
   if (firstNode === undefined) {
@@ -166,7 +163,7 @@ export function clusterMembers(
       parent,
     );
   }
-  const first = createNode(firstNode, { machineDependsOn: [], configurationDependsOn: [] });
+  const first = createControlPlane(firstNode, { machineDependsOn: [], configurationDependsOn: [] });
   const target = { node: firstNode, address: first.address, clientConfiguration };
   const bootstrap = new talos.machine.Bootstrap(
     name,
@@ -190,7 +187,7 @@ export function clusterMembers(
   for (const node of laterNodes) {
     const configured = controlPlanes.map(({ configuration }) => configuration);
     controlPlanes.push(
-      createNode(node, {
+      createControlPlane(node, {
         // No hook runs before a machine is replaced, and the node is down until it joins again. The
         // dependency on the earlier configurations ensures that the earlier control planes are ready.
         machineDependsOn: [...controlPlanes.map(({ machine }) => machine), ...configured],
@@ -199,20 +196,33 @@ export function clusterMembers(
     );
   }
   const joined = controlPlanes.map(({ configuration }) => configuration);
-  const workers: readonly TalosNode[] = settings.nodes
-    .filter(({ role }) => role === "worker")
-    .map((node) =>
-      createNode(node, {
+  const workerArgs: MembersWithWorkers["workerArgs"] = (node, address) =>
+    argsOf(
+      node,
+      {
         machineDependsOn: [],
         configurationDependsOn: [bootstrap, ...joined],
         firstApiServerAddress: nearestControlPlane(controlPlanes, node.site).address,
-      }),
+      },
+      {
+        // No update restarts a VM.
+        machine: node.site === "vps" ? gate.worker(node.name, "machine", address) : {},
+        // `hybrid upgrade` changes one node in each run, and waits for it.
+        configuration:
+          upgrade === undefined ? gate.worker(node.name, "configuration", address) : {},
+      },
     );
+  const workers = settings.nodes
+    .filter(({ role }) => role === "worker")
+    .map((node) => {
+      const worker: TalosNode = create(workerArgs(node, () => worker.address));
+      return worker;
+    });
   const order = settings.nodes.map((node) => node.name);
   const nodes = [...controlPlanes, ...workers].toSorted(
     (one, other) => order.indexOf(one.hostname) - order.indexOf(other.hostname),
   );
   // The parent has no URN in a refused run.
   parent.urn.apply(() => reportMachineStatus(settings, parent));
-  return { nodes, controlPlanes, bootstrap };
+  return { nodes, controlPlanes, bootstrap, workerArgs };
 }

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { vendorOf } from "../config/planning/topology";
 import type { NodeSettings } from "../config/schema";
 import { decoded, type EncodedCredentials } from "./certificates/credentials";
+import { errorHook, report, resourceHook } from "./hooks";
 import { reportWait, type TalosRequest } from "./machines/talosWait";
 import { closedApi, foreignMachine, waitCauseOf, waitPage } from "./machines/waitCauses";
 
@@ -13,10 +14,10 @@ const printFix = (
   address: pulumi.Output<string>,
   message: (address: string) => string,
 ): pulumi.ErrorHook =>
-  new pulumi.ErrorHook(hookName, ({ errors }) => {
+  errorHook(hookName, ({ errors }) => {
     if (errors.some((error) => error.includes(errorText))) {
       address.apply((value) => {
-        console.error(message(value));
+        report(message(value));
       });
     }
     return false;
@@ -78,7 +79,7 @@ export function talosWaitHooks(
   const end = new AbortController();
   // A report never fails a deployment.
   const hook = (suffix: string, run: () => void): pulumi.ResourceHook =>
-    new pulumi.ResourceHook(`${name}-${step}-${suffix}`, run, { ignoreErrors: true });
+    resourceHook(`${name}-${step}-${suffix}`, run, { ignoreErrors: true });
   const before = hook("sending", () => {
     pulumi.all([address, clientConfiguration]).apply(([ip, client]) => {
       const request = { nodeName, vendor, step, address: ip, credentials: decoded(client) };
@@ -88,12 +89,12 @@ export function talosWaitHooks(
   const after = hook("sent", () => {
     end.abort();
   });
-  const onError = new pulumi.ErrorHook(`${name}-${step}-not-sent`, ({ errors }) => {
+  const onError = errorHook(`${name}-${step}-not-sent`, ({ errors }) => {
     end.abort();
     const cause = waitCauseOf(errors.join("\n"));
     address.apply((ip) => {
       if (cause)
-        console.error(
+        report(
           `${nodeName} (${ip}): ${cause.text}. Fix: ${cause.fix(ip, vendor)}. See ${waitPage}`,
         );
     });

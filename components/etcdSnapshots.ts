@@ -6,6 +6,7 @@ import type { BackupSecretKey } from "../config/secrets";
 import { topologyOf } from "../config/planning/topology";
 import { etcdBackupNamespace, etcdBackupRole } from "./etcd/names";
 import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "./etcd/snapshots";
+import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./inCluster";
 import type { DerivedKeys } from "./keys/derivedKeys";
 import { bucketSecretKeys } from "./platform/bucketUpload";
 import { operatorObject } from "./platform/operatorObject";
@@ -20,6 +21,15 @@ export interface EtcdSnapshotsArgs extends Dependencies {
   readonly keys?: DerivedKeys | undefined;
 }
 
+function argsOf({ cluster }: InCluster): EtcdSnapshotsArgs {
+  const { settings, auth } = cluster;
+  return {
+    settings,
+    keys: auth.keys,
+    backupKeys: backupKeysOf(cluster, settings.cluster.etcd.snapshots),
+  };
+}
+
 /**
  * Uploads encrypted etcd snapshots to a bucket on a schedule. Creates nothing unless
  * `cluster.etcd.snapshots` is set.
@@ -30,9 +40,14 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
 
   public constructor(
     name: string,
-    args: EtcdSnapshotsArgs,
-    opts?: pulumi.ComponentResourceOptions,
+    inputs: WithInputs<EtcdSnapshotsArgs> | InCluster,
+    options?: pulumi.ComponentResourceOptions,
   ) {
+    const [args, opts] = joinCluster(
+      { type: "EtcdSnapshots", name, expand: argsOf },
+      inputs,
+      options,
+    );
     const { settings, backupKeys } = args;
     const dependsOn = dependenciesOf(args);
     const { talosVersion, etcd } = settings.cluster;

@@ -14,6 +14,13 @@ import { networkPolicies } from "./dns/networkPolicies";
 import { createZones } from "./dns/zones";
 import { planZones } from "../config/planning/zones/plan";
 import { placementOf } from "../config/planning/placement";
+import {
+  backupKeysOf,
+  type InCluster,
+  joinCluster,
+  requireSetting,
+  type WithInputs,
+} from "./inCluster";
 import { installChart } from "./platform/charts";
 import { openDigest } from "./platform/storageSecrets";
 
@@ -28,6 +35,12 @@ export interface GaleraDnsArgs extends Dependencies {
   readonly nodes: readonly { readonly name: string; readonly address: pulumi.Input<string> }[];
 }
 
+function argsOf({ cluster }: InCluster): GaleraDnsArgs {
+  const { settings, auth: credentials, nodes } = cluster;
+  requireSetting("dns.zones", settings.dns.zones[0], "GaleraDns");
+  return { settings, credentials, nodes, backupKeys: backupKeysOf(cluster, settings.dns.backup) };
+}
+
 /** Authoritative DNS for the owner's zones. It answers as long as one name server runs. */
 export class GaleraDns extends pulumi.ComponentResource {
   /** Public address of each name server by host name, for the glue records of the parent zones. */
@@ -37,7 +50,16 @@ export class GaleraDns extends pulumi.ComponentResource {
   /** Backup target, or what is lost without backups. */
   public readonly backups: string;
 
-  public constructor(name: string, args: GaleraDnsArgs, opts?: pulumi.ComponentResourceOptions) {
+  public constructor(
+    name: string,
+    inputs: WithInputs<GaleraDnsArgs> | InCluster,
+    options?: pulumi.ComponentResourceOptions,
+  ) {
+    const [args, opts] = joinCluster(
+      { type: "GaleraDns", name, expand: argsOf, section: ({ settings: { dns } }) => ({ dns }) },
+      inputs,
+      options,
+    );
     const { settings, credentials, backupKeys, nodes } = args;
     const dependsOn = dependenciesOf(args);
     const { dns } = settings;

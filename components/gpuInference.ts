@@ -7,6 +7,7 @@ import { ciliumPolicy } from "../config/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/schema";
 import { clientSecretIn } from "./features/clientSecret";
 import type { SharedSecret } from "./features/context";
+import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./inCluster";
 import { createClientSecrets, createLoginSecret } from "./inference/clientSecrets";
 import { createGpuStack } from "./inference/gpuStack";
 import { deploymentSpec, pullSpec } from "./inference/modelServer";
@@ -25,6 +26,7 @@ import { routeSpec } from "./inference/route";
 import { operatorObject } from "./platform/operatorObject";
 import { proxmoxStorageClass } from "./platform/proxmoxCsiValues";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
+import type { Vault } from "./vault";
 import { ownNameRules } from "../config/networkRules";
 import { hasGpu } from "../config/nodeLabels";
 
@@ -44,12 +46,40 @@ const skipAwait = { "pulumi.com/skipAwait": "true" };
 const digestOf = (value: unknown): string =>
   createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 10);
 
+export interface InferenceInCluster extends InCluster {
+  /** Stores the API keys of the clients. */
+  readonly vault: Vault;
+}
+
+function argsOf({ cluster: { settings }, vault }: InferenceInCluster): GpuInferenceArgs {
+  const hostname = requireSetting(
+    "inference.hostname",
+    settings.inference.hostname,
+    "GpuInference",
+  );
+  return { settings, hostname, dependsOn: vault.ready };
+}
+
 /** Ollama on the GPU node at home, behind a proxy that authenticates clients. */
 export class GpuInference extends pulumi.ComponentResource {
   /** Base URL for clients of the OpenAI API. */
   public readonly url: string;
 
-  public constructor(name: string, args: GpuInferenceArgs, opts?: pulumi.ComponentResourceOptions) {
+  public constructor(
+    name: string,
+    inputs: WithInputs<GpuInferenceArgs> | InferenceInCluster,
+    options?: pulumi.ComponentResourceOptions,
+  ) {
+    const [args, opts] = joinCluster(
+      {
+        type: "GpuInference",
+        name,
+        expand: argsOf,
+        section: ({ settings, hostname }) => ({ inference: { ...settings.inference, hostname } }),
+      },
+      inputs,
+      options,
+    );
     const { settings, hostname, featureSecrets = [] } = args;
     const dependsOn = dependenciesOf(args);
     const { inference, gateway, vault, nodes } = settings;

@@ -1,46 +1,41 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { eachPort } from "../config/planning/appPorts";
 import { hasVendor } from "../config/planning/topology";
+import { orRefuse } from "../config/pulumi/refusal";
 import type { Role, Settings, Site } from "../config/schema";
-import type { HeldVersions } from "../config/upgradeRun";
+import { isValidated } from "../config/settingsInCode";
+import { namespace } from "../config/stackText";
 import { clusterAccess } from "./clusterAccess";
-import { clusterMembers } from "./clusterMembers";
+import {
+  type ClusterSecrets,
+  completeCluster,
+  type HybridClusterArgs,
+  type HybridClusterInputs,
+  secretsFrom,
+} from "./clusterDefaults";
+import { clusterMembers, type MembersWithWorkers } from "./clusterMembers";
 import { planZones } from "../config/planning/zones/plan";
 import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
 import { placementOf } from "../config/planning/placement";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
-import type { PersistentAuth } from "./persistentAuth";
+import { PersistentAuth } from "./persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
 import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
+import { publishedPorts } from "./publishedPorts";
+import { nodeInstaller } from "./talos/installer";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may
 // contain the cluster.
 transformKubernetesResources();
 
-export interface HybridClusterArgs {
-  /** A validated stack file. */
-  readonly settings: Settings;
-  readonly auth: Pick<PersistentAuth, "machineSecrets" | "clientConfiguration">;
-  /** Token of the Hetzner project in which the CSI driver creates volumes. Required with a VPS. */
-  readonly hcloudCsiToken?: pulumi.Output<string> | undefined;
-  /** Directory of the chart with the CRDs of the Gateway API. */
-  readonly gatewayApiChart: string;
-  /**
-   * Whether to create the shared Gateway; default: true. False if the program creates it later, after
-   * the DNS that its certificates need.
-   */
-  readonly hasGateway?: boolean;
-  /** Time of the deployment; default: the current time. */
-  readonly now?: Date;
-  /** Set in the runs of `hybrid upgrade`. */
-  readonly upgrade?: HeldVersions | undefined;
-}
+export type { HybridClusterArgs };
 
 /** A node in the stack output `nodes`. */
 export interface NodeSummary {
@@ -50,8 +45,20 @@ export interface NodeSummary {
   readonly address: pulumi.Output<string>;
 }
 
-/** Earlier name of `NodeSummary`. */
+/** @deprecated Use `NodeSummary`. */
 export type NodeRow = NodeSummary;
+
+/** The sections from which the policy pack takes the settings of its rules, if no stack file has them. */
+function shapeOf(settings: Settings): object {
+  const { nodes, network, gateway, vault, certificates } = settings;
+  return {
+    nodes,
+    network: { ...network, publishedPorts: publishedPorts(settings).flatMap(eachPort) },
+    gateway,
+    vault: { refresh: vault.refresh },
+    certificates: { acme: { directory: certificates.acme?.directory } },
+  };
+}
 
 /** The cluster: machines, Talos, and the network, storage and certificates in Kubernetes. */
 export class HybridCluster extends pulumi.ComponentResource {
@@ -68,23 +75,34 @@ export class HybridCluster extends pulumi.ComponentResource {
   public readonly network: ClusterNetwork;
   /** Network, storage and cert-manager, which workloads depend on. */
   public readonly platform: readonly pulumi.Resource[];
+  // Private, so that a cluster among the stack outputs does not export them.
+  readonly #args: HybridClusterArgs;
+  readonly #secrets: ClusterSecrets;
+  readonly #members: MembersWithWorkers;
 
   public constructor(
     name: string,
-    args: HybridClusterArgs,
-    opts?: pulumi.ComponentResourceOptions,
+    inputs: HybridClusterInputs,
+    options?: pulumi.ComponentResourceOptions,
   ) {
+    // An inline program of the Automation API imports this file before its stack exists.
+    transformKubernetesResources();
+    const { args, opts } = orRefuse(() => completeCluster(name, inputs, options));
     const { settings, auth, hcloudCsiToken, gatewayApiChart } = args;
     const { hasGateway = true, now = new Date(), upgrade } = args;
     const { cluster } = settings;
     // The policy pack compares the firewall with these.
     const { adminCidrs } = settings.network;
-    // An inline program of the Automation API imports this file before its stack exists.
-    transformKubernetesResources();
-    super("hybrid:cluster:HybridCluster", name, { cluster, adminCidrs }, opts);
+    const isInStackFile =
+      isValidated(inputs.settings) && new pulumi.Config(namespace).get("nodes") !== undefined;
+    const shape = isInStackFile ? {} : { shape: shapeOf(settings) };
+    super("hybrid:cluster:HybridCluster", name, { cluster, adminCidrs, ...shape }, opts);
+    this.#args = args;
+    this.#secrets = inputs.secrets ?? {};
 
     this.mtu = clusterMtu(settings.sites);
     const members = clusterMembers(name, { settings, auth, upgrade, mtu: this.mtu }, this);
+    this.#members = members;
     this.nodes = members.nodes.map(({ hostname, site, role, address }) => ({
       name: hostname,
       site,
@@ -164,5 +182,39 @@ export class HybridCluster extends pulumi.ComponentResource {
     this.kubeconfig = access.kubeconfig;
     this.talosconfig = access.talosconfig;
     this.registerOutputs({ mtu: this.mtu });
+  }
+
+  /** The settings with all defaults. */
+  public get settings(): Settings {
+    return this.#args.settings;
+  }
+
+  /** The keys and passwords that outlive the cluster. */
+  public get auth(): PersistentAuth {
+    const { auth } = this.#args;
+    if (auth instanceof PersistentAuth) return auth;
+    throw new pulumi.RunError(
+      "auth: expected a PersistentAuth, got a part of one. Fix: pass the whole one to HybridCluster",
+    );
+  }
+
+  /** The image for `talosctl upgrade`, by the name of its node. */
+  public get installers(): Readonly<Record<string, string>> {
+    const { settings } = this;
+    return Object.fromEntries(
+      settings.nodes.map((one) => [one.name, nodeInstaller(settings, one)]),
+    );
+  }
+
+  /** Secrets of the arguments, or else of the stack's configuration. @throws ConfigError if one is missing */
+  public secrets<Key extends keyof ClusterSecrets>(
+    keys: readonly Key[],
+  ): Readonly<Record<Key, pulumi.Output<string>>> {
+    return secretsFrom(this.#secrets, keys);
+  }
+
+  /** The arguments of a TalosNode for a worker that is not in the settings. */
+  public get workerArgs(): MembersWithWorkers["workerArgs"] {
+    return this.#members.workerArgs;
   }
 }

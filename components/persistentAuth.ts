@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
 import type { KeyNumbers } from "../config/keys/keyNumbers";
+import { guarded } from "../config/pulumi/refusal";
 import { linkToSeed } from "./backup/key";
 import { programCredentials } from "./certificates/credentials";
 import type { DatabaseAccount, DnsCredentials } from "./dns/credentials";
@@ -23,6 +24,8 @@ export interface PersistentAuthArgs {
   readonly keyNumbers?: KeyNumbers;
 }
 
+type SealingKey = "sealingCertificate" | "sealingPrivateKey";
+
 /**
  * The keys and passwords that must outlive the cluster. A recreated cluster needs them to accept its
  * old nodes, Sealed Secrets, Vault snapshots and databases. All of them are protected.
@@ -34,6 +37,8 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
   public readonly clientConfiguration: pulumi.Output<talos.types.output.machine.ClientConfiguration>;
   public readonly sealingCertificate: pulumi.Output<string>;
   public readonly sealingPrivateKey: pulumi.Output<string>;
+  /** False in a cluster that was given none. */
+  public readonly hasSealingKey: boolean;
   /** Unseal keys of Vault: 32 random bytes each, in base64. The last one is current. */
   public readonly unsealKeys: readonly pulumi.Output<string>[];
   public readonly databasePasswords: Readonly<Record<DatabaseAccount, pulumi.Output<string>>>;
@@ -47,11 +52,11 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
 
   public constructor(
     name: string,
-    args: PersistentAuthArgs,
+    args: Omit<PersistentAuthArgs, SealingKey> & Readonly<Record<SealingKey, pulumi.Input<string>>>,
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const { talosVersion, sealingCertificate, sealingPrivateKey, unsealKeyCount } = args;
-    super("hybrid:secrets:PersistentAuth", name, { talosVersion }, opts);
+    super("hybrid:secrets:PersistentAuth", name, { talosVersion }, guarded(opts));
     const persistent = { parent: this, protect: true };
 
     const secrets = new talos.machine.Secrets(
@@ -88,6 +93,7 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     );
     this.sealingCertificate = pulumi.secret(sealingCertificate);
     this.sealingPrivateKey = pulumi.secret(sealingPrivateKey);
+    this.hasSealingKey = sealingCertificate !== "" && sealingPrivateKey !== "";
     this.unsealKeys = Array.from({ length: unsealKeyCount }, (_, index) => unsealKey(index));
     this.databasePasswords = {
       root: password("database-root"),

@@ -7,6 +7,7 @@ import { gatewayApiChart } from "../config/gatewayApiChart";
 import { loadConfig } from "../config/load";
 import { failureImpactSummary } from "../config/planning/failureImpact";
 import { hasSite } from "../config/planning/topology";
+import { orRefuse, refuse } from "../config/pulumi/refusal";
 import { projectDirectory } from "../config/root";
 import { smtpPasswordKey } from "../config/smtp";
 import { fullKey } from "../config/stackKeys";
@@ -42,11 +43,14 @@ import { vendorProviders } from "./vendorProviders";
 export type StackOutputs = Readonly<Record<string, unknown>>;
 
 /** Creates everything that the stack file describes, and the resources of `custom/index.ts`. */
-export function createProgram(features: Features): StackOutputs {
+export const createProgram = (features: Features): StackOutputs =>
+  orRefuse(() => createResources(features));
+
+function createResources(features: Features): StackOutputs {
   const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems, features);
   const { cluster } = settings;
   // Before the first resource, which waits for it.
-  const fixedSettings = guardChanges(settings, upgrade);
+  const fixedSettings = guardChanges(settings, upgrade).catch(refuse);
   pulumi.runtime.registerStackTransformation(withHelmValues(settings.helmValues));
 
   const providers = vendorProviders(settings, secrets);

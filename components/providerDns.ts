@@ -4,6 +4,7 @@ import { charts } from "../catalog";
 import type { Settings } from "../config/schema";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import { providerDnsValues, providerSecret } from "./dns/provider";
+import { guardSection } from "./gate/changeGuard";
 import { installChart } from "./platform/charts";
 import { openDigest } from "./platform/storageSecrets";
 
@@ -20,6 +21,7 @@ export class ProviderDns extends pulumi.ComponentResource {
     const { settings } = args;
     const { provider } = settings.dns;
     const dependsOn = dependenciesOf(args);
+    guardSection({ type: "ProviderDns", name }, args.settings, {});
     super("hybrid:dns:ProviderDns", name, { zoneNames: provider?.zones }, opts);
     if (provider === undefined) {
       throw new pulumi.ResourceError("dns.provider: is missing, expected a provider", this);

@@ -1,2 +1,4 @@
-/** The path and name in release 0.1.0. */
-export { failureImpactSummary as survivalSummary } from "../config/planning/failureImpact";
+export {
+  /** @deprecated Use `failureImpactSummary` of `config/planning/failureImpact`. */
+  failureImpactSummary as survivalSummary,
+} from "../config/planning/failureImpact";

@@ -2,7 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { isOwnMachine, type MachineNode } from "../config/planning/topology";
+import { guarded, orRefuse } from "../config/pulumi/refusal";
 import type { HomeNodeSettings, NodeSettings, Role, Site, VpsNodeSettings } from "../config/schema";
+import { addedWorker, type Worker } from "./addedWorker";
 import { rejectedRebootHook, talosWaitHooks } from "./configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
@@ -24,11 +26,11 @@ interface CommonNodeArgs {
   readonly firstApiServerAddress?: pulumi.Output<string>;
   /** Dependencies of the node's configuration, but not of its machine. */
   readonly configurationDependsOn?: readonly pulumi.Resource[];
-  /** Earlier name of `configurationDependsOn`. */
+  /** @deprecated Use `configurationDependsOn`. */
   readonly configureAfter?: readonly pulumi.Resource[];
   /** Dependencies of the node's machine. */
   readonly machineDependsOn?: readonly pulumi.Resource[];
-  /** Earlier name of `machineDependsOn`. */
+  /** @deprecated Use `machineDependsOn`. */
   readonly machineAfter?: readonly pulumi.Resource[];
   /** Whether `hybrid upgrade` runs the program. Only then may the versions of a running node change. */
   readonly isUpgrade?: boolean;
@@ -53,13 +55,22 @@ interface HomeNodeArgs extends CommonNodeArgs {
   readonly machine: ProxmoxMachineArgs;
 }
 
-interface OwnMachineArgs extends CommonNodeArgs {
+export interface OwnMachineArgs extends CommonNodeArgs {
   readonly node: MachineNode;
   readonly site: "home";
   readonly machine?: undefined;
 }
 
 export type TalosNodeArgs = VpsNodeArgs | HomeNodeArgs;
+
+export type WorkerArgs = Worker<TalosNodeArgs | OwnMachineArgs>;
+
+type WithConfigurationInput<Args> = Args extends unknown
+  ? Omit<Args, "machineConfiguration" | "clientConfiguration"> & {
+      readonly machineConfiguration: pulumi.Input<string>;
+      readonly clientConfiguration: pulumi.Input<talos.types.output.machine.ClientConfiguration>;
+    }
+  : never;
 
 /**
  * Whether a node may reboot to apply a change of its configuration. A GPU may not work after a
@@ -94,16 +105,29 @@ export class TalosNode extends pulumi.ComponentResource {
 
   public constructor(
     name: string,
-    args: TalosNodeArgs | OwnMachineArgs,
-    opts?: pulumi.ComponentResourceOptions,
+    inputs: WithConfigurationInput<TalosNodeArgs | OwnMachineArgs> | WorkerArgs,
+    options?: pulumi.ComponentResourceOptions,
   ) {
+    const ownAddress = (): pulumi.Output<string> => machine.address;
+    const [args, opts] =
+      "cluster" in inputs
+        ? [orRefuse(() => addedWorker(inputs, ownAddress)), { parent: inputs.cluster, ...options }]
+        : [
+            {
+              ...inputs,
+              machineConfiguration: pulumi.secret(inputs.machineConfiguration),
+              clientConfiguration: pulumi.output(inputs.clientConfiguration),
+            },
+            options,
+          ];
     const { node, clientConfiguration, machineConfiguration, documents, addressDocument } = args;
-    const { machineDependsOn = [], machineAfter = [] } = args;
-    const { configurationDependsOn = [], configureAfter = [] } = args;
+    const { machineDependsOn = [], configurationDependsOn = [] } = args;
+    // oxlint-disable-next-line typescript/no-deprecated
+    const { machineAfter = [], configureAfter = [] } = args;
     const { site, role } = node;
-    super("hybrid:cluster:TalosNode", name, { site, role, hostname: node.name }, opts);
+    super("hybrid:cluster:TalosNode", name, { site, role, hostname: node.name }, guarded(opts));
 
-    const machine = createMachine(args, this, {
+    const machine: Machine = createMachine(args, this, {
       dependsOn: [...machineDependsOn, ...machineAfter],
       ...(args.hooks && { hooks: args.hooks.machine }),
     });

@@ -4,10 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import { coreLoginOf } from "../config/features/coreLogin";
 import type { Settings } from "../config/schema";
-import type { BackupSecretKey, VaultSecretKey } from "../config/secrets";
+import { type BackupSecretKey, requiredSecrets, type VaultSecretKey } from "../config/secrets";
 import { rootsFor } from "../config/planning/hostnames";
 import { placementOf } from "../config/planning/placement";
 import { topologyOf } from "../config/planning/topology";
+import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./inCluster";
 import type { PersistentAuth } from "./persistentAuth";
 import { bucketSecretKeys } from "./platform/bucketUpload";
 import { installChart } from "./platform/charts";
@@ -148,6 +149,18 @@ function createServers(
   return initialization;
 }
 
+function argsOf({ cluster }: InCluster): VaultArgs {
+  const { settings, auth } = cluster;
+  // Only Vault needs them, so the cluster has not asked.
+  if (!auth.hasSealingKey) cluster.secrets(["sealingCertificate", "sealingPrivateKey"]);
+  return {
+    settings,
+    auth,
+    secrets: cluster.secrets(requiredSecrets(settings).vault),
+    backupKeys: backupKeysOf(cluster, settings.vault.snapshots),
+  };
+}
+
 /** Vault or OpenBao on the quorum nodes unless it is external, External Secrets, Sealed Secrets and Reloader. */
 export class Vault extends pulumi.ComponentResource {
   /** Dependencies of the secrets of services. */
@@ -157,7 +170,16 @@ export class Vault extends pulumi.ComponentResource {
   /** With `vault.external`: the shell script that configures it. */
   public readonly setup: pulumi.Output<string> | undefined;
 
-  public constructor(name: string, args: VaultArgs, opts?: pulumi.ComponentResourceOptions) {
+  public constructor(
+    name: string,
+    inputs: WithInputs<VaultArgs> | InCluster,
+    options?: pulumi.ComponentResourceOptions,
+  ) {
+    const [args, opts] = joinCluster(
+      { type: "Vault", name, expand: argsOf, section: ({ settings: { vault } }) => ({ vault }) },
+      inputs,
+      options,
+    );
     const { settings, auth } = args;
     const dependsOn = dependenciesOf(args);
     const { storage, unseal, csi } = settings.vault;

@@ -1,37 +1,41 @@
 // @lazyImports
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { withAbsentKey } from "../config/absentKeys";
 import { editFix } from "../config/fix";
-import type { Secrets } from "../config/load";
 import { hasAccountAt, hasSite } from "../config/planning/topology";
-import type { Settings } from "../config/schema";
+import { guarded } from "../config/pulumi/refusal";
+import type { Settings, Site } from "../config/schema";
 
 export type VendorProviders = Readonly<Record<"hetzner" | "home", pulumi.ProviderResource>>;
 
 const names = { vps: "hetzner", home: "home" } as const;
 
+type Tokens = Readonly<Record<"hcloudToken" | "proxmoxApiToken", pulumi.Input<string>>>;
+
+/** Creates the provider of a site's vendor. */
+export function providerAt(
+  site: Site,
+  { sites }: Pick<Settings, "sites">,
+  tokens: Tokens,
+): pulumi.ProviderResource {
+  if (site === "vps")
+    return new hcloud.Provider(names.vps, { token: pulumi.secret(tokens.hcloudToken) }, guarded());
+  const { endpoint, insecure } = sites.home.proxmox;
+  const apiToken = pulumi.secret(tokens.proxmoxApiToken);
+  return new proxmox.Provider(names.home, { endpoint, apiToken, insecure }, guarded());
+}
+
 /** Creates the provider of each site with servers or VMs. Reading that of another site throws, and `Object.values` omits it. */
 export function vendorProviders(
   settings: Pick<Settings, "nodes" | "sites">,
-  secrets: Pick<Secrets, "hcloudToken" | "proxmoxApiToken">,
+  secrets: Tokens,
 ): VendorProviders {
-  const create = {
-    vps: () => new hcloud.Provider(names.vps, { token: secrets.hcloudToken }),
-    home: () => {
-      const { endpoint, insecure } = settings.sites.home.proxmox;
-      return new proxmox.Provider(names.home, {
-        endpoint,
-        apiToken: secrets.proxmoxApiToken,
-        insecure,
-      });
-    },
-  };
   const providers: Record<string, pulumi.ProviderResource> = {};
   for (const site of ["vps", "home"] as const) {
     const name = names[site];
-    if (hasAccountAt(settings, site)) providers[name] = create[site]();
+    if (hasAccountAt(settings, site)) providers[name] = providerAt(site, settings, secrets);
     else {
       withAbsentKey(providers, name, {
         path: "nodes",

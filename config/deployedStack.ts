@@ -4,6 +4,7 @@ import { backupWarnings } from "./backups/changes";
 import { exposedKeyWarnings } from "./backups/exposedKey";
 import { ConfigError } from "./configError";
 import { switchedOffNotes } from "./features/deployedFeatures";
+import type { JsonObject } from "./json";
 import { deployedStackOf } from "./planning/deployedSettings";
 import {
   type DeployedStack,
@@ -17,15 +18,16 @@ import { namespaceHandovers } from "./planning/namespaceHandovers";
 import { protectedRemovals, removals } from "./planning/removals";
 import { changeProblems, shapeWarnings } from "./planning/shapeChanges";
 import type { Problem } from "./problem";
+import { ofRun } from "./pulumi/run";
+import { warn } from "./pulumi/wording";
 import { replacedNode } from "./replaceRun";
 import type { Settings } from "./schema";
 import { deployedResources, protectedUrns } from "./stackState";
 
-let deployed: Promise<Required<DeployedStack>> | undefined;
-
 /** The settings and nodes in the state of this stack. */
-export const deployedStack = (): Promise<Required<DeployedStack>> =>
-  (deployed ??= deployedResources().then(deployedStackOf));
+export const deployedStack: () => Promise<Required<DeployedStack>> = ofRun(() =>
+  deployedResources().then(deployedStackOf),
+);
 
 function refuse(problems: readonly Problem[]): void {
   if (problems.length === 0) return;
@@ -40,10 +42,15 @@ function refuse(problems: readonly Problem[]): void {
 /**
  * Compares the settings with the state, and returns the new value of the stack output `fixedSettings`.
  *
+ * @param ofCluster the cluster's part of the state; default: all of it
  * @throws ConfigError with all changes that the running cluster cannot take
  */
-export async function checkedFixedSettings(settings: Settings): Promise<FixedSettings> {
-  const stack = await deployedStack();
+export async function checkedFixedSettings(
+  settings: Settings,
+  ofCluster?: JsonObject,
+): Promise<FixedSettings> {
+  const resources = ofCluster ?? (await deployedResources());
+  const stack = deployedStackOf(resources);
   const replaced = replacedNode();
   if (replaced !== undefined) {
     refuse(replacementProblems(settings, stack, replaced));
@@ -52,10 +59,9 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
   const removed = removals(settings, stack);
   refuse([
     ...changeProblems(settings, stack),
-    ...namespaceHandovers(settings, await deployedResources()),
+    ...namespaceHandovers(settings, resources),
     ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
   ]);
-  const resources = await deployedResources();
   const warnings = [
     ...fixedSettingWarnings(settings, stack),
     ...shapeWarnings(settings, stack),
@@ -67,6 +73,6 @@ export async function checkedFixedSettings(settings: Settings): Promise<FixedSet
         featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
     ),
   ];
-  for (const warning of new Set(warnings)) await pulumi.log.warn(warning);
+  for (const warning of warnings) await warn(warning);
   return fixedSettingsOf(settings);
 }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 import { withAbsentKey } from "./absentKeys";
+import { loadedFeatures } from "./apps/inCode";
 import { withKeptVersions } from "./apps/keptVersions";
 import { storedSecretKeys } from "./apps/storedSecrets";
 import { appStorageBudget } from "./checks/appStorageBudget";
@@ -136,6 +137,7 @@ export function loadConfig(
   const config = new pulumi.Config(namespace);
   const stack = pulumi.getStack();
   const file = writtenFile(stack, features);
+  loadedFeatures().list = features;
   // The engine starts the program in the directory of the stack file.
   const { sections, locate } = withFilesBeside(".", readSections(config, features));
   const ofState: Problem[] = [];

@@ -77,5 +77,5 @@ export const loadSettings = (root: string, stack: string, features?: Features): 
     stateReader(stack, root),
   );
 
-/** Earlier name of `loadSettings`. */
+/** @deprecated Use `loadSettings`. */
 export const settingsOf = loadSettings;

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { stateReader } from "./deployedDatabases";
 import { type JsonObject, objectAt, textAt } from "./json";
+import { hasEngine, ofRun } from "./pulumi/run";
 
 /** Undefined under mocks without an organization, which have no state. */
 function qualifiedStackName(): string | undefined {
@@ -24,23 +25,19 @@ async function readState(): Promise<JsonObject> {
   return objectAt(result, "outputs");
 }
 
-let state: Promise<JsonObject> | undefined;
+/** Type and outputs of each resource in the state of this stack, by URN. Secrets are in clear. Reads the backend once in a run. */
+export const deployedResources: () => Promise<JsonObject> = ofRun(readState);
 
-/** Type and outputs of each resource in the state of this stack, by URN. Secrets are in clear. Reads the backend once. */
-export const deployedResources = (): Promise<JsonObject> => (state ??= readState());
-
-const exported = new WeakMap<object, readonly JsonObject[] | undefined>();
+const exported = ofRun(() => {
+  const stack = qualifiedStackName();
+  return { resources: stack === undefined || !hasEngine() ? [] : stateReader(stack)() };
+});
 
 /**
  * The resources with their inputs, for code that cannot wait. It asks the CLI once in a run. Empty under mocks, and
  * undefined if the CLI fails.
  */
-export function exportedResources(): readonly JsonObject[] | undefined {
-  const [stack, engine] = [qualifiedStackName(), pulumi.runtime.getEngine()];
-  if (stack === undefined || engine === undefined) return [];
-  if (!exported.has(engine)) exported.set(engine, stateReader(stack)());
-  return exported.get(engine);
-}
+export const exportedResources = (): readonly JsonObject[] | undefined => exported().resources;
 
 /** The engine returns no options of resources, so this asks the CLI. If that fails, the result is empty. */
 const urnsWith = (option: "protect" | "retainOnDelete"): ReadonlySet<string> =>

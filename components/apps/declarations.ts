@@ -3,6 +3,7 @@ import type { AppInCode } from "../../config/apps/inCode";
 import { resolvedAppsOf, withResolvedApps } from "../../config/apps/resolved";
 import type { AppSettings } from "../../config/appSchema";
 import type { Settings } from "../../config/schema";
+import { ofCluster } from "../ofCluster";
 
 /** The pods behind a route. */
 export interface RoutePods {
@@ -48,11 +49,9 @@ export interface Declarations {
   accepted?: Promise<void>;
 }
 
-const byGateway = new WeakMap<Settings["gateway"], Declarations>();
-
 /** The declarations of the cluster that has these settings. */
-export function declarationsOf({ gateway }: Pick<Settings, "gateway">): Declarations {
-  const declarations = byGateway.get(gateway) ?? {
+export const declarationsOf: (settings: Pick<Settings, "gateway">) => Declarations = ofCluster(
+  () => ({
     apps: [],
     resolved: [],
     namespaces: new Map(),
@@ -60,10 +59,8 @@ export function declarationsOf({ gateway }: Pick<Settings, "gateway">): Declarat
     hostnames: [],
     routes: [],
     addresses: [],
-  };
-  byGateway.set(gateway, declarations);
-  return declarations;
-}
+  }),
+);
 
 /** The settings with the applications of the stack file, and then those that the code has created so far. */
 export function withAppsInCode<Given extends Pick<Settings, "apps" | "gateway">>(

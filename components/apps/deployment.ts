@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { textAt } from "../../config/json";
 import type { App } from "../../config/planning/apps";
 import { deployedResources } from "../../config/stackState";
+import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import {
@@ -82,7 +83,7 @@ export function appDeployment(
   if (provider === undefined || !hasVolumes(app)) {
     return new k8s.apps.v1.Deployment(name, args, options);
   }
-  const prepare = new pulumi.ResourceHook(`${name}-prepare`, ({ newInputs }) =>
+  const prepare = resourceHook(`${name}-prepare`, ({ newInputs }) =>
     provider.connect(async (api) => {
       await rejectUnfinishedRestore(api, app.name);
       // A transformation of the owner may have chosen another strategy.
@@ -104,7 +105,7 @@ export function appCronJob(
 ): k8s.batch.v1.CronJob {
   const provider = ClusterProvider.of(opts);
   if (provider === undefined) return new k8s.batch.v1.CronJob(name, args, opts);
-  const prepare = new pulumi.ResourceHook(`${name}-prepare`, () =>
+  const prepare = resourceHook(`${name}-prepare`, () =>
     provider.connect((api) => rejectSuspendedByRestore(api, app.name)),
   );
   const hooks = { beforeCreate: [prepare], beforeUpdate: [prepare] };

@@ -12,6 +12,7 @@ import type { App } from "../../config/planning/apps";
 import { isOn } from "../../config/planning/readyMadeSettings";
 import { scalesToZero, servingNamespace } from "../../config/planning/scaleToZero";
 import type { Problem } from "../../config/problem";
+import { warn } from "../../config/pulumi/wording";
 import type { Settings } from "../../config/schema";
 import { schemaProblems } from "../../config/schemaProblems";
 import { exportedResources } from "../../config/stackState";
@@ -53,7 +54,7 @@ function inDeployedVersion(app: AppSettings, settings: ClusterSettings): AppInCo
         : fix;
     const text = `Application '${app.name}': ${message}. Fix: ${edit}`;
     if (!isWarning) throw new pulumi.RunError(text);
-    void pulumi.log.warn(text);
+    void warn(text);
   }
   const resolved = resolveInCode(apps[0] ?? app, settings);
   const { version: _, ...entry } = resolved.entry;
@@ -108,7 +109,7 @@ export async function warnWithoutGuard(name: string, settings: ClusterSettings):
   const lacks = resolved
     .filter(({ app }) => app.name === name)
     .flatMap((app) => lackProblems(app, {}));
-  for (const lack of lacks) await pulumi.log.warn(lackText(lack));
+  for (const lack of lacks) await warn(lackText(lack));
 }
 
 /** Allows connections to the applications in `calls`. Their own policies cover only the stack file. */

@@ -4,7 +4,7 @@ import { checks } from "../../config/checks";
 import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
 import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
-import { ConfigError } from "../../config/configError";
+import { ConfigError, formatProblem } from "../../config/configError";
 import { editFix, textFix } from "../../config/fix";
 import {
   accessWarnings,
@@ -17,6 +17,8 @@ import { type App, featureHostnames } from "../../config/planning/apps";
 import { covers, tenantListenersOf } from "../../config/planning/gatewayListeners";
 import { homeHostnames } from "../../config/planning/homeAccess";
 import { formatValue, type Problem, remedyOf } from "../../config/problem";
+import { guardRun, refuse } from "../../config/pulumi/refusal";
+import { warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
@@ -90,30 +92,39 @@ function withCodeNames(
   return { ...shown, ...(isInCode ? textFix(`in your TypeScript code, ${edit}`) : editFix(edit)) };
 }
 
-async function checkApps(settings: Settings): Promise<void> {
+/** @param refusesOnlyData for a program that has not asked for the guard. Its other problems are warnings */
+async function checkApps(settings: Settings, refusesOnlyData = false): Promise<void> {
   const [{ apps: inCode, resolved, hostnames }, deployed] = await Promise.all([
     allDeclared(settings),
     deployedApps(),
   ]);
   const all = withAppsInCode(settings);
   const entries = completeAppsOf(all);
-  const problems = [
-    ...(inCode.length > 0
-      ? checks.flatMap((check) => check(all)).filter(({ isWarning }) => !isWarning)
-      : []),
-    ...closedPorts(settings, inCode),
-    // The replacement of a node changes no application.
-    ...(replacedNode() === undefined
+  const named = (problem: Problem): Problem => withCodeNames(problem, settings.apps.length, inCode);
+  // The replacement of a node changes no application.
+  const ofData = (
+    replacedNode() === undefined
       ? [...volumeProblems(deployed, entries, settings), ...takeoverProblems(deployed, entries)]
-      : []),
-  ].map((problem) => withCodeNames(problem, settings.apps.length, inCode));
+      : []
+  ).map(named);
+  const ofChecks = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];
+  const problems = [
+    ...[...ofChecks.filter(({ isWarning }) => !isWarning), ...closedPorts(settings, inCode)].map(
+      named,
+    ),
+    ...ofData,
+  ];
   const apps = entries.map(({ app }) => app);
   problems.push(...repeatedHostnames(settings, [...hostnames, ...homeHostnames(all.apps)], apps));
   const resources = await deployedResources();
   // The fix of another problem can contradict these.
   const lacks = problems.length > 0 ? [] : resolved.flatMap((one) => lackProblems(one, resources));
   problems.push(...lacks.filter(({ isWarning }) => !isWarning));
+  const refused = refusesOnlyData ? ofData : problems;
   const warnings = [
+    ...problems
+      .filter((one) => !refused.includes(one))
+      .map((one) => formatProblem(one, pulumi.getStack())),
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
@@ -126,9 +137,9 @@ async function checkApps(settings: Settings): Promise<void> {
       ];
     }),
   ];
-  for (const warning of warnings) await pulumi.log.warn(warning);
-  if (problems.length === 0) return;
-  throw new ConfigError([...problems, ...appStorageBudget(all)], pulumi.getStack());
+  for (const warning of warnings) await warn(warning);
+  if (refused.length === 0) return;
+  throw new ConfigError([...refused, ...appStorageBudget(all)], pulumi.getStack());
 }
 
 /**
@@ -140,7 +151,17 @@ async function checkApps(settings: Settings): Promise<void> {
 export function guardApps(settings: Settings, ownCode?: unknown): void {
   const declarations = declarationsOf(settings);
   declarations.ownCode = ownCode;
-  declarations.accepted = checkApps(settings);
+  const checked = checkApps(settings);
+  // Asynchronous code can await a resource, so then only the applications wait.
+  declarations.accepted = ownCode instanceof Promise ? checked.catch(refuse) : guardRun(checked);
+}
+
+/** Guards the data of a cluster's applications, unless the program calls `guardApps`. */
+export async function guardAppData(settings: Settings): Promise<void> {
+  const declarations = await Promise.resolve(declarationsOf(settings));
+  if (declarations.accepted !== undefined || declarations.namespaces.size === 0) return;
+  declarations.accepted = checkApps(settings, true).catch(refuse);
+  await declarations.accepted;
 }
 
 /** Adds the problems that only the state shows to the output for a rejected stack file. */

@@ -21,7 +21,11 @@ import { labelsOf, volumeName } from "./names";
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;
 
-export { backupLabel, clientSecret as backupSecret };
+export {
+  backupLabel,
+  /** @deprecated Use `clientSecret`. */
+  clientSecret as backupSecret,
+};
 
 /** Paths of the volumes that have a backup. */
 export const backedUpPaths = ({ volumes, skipBackup = [] }: App): readonly string[] =>

@@ -1,18 +1,23 @@
 import * as pulumi from "@pulumi/pulumi";
 import { completeAppsOf } from "../../config/checks/appEntries";
 import { ConfigError, formatProblem } from "../../config/configError";
-import { checkedFixedSettings, deployedStack } from "../../config/deployedStack";
+import { checkedFixedSettings } from "../../config/deployedStack";
 import { textAt } from "../../config/json";
 import { volumeProblems } from "../../config/planning/appChanges";
+import { clusterResources } from "../../config/planning/clusterResources";
 import type { DeployedNode } from "../../config/planning/deployedNodes";
+import { deployedStackOf } from "../../config/planning/deployedSettings";
 import type { FixedSettings } from "../../config/planning/fixedSettings";
 import { listedDeployedNodes } from "../../config/planning/shapeChanges";
+import { guarded, guardRun } from "../../config/pulumi/refusal";
+import { isInCode, warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
 import type { HeldVersions } from "../../config/upgradeRun";
-import { deployedApps } from "../apps/deployedApps";
+import { appsInState } from "../apps/deployedApps";
 import { repositoryKeyProblems } from "../backup/keyRotation";
+import { clusterCount, ofCluster } from "../ofCluster";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
 import { rejectDuringRestore } from "./unfinishedRestore";
@@ -22,6 +27,7 @@ export function pendingUpgrade(
   { cluster, nodes: listed }: Settings,
   deployed: readonly DeployedNode[],
   stack: string,
+  isUpgrade = false,
 ): string | undefined {
   const wanted = {
     machine: {
@@ -40,54 +46,114 @@ export function pendingUpgrade(
       install: { image: overrides.length === 0 ? installer : "" },
       kubelet: { image: imagesOf("kubelet").length === 0 ? kubelet : "" },
     };
-    return versionChange([{ machine }], [wanted], stack);
+    return versionChange([{ machine }], [wanted], stack, isUpgrade);
   });
   return errors.find((error) => error !== undefined);
 }
 
-async function checkChanges(settings: Settings, isUpgrade: boolean): Promise<FixedSettings> {
-  await rejectDuringRestore(await deployedResources(), pulumi.getStack());
-  const fixedSettings = await checkedFixedSettings(settings);
+/** What the components of one cluster have told its guard. */
+interface Guard {
+  cluster?: { readonly settings: Settings; readonly upgrade: HeldVersions | undefined };
+  /** The sections as the components have got them, which can differ from those of the cluster. */
+  readonly sections: Partial<Settings>;
+  /** The class of each component, by its name. */
+  readonly components: Map<string, string>;
+  /** The check that has not started yet. */
+  next?: Promise<FixedSettings> | undefined;
+}
+
+const guardOf = ofCluster((): Guard => ({ sections: {}, components: new Map() }));
+
+async function checkChanges(
+  settings: Settings,
+  { cluster, components }: Guard,
+): Promise<FixedSettings> {
+  const [stack, all] = [pulumi.getStack(), await deployedResources()];
+  const resources = clusterResources(
+    all,
+    settings.cluster.name,
+    [...components.keys()],
+    clusterCount(),
+  );
+  await rejectDuringRestore(resources, stack);
+  const fixedSettings = await checkedFixedSettings(settings, resources);
   if (replacedNode() !== undefined) return fixedSettings;
-  // `guardApps` prints the details, but holds back only the applications.
-  const paths = volumeProblems(await deployedApps(), completeAppsOf(settings), settings).map(
+  // `guardApps` prints the details, but may hold back only the applications.
+  const paths = volumeProblems(appsInState(resources), completeAppsOf(settings), settings).map(
     ({ path }) => `hybrid:${path}`,
   );
   if (paths.length > 0) {
     throw new pulumi.RunError(`${paths.join(", ")}: refused, so this run changes no resource`);
   }
-  const [stack, deployed] = [pulumi.getStack(), await deployedStack()];
-  const resources = await deployedResources();
+  const deployed = deployedStackOf(resources);
   for (const problem of repositoryKeyProblems(settings, resources)) {
     if (!problem.isWarning) throw new ConfigError([problem], stack);
-    await pulumi.log.warn(formatProblem(problem, stack));
+    await warn(formatProblem(problem, stack));
   }
   await rejectLeavingMembers(settings, listedDeployedNodes(deployed), resources, stack);
-  if (isUpgrade) return fixedSettings;
-  const error = pendingUpgrade(settings, deployed.nodes, stack);
+  const isUpgrade = cluster?.upgrade !== undefined;
+  // `hybrid upgrade` has checked the versions that the nodes report.
+  if (isUpgrade && !isInCode()) return fixedSettings;
+  const error = pendingUpgrade(settings, deployed.nodes, stack, isUpgrade);
   if (error !== undefined) throw new pulumi.RunError(error);
   return fixedSettings;
 }
 
+/** Checks once for all components that the program creates before its next `await`. */
+function startCheck(guard: Guard, settings: Settings): Promise<FixedSettings> {
+  if (guard.next !== undefined) return guard.next;
+  guard.next = Promise.resolve().then(() => {
+    guard.next = undefined;
+    return checkChanges({ ...settings, ...guard.sections }, guard);
+  });
+  void guardRun(guard.next);
+  return guard.next;
+}
+
 /**
- * Applies the refusals of `config/changeRules.ts`. Every resource that the program creates after this call
- * waits for the result, so a refused run changes nothing, also without a preview.
+ * Applies the refusals of `config/changeRules.ts` before a `guarded` resource changes.
+ *
+ * @param components the names of the cluster's own
+ */
+export function guardCluster(
+  settings: Settings,
+  upgrade: HeldVersions | undefined,
+  components: readonly string[] = [],
+): Promise<FixedSettings> {
+  const guard = guardOf(settings);
+  guard.cluster = { settings, upgrade: upgrade ?? guard.cluster?.upgrade };
+  for (const name of components) guard.components.set(name, "HybridCluster");
+  return startCheck(guard, settings);
+}
+
+/** Lets the guard of a cluster judge the section that one of its components has got. */
+export function guardSection(
+  { type, name }: Readonly<Record<"type" | "name", string>>,
+  settings: object,
+  section: Partial<Settings>,
+): void {
+  const guard = guardOf(settings);
+  Object.assign(guard.sections, section);
+  guard.components.set(name, type);
+  if (guard.cluster !== undefined) void startCheck(guard, guard.cluster.settings);
+}
+
+/** The classes of the components that a cluster has so far. */
+export const guardedComponents = (settings: Settings): readonly string[] => [
+  ...guardOf(settings).components.values(),
+];
+
+/**
+ * The components guard themselves. After this call, the owner's resources also wait for the result, so a refused
+ * run changes nothing, also without a preview.
  *
  * @returns the value of the stack output `fixedSettings`
  */
 export function guardChanges(settings: Settings, upgrade?: HeldVersions): Promise<FixedSettings> {
-  const checked = checkChanges(settings, upgrade !== undefined);
-  // After a refusal, the resources wait until the program ends. A rejection would be reported by each of them.
-  const dependsOn = new Promise<pulumi.Resource[]>((resolve) => {
-    // Leaves the rejection unhandled: a program that succeeds without resources would delete them all.
-    void checked.then(() => {
-      resolve([]);
-    });
-  });
-  pulumi.runtime.registerStackTransformation(({ props, opts }) => {
+  const checked = guardCluster(settings, upgrade);
+  pulumi.runtime.registerStackTransformation(({ props, opts }) =>
     // A child waits for its parent.
-    if (opts.parent !== undefined) return undefined;
-    return { props, opts: pulumi.mergeOptions(opts, { dependsOn }) };
-  });
+    opts.parent === undefined ? { props, opts: guarded(opts) } : undefined,
+  );
   return checked;
 }

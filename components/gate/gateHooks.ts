@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { resourceType } from "../../config/resourceTypes";
 import { clientCertificate, type CertificateAuthority } from "../certificates/clientCertificate";
 import { validFor } from "../certificates/validity";
+import { errorHook, report, resourceHook } from "../hooks";
 import { probeApiServer } from "./apiServer";
 import { ChangeLock } from "./changeLock";
 import type { StatusClients } from "./clusterStatus";
@@ -60,10 +61,6 @@ export async function valueOf<T>(output: pulumi.Output<T>, timeoutSeconds: numbe
 const configurationUrn = (urn: string, nodeName: string): string =>
   urn.replace(/\$[^$]*::[^:]*$/, `$${configurationType}::${nodeName}`);
 
-const log = (line: string): void => {
-  console.error(line);
-};
-
 /**
  * Resource hooks that change nodes one at a time, and control planes only while the others are ready.
  * The engine runs them in updates, not in a preview or a destroy. Dependent resources wait for them.
@@ -91,21 +88,15 @@ export class GateHooks {
 
   /** Hooks of the bootstrap: no etcd runs before it, and the control plane is ready after it. */
   public bootstrap(nodeName: string): pulumi.ResourceHookBinding {
-    const before = new pulumi.ResourceHook(
-      `${this.#name}-${nodeName}-bootstrap-before`,
-      async ({ urn }) => {
-        const request = await this.#request(nodeName, "bootstrap", urn);
-        await rejectSecondBootstrap(request, pulumi.getStack());
-      },
-    );
-    const after = new pulumi.ResourceHook(
-      `${this.#name}-${nodeName}-bootstrapped`,
-      async ({ urn }) => {
-        await awaitControlPlanes(await this.#request(nodeName, "bootstrap", urn));
-        // A new cluster has no change of an earlier run to wait for.
-        this.#isStable = true;
-      },
-    );
+    const before = resourceHook(`${this.#name}-${nodeName}-bootstrap-before`, async ({ urn }) => {
+      const request = await this.#request(nodeName, "bootstrap", urn);
+      await rejectSecondBootstrap(request, pulumi.getStack());
+    });
+    const after = resourceHook(`${this.#name}-${nodeName}-bootstrapped`, async ({ urn }) => {
+      await awaitControlPlanes(await this.#request(nodeName, "bootstrap", urn));
+      // A new cluster has no change of an earlier run to wait for.
+      this.#isStable = true;
+    });
     return { beforeCreate: [before], afterCreate: [after] };
   }
 
@@ -146,18 +137,19 @@ export class GateHooks {
       address: await valueOf(address(), this.#args.settings.timeoutSeconds),
     });
     let wasReady = false;
-    const before = new pulumi.ResourceHook(`${prefix}-before`, async ({ urn }) => {
-      await this.#lock.acquire(urn, nodeName, log);
+    const before = resourceHook(`${prefix}-before`, async ({ urn }) => {
+      await this.#lock.acquire(urn, nodeName, report);
       try {
         const problem = await workerProblem(await request(urn));
         wasReady = problem === undefined;
-        if (!wasReady) log(`${nodeName}: the run does not wait for this node, because ${problem}`);
+        if (!wasReady)
+          report(`${nodeName}: the run does not wait for this node, because ${problem}`);
       } catch (error) {
         this.#lock.release(urn);
         throw error;
       }
     });
-    const after = new pulumi.ResourceHook(`${prefix}-after`, async ({ urn }) => {
+    const after = resourceHook(`${prefix}-after`, async ({ urn }) => {
       try {
         if (wasReady) await awaitWorker(await request(urn));
         this.#lock.release(urn);
@@ -171,8 +163,8 @@ export class GateHooks {
   }
 
   #before(step: string, nodeName: string, phase: GatePhase): pulumi.ResourceHook {
-    return new pulumi.ResourceHook(`${this.#name}-${nodeName}-${step}`, async ({ urn }) => {
-      await this.#lock.acquire(urn, nodeName, log);
+    return resourceHook(`${this.#name}-${nodeName}-${step}`, async ({ urn }) => {
+      await this.#lock.acquire(urn, nodeName, report);
       try {
         await this.#pass(nodeName, phase, urn);
       } catch (error) {
@@ -184,7 +176,7 @@ export class GateHooks {
   }
 
   #after(step: string, nodeName: string, phase: GatePhase): pulumi.ResourceHook {
-    return new pulumi.ResourceHook(`${this.#name}-${nodeName}-${step}`, async ({ urn }) => {
+    return resourceHook(`${this.#name}-${nodeName}-${step}`, async ({ urn }) => {
       try {
         await this.#pass(nodeName, phase, urn);
         this.#lock.release(urn);
@@ -196,7 +188,7 @@ export class GateHooks {
   }
 
   #onError(step: string, nodeName: string): pulumi.ErrorHook {
-    return new pulumi.ErrorHook(`${this.#name}-${nodeName}-${step}`, ({ urn }) => {
+    return errorHook(`${this.#name}-${nodeName}-${step}`, ({ urn }) => {
       this.#lock.release(urn, `The change of ${nodeName} failed; see its error in this run`);
       return false;
     });
@@ -231,7 +223,7 @@ export class GateHooks {
       mustStayReady: phase !== "bootstrap" && (phase.startsWith("after") || !this.#isStable),
       clients: await this.#clients(),
       updateCommand: (name) => `pulumi up --target '${configurationUrn(urn, name)}'`,
-      log,
+      log: report,
     };
   }
 

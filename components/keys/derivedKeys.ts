@@ -6,6 +6,7 @@ import {
   type KeyNumbers,
   unusedNumberWarnings,
 } from "../../config/keys/keyNumbers";
+import { warn } from "../../config/pulumi/wording";
 
 /**
  * Secrets that follow from the seed, a purpose, a name and the number in `hybrid:keyNumbers`. They need no resource,
@@ -28,8 +29,7 @@ export class DerivedKeys {
 
   /** Warns of each number whose key the program has not asked for. Call it after the program's last resource. */
   public async warnOfUnusedNumbers(): Promise<void> {
-    for (const text of unusedNumberWarnings(this.#numbers, [...this.#used]))
-      await pulumi.log.warn(text);
+    for (const text of unusedNumberWarnings(this.#numbers, [...this.#used])) await warn(text);
   }
 
   /** 32 bytes in hexadecimal. */

@@ -9,6 +9,7 @@ import { deriveKey } from "../../config/keys/derive";
 import { type KeptSecret, keptSecretsIn } from "../../config/keys/keptSecrets";
 import { isRecovery } from "../../config/keys/recoveryRun";
 import { isSeed } from "../../config/keys/seed";
+import { refuse } from "../../config/pulumi/refusal";
 import { replacedNode } from "../../config/replaceRun";
 import { resourceType } from "../../config/resourceTypes";
 import { deployedResources } from "../../config/stackState";
@@ -82,9 +83,7 @@ class LastingSecrets {
         this.#batch = undefined;
         return this.#refuseChanges(requests, ClusterProvider.of(opts));
       });
-      // After a refusal, the values wait until the program ends. The SDK would add a stack trace to a rejected input.
-      const accepted = new Promise<void>((resolve) => void checked.then(resolve));
-      this.#batch = { requests, accepted };
+      this.#batch = { requests, accepted: checked.catch(refuse) };
     }
     this.#batch.requests.push(request);
     return this.#batch.accepted;
@@ -117,10 +116,7 @@ class LastingSecrets {
         return changedKeyProblems(request, { ...values, wasGenerated: false });
       }),
     );
-    if (problems.flat().length === 0) return;
-    const error = new ConfigError(problems.flat(), pulumi.getStack());
-    // Once the program has returned its outputs, the SDK prints the stack of every error.
-    throw Object.assign(error, { stack: error.message });
+    if (problems.flat().length > 0) throw new ConfigError(problems.flat(), pulumi.getStack());
   }
 }
 

@@ -11,6 +11,7 @@ import {
 } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import { parseQuantity } from "../../config/quantity";
+import { resourceHook } from "../hooks";
 import { ClusterProvider } from "./clusterProvider";
 import type { Connection } from "./connection";
 import { ImagePulls } from "./imagePulls";
@@ -140,7 +141,7 @@ export function withUpdateWait(
 ): pulumi.CustomResourceOptions {
   const provider = ClusterProvider.of(opts);
   if (provider === undefined || !Object.hasOwn(rules, resourceOf(object))) return opts;
-  const hook = new pulumi.ResourceHook(
+  const hook = resourceHook(
     `${resourceName}-${object.kind}-applied`,
     async ({ oldInputs, newInputs }) => {
       if (deepEqual(valueAt(oldInputs, "spec"), valueAt(newInputs, "spec"))) return;

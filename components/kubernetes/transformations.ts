@@ -15,7 +15,7 @@ const annotateChild: pulumi.ResourceTransform = (child) => {
 };
 
 /** Annotates the objects of the cluster. Objects of other providers do not change. */
-const annotateObjects: pulumi.ResourceTransformation = (resource) => {
+export const annotateObjects: pulumi.ResourceTransformation = (resource) => {
   const { type, opts } = resource;
   // Options with an id or a URN read an existing object.
   const isManaged = type.startsWith("kubernetes:") && !opts.id && !opts.urn;

@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { type Json, type JsonObject, isList, objectAt, textAt, valueAt } from "../../config/json";
+import { warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import { resourceType } from "../../config/resourceTypes";
 import type { HomeNodeSettings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
+import { resourceHook } from "../hooks";
 import { refreshCommand } from "./movedVms";
 
 /*
@@ -78,9 +80,7 @@ export const addedNetworkCards = async (vm: Vm): Promise<readonly JsonObject[]> 
   (await deployedDevices(vm, "networkDevices")).slice(1).map((card, index) => {
     const problem = slotProblem(vm, card, `net${index + 1}`);
     if (problem !== undefined)
-      void pulumi.log.warn(
-        `${vm.name}: ${problem}, then run: ${refreshCommand(vm.name, pulumi.getStack())}`,
-      );
+      void warn(`${vm.name}: ${problem}, then run: ${refreshCommand(vm.name, pulumi.getStack())}`);
     // An absent bridge would mean vmbr0.
     return isEmptySlot(card) ? { enabled: false } : { bridge: "", ...asInput(card) };
   });
@@ -107,7 +107,7 @@ export async function withAddedPciDevices(vm: Vm, gpu: JsonObject): Promise<PciD
  * finds. The next run has them. This does not run in a preview, which stores no refresh.
  */
 export const rejectRemovedHardware = (name: string, gpuMapping?: string): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(`${name}-added-hardware`, ({ oldOutputs, newInputs }) => {
+  resourceHook(`${name}-added-hardware`, ({ oldOutputs, newInputs }) => {
     const addedSlots = (vm: unknown, kind: string): readonly unknown[] => {
       const devices = valueAt(vm as Json, kind);
       return (isList(devices) ? devices : []).flatMap((one, index): unknown[] => {

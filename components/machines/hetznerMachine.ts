@@ -2,6 +2,7 @@ import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import type { VpsNodeSettings } from "../../config/schema";
 import { siteLabelKey } from "../../config/siteLabel";
+import { resourceHook } from "../hooks";
 import type { Machine, MachineOptions } from "./machine";
 import { rejectUnsafeServerUpdate } from "./unsafeUpdates";
 
@@ -55,7 +56,7 @@ function publicIpv4(
 
 /** Fails the creation of a server, also in a preview. */
 const rejectCreation = (nodeName: string, message: string): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(
+  resourceHook(
     `${nodeName}-creation`,
     () => {
       throw new Error(message);

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { errorHook, report } from "../hooks";
 
 /** Proxmox's errors for a URL that does not respond within 180 seconds. */
 const timedOut = /invalid server response: '(500 read timeout|504|524)/;
@@ -12,16 +13,16 @@ const maxAttempts = 8;
  * can take longer than Proxmox's timeout.
  */
 export const awaitImageBuild = (name: string): pulumi.ErrorHook =>
-  new pulumi.ErrorHook(`${name}-build`, ({ errors }) => {
+  errorHook(`${name}-build`, ({ errors }) => {
     const [latest = ""] = errors;
     if (!timedOut.test(latest)) return false;
     if (errors.length >= maxAttempts) {
-      console.error(
+      report(
         `${name}: the Image Factory has not built this image within ${maxAttempts} attempts. ` +
           "Fix: run 'hybrid up' again later; the factory keeps finished images.",
       );
       return false;
     }
-    console.error(`${name}: waiting for the Image Factory to build this image.`);
+    report(`${name}: waiting for the Image Factory to build this image.`);
     return true;
   });

@@ -5,6 +5,7 @@ import { deployedStack } from "../../config/deployedStack";
 import { messageOf } from "../../config/messageOf";
 import type { DeployedNode, DeployedVm } from "../../config/planning/deployedNodes";
 import { reportFact } from "../../config/pulumi/runFacts";
+import { warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { hasVendor, vendorOf } from "../../config/planning/topology";
@@ -100,7 +101,7 @@ export async function reportMachineStatus(
       const warnings = await ask[site]().catch((error: unknown) => [
         `hybrid:sites.${site}: cannot check whether its nodes are switched on: ${messageOf(error)}. Fix: docs/runbooks/lost-nodes.md`,
       ]);
-      for (const warning of warnings) await pulumi.log.warn(warning);
+      for (const warning of warnings) await warn(warning);
     }),
   );
 }

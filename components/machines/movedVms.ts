@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Json, numberAt, textAt } from "../../config/json";
 import { reportFact } from "../../config/pulumi/runFacts";
 import { simulatedVariable } from "../../config/simulatedRun";
+import { resourceHook } from "../hooks";
 
 const connectMilliseconds = 3_000;
 
@@ -52,7 +53,7 @@ export const rejectStaleHost = (
   name: string,
   list: () => Promise<readonly ListedVm[]>,
 ): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(
+  resourceHook(
     `${name}-current-host`,
     async ({ oldOutputs }) => {
       const recorded = oldOutputs as Json | undefined;

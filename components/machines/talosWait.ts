@@ -4,6 +4,7 @@ import { mayConnectTo } from "../../config/simulatedRun";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { hasEtcdData, listResources } from "../gate/machineState";
 import { callTalos } from "../gate/talosApi";
+import { report } from "../hooks";
 import { waitCauseOf, waitPage } from "./waitCauses";
 
 /** A request of the Talos provider. */
@@ -68,9 +69,7 @@ export async function reportWait(request: TalosRequest, signal: AbortSignal): Pr
       const advice = cause
         ? `${lead} ${cause.fix(address, vendor)}`
         : "If the wait lasts, check the node's address and its console. With https_proxy, add the address to no_proxy";
-      console.error(
-        `${nodeName}: waiting for Talos at ${address}: ${seen}. ${advice}. See ${waitPage}`,
-      );
+      report(`${nodeName}: waiting for Talos at ${address}: ${seen}. ${advice}. See ${waitPage}`);
     }
     previous = key;
   }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isList, type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { resourceHook } from "../hooks";
 
 /* These hooks do not run in a preview, which `hybrid recover` needs. */
 
@@ -20,7 +21,7 @@ function publicNetOf(server: Json | undefined): string {
 
 /** Rejects the update of a server that the provider has never read, and each change of its address. */
 export const rejectUnsafeServerUpdate = (name: string): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(`${name}-safe-update`, ({ oldOutputs, newInputs }) => {
+  resourceHook(`${name}-safe-update`, ({ oldOutputs, newInputs }) => {
     const recorded = oldOutputs as Json | undefined;
     if (textAt(recorded, "status") === "") throw failedCreation(name);
     const [before, after] = [publicNetOf(recorded), publicNetOf(newInputs as Json | undefined)];
@@ -33,7 +34,7 @@ export const rejectUnsafeServerUpdate = (name: string): pulumi.ResourceHook =>
 
 /** Rejects the update of a VM that the provider has never read. */
 export const rejectUnreadVm = (name: string): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(`${name}-safe-update`, ({ oldOutputs }) => {
+  resourceHook(`${name}-safe-update`, ({ oldOutputs }) => {
     const recorded = oldOutputs as Json | undefined;
     const addresses = valueAt(recorded, "macAddresses");
     if (isList(addresses) && addresses.length > 0) return;

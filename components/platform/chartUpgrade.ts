@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InstalledChart } from "../../catalog";
 import { parseVersion } from "../../config/versions";
+import { resourceHook } from "../hooks";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
 import { applyDefinitions } from "./chartDefinitions";
 
@@ -38,9 +39,7 @@ export function upgradeHooks(
   };
   const { oneMinorAtATime, hasCrdsDirectory } = chart.nextVersion;
   return [
-    ...(oneMinorAtATime
-      ? [new pulumi.ResourceHook(`${name}-version`, checkVersion, { onDryRun: true })]
-      : []),
-    ...(hasCrdsDirectory ? [new pulumi.ResourceHook(`${name}-crds`, updateDefinitions)] : []),
+    ...(oneMinorAtATime ? [resourceHook(`${name}-version`, checkVersion, { onDryRun: true })] : []),
+    ...(hasCrdsDirectory ? [resourceHook(`${name}-crds`, updateDefinitions)] : []),
   ];
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { changeCommand } from "../../config/fix";
 import { formatValue } from "../../config/problem";
+import { resourceHook } from "../hooks";
 import { proxmoxStorageClass } from "./proxmoxCsiValues";
 
 /** Datastores by StorageClass, from the inputs of the Proxmox CSI driver's release. */
@@ -45,7 +46,7 @@ export function datastoreChangeError(
  */
 export const rejectDatastoreChange = (name: string): pulumi.ResourceHookBinding => ({
   beforeUpdate: [
-    new pulumi.ResourceHook(
+    resourceHook(
       `${name}-keep-datastores`,
       ({ oldInputs, newInputs }) => {
         const message = datastoreChangeError(oldInputs, newInputs, pulumi.getStack());

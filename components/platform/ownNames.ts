@@ -4,8 +4,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { textAt } from "../../config/json";
 import { tenantListenersOf } from "../../config/planning/gatewayListeners";
 import { extendsCoreDns, ownNameAddresses } from "../../config/planning/ownNames";
+import { warn } from "../../config/pulumi/wording";
 import type { Settings } from "../../config/schema";
 import { allRoutes, type RouteSettings } from "../apps/routes";
+import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { type Connection, isNotFound } from "../kubernetes/connection";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
@@ -100,7 +102,7 @@ async function awaitPolicy(api: Connection): Promise<void> {
     await sleep(1_000);
   }
   // No error: the owner may have replaced CoreDNS.
-  await pulumi.log.warn(
+  await warn(
     `ConfigMap ${namespace}/${name}: expected a Corefile with the line '${serverBlock.trim()}', got none; pods resolve the cluster's host names by public DNS. ` +
       `Fix: restore the line with: kubectl -n ${namespace} edit configmap ${name}`,
   );
@@ -137,7 +139,7 @@ export async function resolveOwnNames(
     { ...opts, dependsOn: [policy] },
   );
   const provider = ClusterProvider.of(opts);
-  const hook = provider && new pulumi.ResourceHook(name, () => provider.connect(awaitPolicy));
+  const hook = provider && resourceHook(name, () => provider.connect(awaitPolicy));
   new k8s.core.v1.ConfigMapPatch(
     name,
     {

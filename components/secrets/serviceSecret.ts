@@ -176,5 +176,9 @@ export function createGeneratedSecret(
   return createServiceSecret(name, args, { ...opts, dependsOn: seed });
 }
 
-/** The names in release 0.1.0. */
-export { createGeneratedSecret as seededSecret, createServiceSecret as serviceSecret };
+export {
+  /** @deprecated Use `createGeneratedSecret`. */
+  createGeneratedSecret as seededSecret,
+  /** @deprecated Use `createServiceSecret`. */
+  createServiceSecret as serviceSecret,
+};

@@ -4,6 +4,7 @@ import { changeCommand } from "../../config/fix";
 import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/json";
 import { encryptionChange } from "../../config/planning/diskEncryption";
 import { formatValue } from "../../config/problem";
+import { resourceHook } from "../hooks";
 import { versionChange } from "./versions";
 
 const firstOf = (list: Json | undefined): string => (isList(list) ? templateText(list[0]) : "");
@@ -102,7 +103,7 @@ export const keepFixedSettings = (
   nodeName: string,
   isUpgrade = false,
 ): pulumi.ResourceHook =>
-  new pulumi.ResourceHook(
+  resourceHook(
     `${name}-fixed-settings`,
     async ({ oldInputs, newInputs }) => {
       const inputs = [await resolved(oldInputs), await resolved(newInputs)] as const;

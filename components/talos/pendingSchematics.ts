@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
 import { isOwnMachine } from "../../config/planning/topology";
+import { warn } from "../../config/pulumi/wording";
 import { resourceType } from "../../config/resourceTypes";
 import type { Settings } from "../../config/schema";
 import { schematicAnnotation, schematicIdOf, shortSchematic } from "../../config/schematicId";
@@ -100,6 +101,6 @@ export function reportPendingSchematics(
   kubeconfig.apply(async (text) => {
     const resources = await deployedResources();
     for (const warning of await pendingSchematics(settings, resources, text, pulumi.getStack()))
-      await pulumi.log.warn(warning);
+      await warn(warning);
   });
 }

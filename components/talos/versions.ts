@@ -39,11 +39,16 @@ const guarded = [
   ["cluster.kubernetesVersion", "machine", "kubelet"],
 ] as const;
 
-/** The error for a change of a node's documents that only `hybrid upgrade` may make. */
+/**
+ * The error for a change of a node's documents that only an upgrade may make.
+ *
+ * @param isUpgrade then only for a change that no upgrade can make
+ */
 export function versionChange(
   before: readonly Json[],
   after: readonly Json[],
   stack: string,
+  isUpgrade = false,
 ): string | undefined {
   for (const [key, ...field] of guarded) {
     const [old, wanted] = [before, after].map((documents) => tagOf(imageIn(documents, ...field)));
@@ -52,6 +57,7 @@ export function versionChange(
     const got = `got ${formatValue(wanted)} for ${formatValue(old)}`;
     const upgrade = `hybrid upgrade --stack ${stack}`;
     const obstacle = versionObstacle(old, wanted);
+    if (isUpgrade && obstacle === undefined) continue;
     return obstacle === undefined
       ? `hybrid:${key}: 'hybrid up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
       : `hybrid:${key}: ${obstacle}, ${got}. Fix: ${changeCommand({ path: key, value: old }, stack)}, or set the next minor version and run '${upgrade}'`;

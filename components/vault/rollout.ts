@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { unsealKeyAnnotation } from "../../config/planning/unsealKey";
 import type { Settings } from "../../config/schema";
+import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { configHashKey } from "../platform/storageSecrets";
 import { flavors } from "./flavors";
@@ -31,7 +32,7 @@ export function createRollout(
   const flavor = flavors[settings.vault.flavor];
   const release = [flavor.chart.version, vaultValues(settings), settings.helmValues?.[flavor.name]];
   const digest = createHash("sha256").update(JSON.stringify(release)).digest("hex").slice(0, 16);
-  const restart = new pulumi.ResourceHook(`${name}-rollout`, () =>
+  const restart = resourceHook(`${name}-rollout`, () =>
     provider.connect((api) => restartOutdatedPods(api, flavor)),
   );
   const { by, keyNumber } = settings.vault.unseal;

@@ -4,6 +4,7 @@ import type { AppSettings } from "../appSchema";
 import type { Features } from "../features/feature";
 import type { AppExtension } from "../features/plan";
 import { isOn } from "../planning/readyMadeSettings";
+import { ofRun } from "../pulumi/run";
 import type { Settings } from "../schema";
 import { valueAt } from "../values";
 import type { ResolvedApp } from "./app";
@@ -28,15 +29,19 @@ export interface AppInCode extends Omit<ResolvedApp, "path"> {
 
 type Cluster = ClusterFacts & Pick<Settings, "gateway">;
 
-/** By a section that each copy of the settings has. The settings themselves are plain data. */
+/** For the settings that `validate` has returned, which are plain data. */
 const lists = new WeakMap<Settings["gateway"], Features>();
+
+/** For their copies in a program: the list that it has loaded. */
+export const loadedFeatures: () => { list?: Features | undefined } = ofRun(() => ({}));
 
 export function rememberFeatures({ gateway }: Cluster, features: Features): void {
   lists.set(gateway, features);
 }
 
 /** The list with which these settings were validated. */
-export const featureListOf = ({ gateway }: Cluster): Features => lists.get(gateway) ?? {};
+export const featureListOf = ({ gateway }: Cluster): Features =>
+  lists.get(gateway) ?? loadedFeatures().list ?? {};
 
 const secretNames = ({ secrets, proxy }: AppExtension = {}): readonly string[] =>
   Object.values({ ...secrets, ...proxy?.secrets }).map(({ name }) => name);

@@ -73,8 +73,8 @@ export const machineKeysOf = (machine: MachineSettings): MachineKeys => ({
 /** A node whose machine exists and has a machine config. */
 export type DeployedNode = DeployedServer | DeployedVm;
 
-/** The part of the URN that all resources of the cluster's nodes have. */
-export const belowNode = `::${resourceType.hybridCluster}$${resourceType.talosNode}$`;
+/** The part of the URN that all resources of the cluster's nodes have, also below an owner's component. */
+export const belowNode = `${resourceType.hybridCluster}$${resourceType.talosNode}$`;
 
 /** The first value at a path in the patches, which is the program's own. */
 export const patchValue = (
@@ -82,6 +82,9 @@ export const patchValue = (
   ...path: readonly string[]
 ): Json | undefined =>
   patches.map((patch) => valueAt(patch, ...path)).find((value) => value !== undefined);
+
+export const clusterNameOf = ({ generatedConfiguration }: DeployedNode): string | undefined =>
+  /^ +clusterName: "?([\w-]+)/m.exec(generatedConfiguration)?.[1];
 
 function commonOf(name: string, configuration: JsonObject): Omit<Common, "role"> {
   const texts = configuration["configPatches"];

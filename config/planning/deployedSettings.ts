@@ -2,7 +2,7 @@ import { claimedGib } from "../cost/quantity";
 import { isList, type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../json";
 import { resourceType } from "../resourceTypes";
 import { tagOf } from "../versions";
-import { type DeployedNode, deployedNodes, patchValue } from "./deployedNodes";
+import { clusterNameOf, type DeployedNode, deployedNodes, patchValue } from "./deployedNodes";
 import { type DeployedStack, type FixedSettings, fixedResources } from "./fixedSettings";
 import type { TopologyNode } from "./topology";
 import { unsealKeyAnnotation } from "./unsealKey";
@@ -20,9 +20,10 @@ const firstOf = (list: Json | undefined): string | undefined =>
 
 function ofCluster(urns: readonly string[], [node]: readonly DeployedNode[]): Readings {
   const network = node && patchValue(node, "cluster", "network");
-  const clusters = urns.flatMap((urn) => urn.split(`::${resourceType.hybridCluster}::`)[1] ?? []);
+  const clusters = urns.flatMap((urn) => urn.split(`${resourceType.hybridCluster}::`)[1] ?? []);
   return {
-    "cluster.name": clusters[0],
+    // The owner's code can give the component another name.
+    "cluster.name": (node && clusterNameOf(node)) ?? clusters[0],
     "network.podCidr": firstOf(valueAt(network, "podSubnets")),
     "network.serviceCidr": firstOf(valueAt(network, "serviceSubnets")),
   };
@@ -138,7 +139,8 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
   ) {
     fixedSettings["nodes.quorumMember"] = released;
   }
-  const listed = objectsAt(outputs, "nodes");
+  // An owner's program can have another output of this name.
+  const listed = objectsAt(outputs, "nodes").filter(({ site, role }) => site && role);
   const listedNodes = listed.map((node) => textAt(node, "name"));
   const listedRoles = listed.map(({ name, site, role }) => ({ name, site, role }) as TopologyNode);
   const addedNodes = stackFileNodes(resources).filter((name) => !listedNodes.includes(name));

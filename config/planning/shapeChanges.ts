@@ -24,10 +24,10 @@ export const listedDeployedNodes = ({
   nodes = [],
   listedNodes = [],
   addedNodes = [],
-}: DeployedStack): readonly DeployedNode[] =>
-  nodes.filter(
-    ({ name }) => listedNodes.length === 0 || [...listedNodes, ...addedNodes].includes(name),
-  );
+}: DeployedStack): readonly DeployedNode[] => {
+  const names = [...listedNodes, ...addedNodes];
+  return nodes.filter(({ name }) => names.length === 0 || names.includes(name));
+};
 
 /** The topology of deployed nodes, whose core is the site with the majority of the control planes. */
 function topologyOfDeployed(nodes: readonly TopologyNode[]): Topology<TopologyNode> {

@@ -37,7 +37,7 @@ export function refuse(cause: unknown): Promise<never> {
   pulumi.runtime.rpcKeepAlive();
   // Once the program has returned its outputs, the SDK prints the stack of every error.
   if (RunError.isInstance(error)) error.stack = error.message;
-  if (!isInline()) void Promise.reject(error as Error);
+  if (!isInline()) void Promise.reject(error instanceof Error ? error : new Error(String(error)));
   else void pulumi.log.error(messageOf(error)).then(errors.size === 1 ? stopEngine : undefined);
   return pending;
 }

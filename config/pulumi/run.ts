@@ -21,4 +21,5 @@ export const hasEngine = (): boolean => pulumi.runtime.getEngine() !== undefined
 
 /** Whether this is an inline program of the Automation API. Only such a run has a store of its own in the SDK. */
 export const isInline = (): boolean =>
-  (globalThis.asyncLocalStorage as AsyncLocalStorage<unknown>).getStore() !== undefined;
+  (Reflect.get(globalThis, "asyncLocalStorage") as AsyncLocalStorage<unknown>).getStore() !==
+  undefined;

@@ -1,6 +1,6 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { settingsSchema } from "../schema";
+import { allSecretKeys } from "../secrets";
 import { ofRun } from "./run";
 
 /* Messages are written for a stack file and `hybrid`. A cluster with its settings in code has neither. */
@@ -26,17 +26,19 @@ const otherCommand = new RegExp(
 
 /** A message for a program whose settings are an object: with their paths, and without commands that need a stack file. */
 export function forCode(text: string): string {
-  const sections = Object.keys(settingsSchema.shape).filter((key) => key !== "policy");
   return text
     .replaceAll(
       /(?:run )?pulumi config (set|rm)(?: --stack \S+)? --path (?:--type \w+ )?(?:-- )?('?)hybrid:([^\s']+)\2( (?=\S))?/g,
       (_all, verb: string, _quote, key: string, space = "") =>
         verb === "set" ? `set settings.${key} to ` : `remove settings.${key}${String(space)}`,
     )
-    .replaceAll(new RegExp(`\\bhybrid:(${sections.join("|")})\\b(?!:\\w)`, "g"), "settings.$1")
+    .replaceAll(/\bhybrid:(\w+)\b(?!:\w)/g, (all, key: string) =>
+      key === "policy" || allSecretKeys.includes(key) ? all : `settings.${key}`,
+    )
     .replace(/^(Pulumi\.\S+\.yaml|The stack file) has /, "The settings have ")
     .replaceAll(/\bin (Pulumi\.\S+\.yaml|the stack file)/g, "in the settings")
-    .replaceAll(/\bhybrid secret set (\w+)/g, "pulumi config set --secret hybrid:$1")
+    .replaceAll(/\bhybrid secret set (?=apps:)/g, "pulumi config set --secret ")
+    .replaceAll(/\bhybrid secret set /g, "pulumi config set --secret hybrid:")
     .replaceAll(/(?<=pulumi config set --secret \S+) --from-file (\S+)/g, " < $1")
     .replaceAll(/\bhybrid up\b/g, "pulumi up")
     .replaceAll(otherCommand, (_all, _quote, quoted?: string, bare?: string) => {
@@ -50,7 +52,9 @@ export function wordForCode(): void {
   run().isInCode = true;
 }
 
-export const worded = (text: string): string => (run().isInCode ? forCode(text) : text);
+export const isInCode = (): boolean => run().isInCode;
+
+export const worded = (text: string): string => (isInCode() ? forCode(text) : text);
 
 /** Changes the message of an error in place, so that it keeps its class. */
 export function wordedError(error: unknown): unknown {

@@ -1,3 +1,4 @@
+/* oxlint-disable typescript/no-deprecated */
 import * as pulumi from "@pulumi/pulumi";
 import type { NodeRow } from "../../components/hybridCluster";
 import { clusterMtu } from "../../components/mtuChain";

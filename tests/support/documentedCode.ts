@@ -44,3 +44,11 @@ export function documentedCustomFolder(): Readonly<Record<string, string>> {
     "custom/index.ts": index.join("\n"),
   };
 }
+
+/** The program of the manual that uses the components alone. */
+export function documentedProgram(): string {
+  const page = readFileSync(path.join(root, "docs", "custom-code.md"), "utf8");
+  const [, code] = /^```ts title=index\.ts\n([^]*?)^```$/m.exec(page) ?? [];
+  if (code === undefined) throw new Error("docs/custom-code.md: has no example of index.ts");
+  return code;
+}

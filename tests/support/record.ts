@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { setMocks } from "../../components/mocks";
 import { isObject, type Json } from "../../config/json";
 
 // The SDK records the stack trace of each resource for the engine, and Jest maps every frame to its source.
@@ -33,16 +34,6 @@ type Received = Pick<Recorded, "inputs" | "custom">;
 export const unwrapSecret = (_key: string, value: Json): Json | undefined =>
   isObject(value) && pulumi.runtime.specialSigKey in value ? value["value"] : value;
 
-/** Makes the SDK's mock monitor accept resource hooks, which it does not implement. */
-export function acceptHooks(): void {
-  const monitor = pulumi.runtime.getMonitor() as unknown as Record<string, unknown>;
-  const take = (_hook: unknown, done: (error: null, reply: object) => void): void => {
-    done(null, {});
-  };
-  monitor["registerResourceHook"] = take;
-  monitor["registerErrorHook"] = take;
-}
-
 async function dependencies({ dependsOn }: pulumi.ResourceOptions): Promise<unknown[]> {
   return [await dependsOn].flat();
 }
@@ -61,7 +52,7 @@ export async function record(
   const received = new Map<string, Received>();
   const unexpectedCalls: string[] = [];
   const key = ({ type, name }: { type: string; name: string }): string => `${type}::${name}`;
-  await pulumi.runtime.setMocks({
+  await setMocks({
     newResource: (args) => {
       const inputs = args.inputs as Record<string, unknown>;
       received.set(key(args), { inputs, custom: args.custom === true });
@@ -75,7 +66,6 @@ export async function record(
       return {};
     },
   });
-  acceptHooks();
   try {
     // Mocks never see resource options; a transformation does, because it runs in this process.
     const transformations: pulumi.ResourceTransformation[] = [

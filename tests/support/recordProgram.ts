@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
+import { setMocks } from "../../components/mocks";
 import type { Features } from "../../config/features/feature";
 import type { Properties } from "../../simulation/plugins/values";
-import { acceptHooks, type Simulation } from "./record";
+import type { Simulation } from "./record";
 
 /** A request of the program to the engine in wire format, in which secrets are marked. */
 export interface Request {
@@ -112,8 +113,7 @@ function captureOutput(): { readonly printed: () => string; readonly stop: () =>
 }
 
 /**
- * Runs the whole program against mocks, its configuration loader included. The program reads the deployed state
- * once in each test file.
+ * Runs the whole program against mocks, its configuration loader included.
  *
  * @param config the stack's configuration in the format of the engine
  * @param secretKeys keys of the encrypted values in `config`
@@ -128,7 +128,7 @@ export async function recordProgram(
   // Many tests import this file through a helper, and never run the program.
   const { createProgram } = await import("../../components/program");
   const list = features ?? (await import("../../features")).features;
-  await pulumi.runtime.setMocks(
+  await setMocks(
     {
       newResource: (args) => ({
         // The program reads the id of a firewall as a number.
@@ -142,7 +142,6 @@ export async function recordProgram(
     false,
     "organization",
   );
-  acceptHooks();
   pulumi.runtime.setAllConfig({ ...config }, [...secretKeys]);
   const requests = recordRequests();
   const { printed, stop } = captureOutput();

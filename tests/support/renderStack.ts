@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import { setMocks } from "../../components/mocks";
 import type { Features } from "../../config/features/feature";
 import { type JsonObject, templateText } from "../../config/json";
 import { resourceType } from "../../config/resourceTypes";
 import { features } from "../../features";
 import { configOf, dummyStackFile } from "../../simulation/engine/dummyStack";
 import { stackMocks } from "./featureExamples";
-import { acceptHooks, type Simulation, unwrapSecret } from "./record";
+import { type Simulation, unwrapSecret } from "./record";
 import { recordRequests } from "./recordProgram";
 
 /** A resource of a provider, with its secrets in clear. */
@@ -51,8 +52,7 @@ export async function renderStack(
     const address = type.endsWith(":PrimaryIp") && { ipAddress: free.shift() };
     return { id: "1", state: { ...outputs?.(args), ...address, ...options.outputs?.(args) } };
   };
-  await pulumi.runtime.setMocks({ newResource, call }, "hybrid", "test", false, "organization");
-  acceptHooks();
+  await setMocks({ newResource, call }, "hybrid", "test", false, "organization");
   const requests = recordRequests();
   const withDummies = configOf(dummyStackFile(text, undefined, options.features ?? features));
   const config = Object.entries({ ...withDummies, ...options.secrets });

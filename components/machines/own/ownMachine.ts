@@ -10,6 +10,7 @@ import type { ClientCredentials } from "../../certificates/clientCertificate";
 import { decoded } from "../../certificates/credentials";
 import { valueOf } from "../../gate/gateHooks";
 import { listResources, machineStage } from "../../gate/machineState";
+import { report, resourceHook } from "../../hooks";
 import type { Machine, MachineOptions } from "../machine";
 import { readHardware, wipe } from "./hardware";
 import { linkRefusals, planInstallation, refusalText } from "./installation";
@@ -80,7 +81,7 @@ export async function awaitInstallation(
       );
     }
     if (polls % 30 === 5)
-      console.error(
+      report(
         `${name}: waiting for the installation of Talos and the reboot. You can remove the USB stick`,
       );
     await sleep(1_000);
@@ -94,7 +95,7 @@ export function ownMachineHooks(
   client: pulumi.Output<talos.types.output.machine.ClientConfiguration>,
 ): Readonly<Record<"before" | "after", pulumi.ResourceHook>> {
   const hook = (step: string, run: typeof prepareMachine): pulumi.ResourceHook =>
-    new pulumi.ResourceHook(`${name}-${step}`, async () => {
+    resourceHook(`${name}-${step}`, async () => {
       await run(node, decoded(await valueOf(client, 60)));
     });
   return { before: hook("hardware", prepareMachine), after: hook("installed", awaitInstallation) };

@@ -2,11 +2,12 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } fro
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { root } from "../../../config/root";
+import { documentedProgram } from "../../../tests/support/documentedCode";
 import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { isUnchanged } from "../../../lab/lab";
 import { takeDown } from "../../../lab/takeDown";
-import { copyCheckout, documentedProgram, NpmUser, writeFiles } from "./npmUser";
+import { copyCheckout, NpmUser, writeFiles } from "./npmUser";
 
 const hybrid = "node_modules/.bin/hybrid";
 

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { outputOf, run } from "../../../config/processes";
@@ -68,12 +68,4 @@ export class NpmUser {
     if (code !== 0) throw new Error(`${command} ${args.join(" ")}: exit code ${code}:\n${output}`);
     return output;
   }
-}
-
-/** The program of the manual that uses the components alone. */
-export function documentedProgram(): string {
-  const page = readFileSync(path.join(root, "docs", "custom-code.md"), "utf8");
-  const [, code] = /^```ts title=index\.ts\n([^]*?)^```$/m.exec(page) ?? [];
-  if (code === undefined) throw new Error("docs/custom-code.md: has no example of index.ts");
-  return code;
 }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { GateHooks, type GateHooksArgs } from "../../../components/gate/gateHooks";
 import { ChangeLock } from "../../../components/gate/changeLock";
+import { setMocks } from "../../../components/mocks";
 import {
   type Authorities,
   certificateAuthority,
@@ -8,7 +9,6 @@ import {
   type SimulatedControlPlane,
   startControlPlane,
 } from "../../support/controlPlanes";
-import { acceptHooks } from "../../support/record";
 import { hangSeconds } from "../../support/hang";
 
 const controlPlanes = ["127.62.0.1", "127.62.0.2", "127.62.0.3"].map((address, index) => ({
@@ -42,11 +42,7 @@ describe("GateHooks", () => {
     });
 
   beforeAll(async () => {
-    await pulumi.runtime.setMocks({
-      newResource: ({ name, inputs }) => ({ id: name, state: inputs as object }),
-      call: () => ({}),
-    });
-    acceptHooks();
+    await setMocks();
     authorities = {
       kubernetes: await certificateAuthority(),
       talos: await certificateAuthority(ed25519),

@@ -1,0 +1,76 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { checks } from "../config/checks";
+import { cleanArguments } from "../config/cleanForm";
+import { deployedStack } from "../config/deployedStack";
+import { textFix } from "../config/fix";
+import { nodeSchema } from "../config/nodeSchema";
+import { nodeChanges } from "../config/planning/nodeChanges";
+import { hasVendor, vendorOf } from "../config/planning/topology";
+import type { Problem } from "../config/problem";
+import { guardRun } from "../config/pulumi/refusal";
+import { forCode } from "../config/pulumi/wording";
+import { replacedNode } from "../config/replaceRun";
+import type { NodeSettings, Settings } from "../config/schema";
+import { schemaProblems } from "../config/schemaProblems";
+import { lateValues, throwProblems, type WrittenNode } from "../config/settingsInCode";
+import { claimNames } from "./clusterDefaults";
+
+/** A worker that is not in the settings of its cluster. */
+export interface Worker<Args> {
+  /** A HybridCluster. It is the default parent. */
+  readonly cluster: pulumi.Resource & {
+    readonly settings: Settings;
+    readonly workerArgs: (node: NodeSettings, address: () => pulumi.Output<string>) => Args;
+  };
+  /** As an entry of `nodes`. */
+  readonly node: WrittenNode & { readonly role: "worker" };
+}
+
+/** The problems of the entry at an index, with the paths of the argument. */
+const ofEntry = (problems: readonly Problem[], index: number): readonly Problem[] =>
+  problems
+    .filter(({ path, isWarning }) => path.startsWith(`nodes[${index}]`) && !isWarning)
+    .map(({ path, message, fix }) => {
+      const named = (text: string): string =>
+        text.replaceAll(new RegExp(`(hybrid:)?nodes\\[${index}\\]`, "g"), "node");
+      return {
+        path,
+        label: named(path),
+        message: named(message),
+        ...textFix(named(forCode(fix)).replaceAll("settings.node", "node")),
+      };
+    });
+
+/** Checks a worker as an entry of `nodes`, and against the state. @returns the arguments of its TalosNode */
+export function addedWorker<Args>(
+  { cluster, node: written }: Worker<Args>,
+  address: () => pulumi.Output<string>,
+): Args {
+  const { settings } = cluster;
+  throwProblems(lateValues(written, ["node"]));
+  const entry = cleanArguments(nodeSchema, written);
+  throwProblems(ofEntry(schemaProblems({ nodes: [entry] }), 0));
+  const node = nodeSchema.parse(entry);
+  // Quorum, ingress and providers follow from the settings.
+  if (node.role !== "worker" || !hasVendor(settings, vendorOf(node))) {
+    const message = `expected a worker of a vendor that the cluster has, got ${node.name}`;
+    throwProblems([
+      { path: "nodes", label: "node", message, ...textFix("move it to hybrid:nodes") },
+    ]);
+  }
+  claimNames("node", [node.name]);
+  const all = { ...settings, nodes: [...settings.nodes, node] };
+  const index = settings.nodes.length;
+  throwProblems(
+    ofEntry(
+      checks.flatMap((check) => check(all)),
+      index,
+    ),
+  );
+  void guardRun(
+    deployedStack().then(({ nodes }) => {
+      if (replacedNode() !== node.name) throwProblems(ofEntry(nodeChanges(all, nodes), index));
+    }),
+  );
+  return cluster.workerArgs(node, address);
+}

@@ -1,0 +1,232 @@
+// @lazyImports
+import path from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { textFix } from "../config/fix";
+import { gatewayApiChart } from "../config/gatewayApiChart";
+import { generatorContract } from "../config/planning/talosLibrary";
+import { hasAccountAt, hasSite } from "../config/planning/topology";
+import { guarded, guardRun } from "../config/pulumi/refusal";
+import { hasEngine, isInline, ofRun } from "../config/pulumi/run";
+import { warn } from "../config/pulumi/wording";
+import type { Settings } from "../config/schema";
+import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../config/secrets";
+import {
+  type ClusterSettings,
+  isValidated,
+  settingsFrom,
+  throwProblems,
+} from "../config/settingsInCode";
+import { namespace } from "../config/stackText";
+import { type HeldVersions, parseHeldVersions, upgradeVariable } from "../config/upgradeRun";
+import { valueAtPath } from "../config/values";
+import { declarationsOf } from "./apps/declarations";
+import { guardAppData } from "./apps/guard";
+import { guardCluster, guardedComponents } from "./gate/changeGuard";
+import { annotateObjects } from "./kubernetes/transformations";
+import { PersistentAuth } from "./persistentAuth";
+import { withHelmValues } from "./platform/charts";
+import { providerAt } from "./vendorProviders";
+
+type Key = SecretKey | BackupSecretKey | VaultSecretKey;
+
+/** By their keys in a stack file. One that is absent comes from `hybrid:<key>` of the stack's configuration. */
+export type ClusterSecrets = Readonly<Partial<Record<Key, pulumi.Input<string> | undefined>>>;
+
+/** The complete arguments. The constructor takes `HybridClusterInputs`, which has defaults. */
+export interface HybridClusterArgs {
+  /** A validated stack file. */
+  readonly settings: Settings;
+  /** Default: a `PersistentAuth` named `<name>-auth` beside the cluster. */
+  readonly auth: Pick<PersistentAuth, "machineSecrets" | "clientConfiguration">;
+  /** Token of the Hetzner project in which the CSI driver creates volumes. Required with a VPS. */
+  readonly hcloudCsiToken?: pulumi.Output<string> | undefined;
+  /** Directory of the chart with the CRDs of the Gateway API. Default: that of `hybrid tools`. */
+  readonly gatewayApiChart: string;
+  /**
+   * Whether to create the shared Gateway; default: true. False if the program creates it later, after
+   * the DNS that its certificates need.
+   */
+  readonly hasGateway?: boolean;
+  /** Time of the deployment; default: the current time. */
+  readonly now?: Date;
+  /** Allows new versions on running nodes, except for the parts that it holds back. `hybrid upgrade` sets it. */
+  readonly upgrade?: HeldVersions | undefined;
+}
+
+/** `HybridClusterArgs` with defaults. */
+export interface HybridClusterInputs extends Partial<
+  Omit<HybridClusterArgs, "settings" | "hcloudCsiToken">
+> {
+  /** As in a stack file, or the result of `loadConfig()`. They are plain values, and no Outputs. */
+  readonly settings: ClusterSettings | Settings;
+  readonly secrets?: ClusterSecrets | undefined;
+  /** In place of that in `secrets`. */
+  readonly hcloudCsiToken?: pulumi.Input<string> | undefined;
+}
+
+function secretIfSet(given: ClusterSecrets, key: Key): pulumi.Output<string> | undefined {
+  const value = given[key];
+  return value === undefined ? new pulumi.Config(namespace).getSecret(key) : pulumi.secret(value);
+}
+
+/** @throws ConfigError that lists the missing ones */
+export function secretsFrom<Wanted extends Key>(
+  given: ClusterSecrets,
+  keys: readonly Wanted[],
+): Readonly<Record<Wanted, pulumi.Output<string>>> {
+  const entries = keys.map((key) => [key, secretIfSet(given, key)] as const);
+  throwProblems(
+    entries
+      .filter(([, value]) => value === undefined)
+      .map(([key]) => ({
+        path: key,
+        label: `secrets.${key}`,
+        message: "is missing, expected a secret",
+        ...textFix(
+          `pass it to HybridCluster, or run: pulumi config set --secret hybrid:${key} (docs/components.md#secrets)`,
+        ),
+      })),
+  );
+  return Object.fromEntries(entries) as Record<Wanted, pulumi.Output<string>>;
+}
+
+const taken = ofRun(() => new Set<string>());
+
+/** The names of nodes and of default providers do not contain that of their cluster, and can no longer change. */
+export function claimNames(kind: "node" | "provider", names: readonly string[]): void {
+  const fix = {
+    node: "give the nodes of each cluster their own names",
+    provider: "give each further cluster its own providers, in the option 'providers'",
+  }[kind];
+  const repeated = names.filter((name) => taken().has(`${kind} ${name}`));
+  const message = `expected a new ${kind}, got ${repeated.join(", ")}, which this program already has`;
+  throwProblems(repeated.length === 0 ? [] : [{ path: "nodes", message, ...textFix(fix) }]);
+  for (const name of names) taken().add(`${kind} ${name}`);
+}
+
+const vendors = [
+  { site: "vps", vendor: "hcloud", key: "hcloudToken" },
+  { site: "home", vendor: "proxmoxve", key: "proxmoxApiToken" },
+] as const;
+
+/** The sections that HybridCluster leaves to another component. */
+const componentsBySection = [
+  ["dns.zones.0", "GaleraDns"],
+  ["dns.provider", "ProviderDns"],
+  ["inference.hostname", "GpuInference"],
+  ["vault", "Vault"],
+  ["apps.0", "App"],
+  ["cluster.etcd.snapshots", "EtcdSnapshots"],
+  ["backup", "EtcdSnapshots"],
+] as const;
+
+async function warnOfUnreadSections(written: ClusterSettings, settings: Settings): Promise<void> {
+  const created = new Set(guardedComponents(await Promise.resolve(settings)));
+  if (declarationsOf(settings).namespaces.size > 0) created.add("App");
+  for (const [at, component] of componentsBySection) {
+    const keys = at.split(".").map((key) => (key === "0" ? 0 : key));
+    if (valueAtPath(written, keys) === undefined || created.has(component)) continue;
+    await warn(
+      `hybrid:${at.replace(/\.0$/, "")}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
+    );
+  }
+}
+
+/** The options of a component that stands beside a cluster, or is one. */
+export function componentOptions(
+  opts: pulumi.ComponentResourceOptions | undefined,
+  helmValues?: Settings["helmValues"],
+): pulumi.ComponentResourceOptions {
+  const transformations = [
+    // An owner's component in an inline program is older than the transformations of the stack.
+    ...(opts?.parent ? [annotateObjects] : []),
+    ...(helmValues ? [withHelmValues(helmValues)] : []),
+  ];
+  return guarded(
+    transformations.length === 0 ? opts : pulumi.mergeOptions({ transformations }, opts),
+  );
+}
+
+function defaultChart(): string {
+  // Mocks read no chart. The plugins of an inline program run in the directory of its workspace.
+  if (!hasEngine()) return "gateway-api-crds";
+  return isInline() ? path.resolve(gatewayApiChart()) : gatewayApiChart();
+}
+
+interface Completed {
+  readonly args: HybridClusterArgs;
+  readonly opts: pulumi.ComponentResourceOptions;
+}
+
+/** Checks the arguments, starts the guards, and creates what the owner has not, with the URNs of `hybridStack()`. */
+export function completeCluster(
+  name: string,
+  inputs: HybridClusterInputs,
+  opts: pulumi.ComponentResourceOptions = {},
+): Completed {
+  const { settings: written, secrets = {} } = inputs;
+  const settings = settingsFrom(written);
+  const isPlain = !isValidated(written);
+  claimNames(
+    "node",
+    settings.nodes.map((node) => node.name),
+  );
+  const given = [opts.provider ?? [], Object.values(opts.providers ?? {})].flat();
+  // A program of an earlier release can use Pulumi's default providers.
+  const isEarlier = !isPlain && inputs.auth !== undefined && inputs.secrets === undefined;
+  const missing = vendors
+    .filter(({ site }) => !isEarlier && hasAccountAt(settings, site))
+    .filter(
+      ({ vendor }) => !given.some((one) => (one as unknown as Packaged).getPackage() === vendor),
+    )
+    .filter(({ vendor }) => opts.parent?.getProvider(`${vendor}:index:Any`) === undefined);
+  claimNames(
+    "provider",
+    missing.map(({ vendor }) => vendor),
+  );
+  const tokens = secretsFrom(
+    { ...secrets, hcloudCsiToken: inputs.hcloudCsiToken ?? secrets.hcloudCsiToken },
+    [
+      ...missing.map(({ key }) => key),
+      ...(hasSite(settings, "vps") ? (["hcloudCsiToken"] as const) : []),
+    ],
+  );
+  const chart = inputs.gatewayApiChart ?? defaultChart();
+  const upgrade = inputs.upgrade ?? parseHeldVersions(process.env[upgradeVariable]);
+
+  void guardCluster(settings, upgrade, [name, `${name}-auth`]);
+  void guardRun(guardAppData(settings));
+  if (!isValidated(written)) void warnOfUnreadSections(written, settings);
+  if (isPlain && upgrade !== undefined)
+    void warn("upgrade: is set, so workers change all at once. Fix: remove it after the upgrade");
+
+  const providers = [...given, ...missing.map(({ site }) => providerAt(site, settings, tokens))];
+  // Not a child of the cluster: a recreated cluster needs the same keys.
+  const auth =
+    inputs.auth ??
+    new PersistentAuth(
+      `${name}-auth`,
+      {
+        talosVersion: generatorContract,
+        sealingCertificate: secretIfSet(secrets, "sealingCertificate") ?? "",
+        sealingPrivateKey: secretIfSet(secrets, "sealingPrivateKey") ?? "",
+        unsealKeyCount: settings.vault.unseal.keyNumber,
+        keyNumbers: settings.keyNumbers,
+      },
+      opts.parent && { parent: opts.parent, aliases: [{ parent: pulumi.rootStackResource }] },
+    );
+  const { hcloudCsiToken } = tokens;
+  const { provider: _provider, ...others } = opts;
+  return {
+    args: { ...inputs, settings, auth, hcloudCsiToken, gatewayApiChart: chart, upgrade },
+    opts: componentOptions(
+      missing.length === 0 ? opts : { ...others, providers },
+      isPlain ? settings.helmValues : undefined,
+    ),
+  };
+}
+
+/** The SDK's types omit this method of a provider. */
+interface Packaged {
+  readonly getPackage: () => string;
+}

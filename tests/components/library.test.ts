@@ -1,0 +1,202 @@
+import * as hcloud from "@pulumi/hcloud";
+import * as pulumi from "@pulumi/pulumi";
+import {
+  type ClusterSettings,
+  GaleraDns,
+  GpuInference,
+  HybridCluster,
+  type MockedResource,
+  setMocks,
+  TalosNode,
+  Vault,
+} from "../../api";
+import { publicRoute } from "../../components/publicRoute";
+import { changeRules } from "../../config/changeRules";
+import { changeCommand } from "../../config/fix";
+import { forCode } from "../../config/pulumi/wording";
+import { allSecretKeys } from "../../config/secrets";
+import { exampleInput } from "../support/examples";
+import { prodNodes, settingsInput } from "../support/settings";
+
+const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, `clear ${key}`]));
+const oneVps = exampleInput("one-vps") as ClusterSettings;
+const [node] = oneVps.nodes as [ClusterSettings["nodes"][number] & { site: "vps" }];
+const worker = { ...node, name: "extra", role: "worker" } as const;
+
+const clusterOf = (changes: object = {}, opts?: pulumi.ComponentResourceOptions): HybridCluster => {
+  const settings = { ...oneVps, ...changes };
+  return new HybridCluster(settings.cluster.name, { settings, secrets }, opts);
+};
+
+async function resourcesOf(program: () => unknown): Promise<readonly MockedResource[]> {
+  const run = await setMocks();
+  program();
+  return run.resources();
+}
+
+const named = (all: readonly MockedResource[], type: string): readonly string[] =>
+  all.filter((one) => one.type.endsWith(type)).map(({ name }) => name);
+
+it("creates all five components under mocks, and marks each secret", async () => {
+  const clear: string[] = [];
+  const run = await setMocks({
+    newResource: ({ inputs }) => {
+      const text = JSON.stringify(inputs, (_key, value: object | null) =>
+        value !== null && typeof value === "object" && pulumi.runtime.specialSigKey in value
+          ? 0
+          : value,
+      );
+      clear.push(...(text.match(/clear \w+/g) ?? []));
+      return { id: "1", state: {} };
+    },
+  });
+  const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
+  const settings = settingsInput({ backup }) as ClusterSettings;
+  const cluster = new HybridCluster("hybrid", { settings, secrets });
+  const { settings: all, auth } = cluster;
+  const backupKeys = {
+    backupAccessKeyId: "clear id",
+    backupSecretKey: Promise.resolve("clear key"),
+  };
+  const inCluster = { provider: cluster.kubernetes };
+  const vault = new Vault("vault", { settings: all, auth, secrets: {}, backupKeys }, inCluster);
+  new GaleraDns("dns", { cluster });
+  new GpuInference("inference", { cluster, vault });
+  const extra = { ...prodNodes.homeWorker0, name: "extra", address: "10.2.2.9", vmId: 2_209 };
+  new TalosNode("extra", { cluster, node: { ...extra, role: "worker" } });
+  const resources = await run.resources();
+  expect(clear).toEqual([]);
+  expect(JSON.stringify(resources)).toContain("clear key");
+  expect(named(resources, ":ConfigurationApply")).toContain("extra");
+  expect(named(resources, ":CronJob")).toEqual(
+    expect.arrayContaining(["vault-snapshot", "dns-backup-job"]),
+  );
+  expect(named(resources, ":Deployment")).toContain("inference-server");
+});
+
+it("applies helmValues without a stack", async () => {
+  const helmValues = { "cert-manager": { own: 1 }, reloader: { own: 2 } };
+  const resources = await resourcesOf(
+    () => new Vault("vault", { cluster: clusterOf({ helmValues }) }),
+  );
+  expect(
+    JSON.stringify(resources)
+      .match(/"own":\d/g)
+      ?.toSorted(),
+  ).toEqual(['"own":1', '"own":2']);
+});
+
+it("gives a route its listener, also with a copy of the settings", async () => {
+  const resources = await resourcesOf(() => {
+    const { settings, kubernetes: provider } = clusterOf();
+    const copy = { dns: settings.dns, gateway: { ...settings.gateway } };
+    const route = { hostname: "info.example.org", namespace: "info", service: "info", port: 80 };
+    publicRoute("info", { ...route, settings: copy }, { provider });
+  });
+  const gateway = resources.find(({ inputs }) => inputs["kind"] === "Gateway");
+  expect(JSON.stringify(gateway)).toContain("info.example.org");
+});
+
+it("creates a provider only for a vendor that has none", async () => {
+  const resources = await resourcesOf(() => {
+    clusterOf();
+    const second = { cluster: { name: "second" }, nodes: [{ ...node, name: "other" }] };
+    clusterOf(second, { providers: [new hcloud.Provider("own")] });
+  });
+  expect(named(resources, "providers:hcloud").toSorted()).toEqual(["hetzner", "own"]);
+});
+
+it("warns of a section without its component", async () => {
+  const warn = jest.spyOn(console, "warn").mockImplementation(() => undefined);
+  const sections = { vault: {}, backup: { bucket: "backups", endpoint: "https://s3.example.net" } };
+  await resourcesOf(() => new Vault("vault", { cluster: clusterOf(sections) }));
+  const printed = warn.mock.calls.join("\n");
+  warn.mockRestore();
+  expect(printed.match(/settings\.\w+: has no full effect.* no \w+/g)).toEqual([
+    "settings.backup: has no full effect, because the program creates no EtcdSnapshots",
+  ]);
+});
+
+it.each<[string, () => unknown, RegExp]>([
+  [
+    "an Output",
+    () => clusterOf({ network: { adminCidrs: [pulumi.output("203.0.113.7/32")] } }),
+    /settings\.network\.adminCidrs\[0]: expected a plain value, got an Output[^]*await/,
+  ],
+  [
+    "a promise in a worker",
+    () =>
+      new TalosNode("extra", {
+        cluster: clusterOf(),
+        node: { ...worker, serverType: Promise.resolve("") as never },
+      }),
+    /node\.serverType: expected a plain value, got a Promise/,
+  ],
+  [
+    "a misspelt key",
+    () => clusterOf({ gatewy: {} }),
+    /settings\.gatewy: unknown key; did you mean "gateway"\?\n +fix: in the settings, /,
+  ],
+  ["a feature", () => clusterOf({ postgres: {} }), /settings\.postgres: belongs to a feature/],
+  ["a policy", () => clusterOf({ policy: {} }), /settings\.policy: .*\n.*hybrid:policy/],
+  [
+    "missing secrets",
+    () => new HybridCluster("one-vps", { settings: oneVps }),
+    /secrets\.hcloudToken: is missing[^]*pulumi config set --secret hybrid:hcloudCsiToken/,
+  ],
+  [
+    "Vault without a sealing key",
+    () => {
+      const tokens = { hcloudToken: "a", hcloudCsiToken: "b" };
+      new Vault("vault", {
+        cluster: new HybridCluster("one-vps", { settings: oneVps, secrets: tokens }),
+      });
+    },
+    /secrets\.sealingCertificate: is missing/,
+  ],
+  [
+    "GaleraDns without a zone",
+    () => new GaleraDns("dns", { cluster: clusterOf() }),
+    /settings\.dns\.zones: is missing/,
+  ],
+  [
+    "two clusters with one node name",
+    () => [clusterOf(), clusterOf({ cluster: { name: "second" } })],
+    /expected a new node, got vps-0/,
+  ],
+  [
+    "an invalid worker",
+    () => new TalosNode("extra", { cluster: clusterOf(), node: { ...worker, localPathGiB: -1 } }),
+    /^ +node\.localPathGiB: .*\n +fix: set node\.localPathGiB to /m,
+  ],
+])("refuses %s", async (_, program, message) => {
+  const run = await setMocks();
+  expect(program).toThrow(message);
+  await run.resources();
+});
+
+describe("a message for settings in code", () => {
+  it.each([
+    [
+      changeCommand({ path: "nodes[0].cores", value: 1.5 }, "prod"),
+      "set settings.nodes[0].cores to 1.5",
+    ],
+    [
+      `${changeCommand({ path: "vault.external" })}, then 'hybrid up'`,
+      "remove settings.vault.external, then 'pulumi up'",
+    ],
+    ["Fix: hybrid upgrade --stack prod", "Fix: the steps of docs/components.md#upgrade"],
+    ["hybrid secret set apps:key", "pulumi config set --secret apps:key"],
+    [
+      "urn:pulumi:a::b::hybrid:cluster:TalosNode::c",
+      "urn:pulumi:a::b::hybrid:cluster:TalosNode::c",
+    ],
+  ])("words %s", (text, expected) => {
+    expect(forCode(text)).toBe(expected);
+  });
+
+  it("names no command of hybrid in any rule of a change", () => {
+    const worded = forCode(JSON.stringify(Object.values(changeRules), undefined, 1));
+    expect(worded.match(/\bhybrid (?!cluster)[a-z].{0,30}/g)).toBeNull();
+  });
+});
