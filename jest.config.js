@@ -29,6 +29,7 @@ const layer = (name, testMatch, extra = {}) => ({
     "^.+\\.ts$": [swc, { jsc: typescript, sourceMaps: true }],
     [`/node_modules/(${modules})/.+\\.m?js$`]: [swc, { jsc: { target: "es2023" } }],
   },
+  moduleNameMapper: { "^hybrid$": "<rootDir>/api.ts" },
   transformIgnorePatterns: [`/node_modules/(?!(${modules})/)`],
   modulePathIgnorePatterns: [
     "<rootDir>/bin/",
@@ -54,6 +55,7 @@ module.exports = {
     layer("unit", [
       "<rootDir>/tests/{catalog,cli,components,config,features,sdks,tools}/**/*.test.ts",
       "<rootDir>/features/*/tests/*.test.ts",
+      "<rootDir>/examples/components/*.test.ts",
     ]),
     layer("policy", ["<rootDir>/tests/policies/**/*.test.ts"]),
     layer("engine", ["<rootDir>/tests/engine/**/*.test.ts", ofFeatures("engine")]),

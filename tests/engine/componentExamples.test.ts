@@ -1,0 +1,71 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { documentedProgram } from "../support/documentedCode";
+import { EngineProject, root } from "../support/engine";
+import { exampleInput } from "../support/examples";
+
+/* The programs of `examples/components`, in stacks that have only secrets. */
+
+const exampleOf = (name: string): string =>
+  readFileSync(path.join(root, "examples", "components", `${name}.ts`), "utf8");
+
+const pack = ["--policy-pack", path.join(root, "policies")];
+
+/** What a preview prints, and the URNs that it would create. */
+async function preview(program: string, config = {}) {
+  const project = EngineProject.ofSources({ "index.ts": program });
+  try {
+    await project.pulumi(["stack", "init", "test"]);
+    await project.configure("test", config);
+    const args = ["preview", "--stack", "test", "--diff", "--suppress-outputs", ...pack];
+    const { code, stdout, stderr } = await project.pulumi(args);
+    const urns = [...stdout.matchAll(/\[urn=(.+)\]/g)].map(([, urn = ""]) => urn).toSorted();
+    return {
+      code,
+      urns,
+      findings: (stdout + stderr).match(/(\[mandatory\]|error:|warning:).*(\n.*){0,4}/g),
+      stdout,
+    };
+  } finally {
+    project.dispose();
+  }
+}
+
+it.each([
+  ["talosNode", "TalosNode$hcloud:index/server:Server::build-0"],
+  ["vault", "Vault$kubernetes:helm.sh/v3:Release::demo-vault-members"],
+  ["galeraDns", ":ClusterZone::demo-dns-example.org"],
+  ["gpuInference", ":Deployment::demo-inference-server"],
+])("the example %s passes the policy pack", async (name, resource) => {
+  const { code, urns, findings, stdout } = await preview(exampleOf(name));
+  expect([code, findings]).toEqual([0, null]);
+  expect(stdout).toContain("hybrid-cluster@v");
+  expect(urns).toContainEqual(expect.stringContaining(resource));
+});
+
+it("gives the shortest program the URNs of the one that 0.5.0 documents", async () => {
+  const released = readFileSync(path.join(root, "tests/compatibility/components.ts.txt"), "utf8");
+  const sections = { ...exampleInput("one-vps"), cluster: { name: "demo" }, gateway: {} };
+  const config = Object.fromEntries(
+    Object.entries(sections).map(([key, value]) => [`hybrid:${key}`, value]),
+  );
+  const before = await preview(released, config);
+  expect([before.code, before.findings]).toEqual([0, null]);
+  expect(before.urns.length).toBeGreaterThan(25);
+  for (const after of [
+    await preview(documentedProgram(), config),
+    await preview(exampleOf("hybridCluster")),
+  ])
+    expect([after.findings, after.urns]).toEqual([null, before.urns]);
+});
+
+it("refuses by the shape in the code what it would refuse by a stack file", async () => {
+  const rule =
+    "new hcloud.Firewall('own', { rules: [{ direction: 'in', protocol: 'tcp', port: '22', sourceIps: ['0.0.0.0/0'] }] });";
+  const program = `import * as hcloud from "@pulumi/hcloud";\n${exampleOf("hybridCluster")}\n${rule}`;
+  const { code, findings } = await preview(program);
+  expect([code === 0, findings?.filter((one) => one.includes("[mandatory]"))]).toEqual([
+    false,
+    [expect.stringContaining("open-ports-are-allowlisted")],
+  ]);
+});
