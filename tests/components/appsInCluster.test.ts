@@ -3,6 +3,7 @@ import { App } from "../../components/app";
 import { declarationsOf } from "../../components/apps/declarations";
 import { declareApp } from "../../components/apps/fromTypeScript";
 import { guardApps } from "../../components/apps/guard";
+import { setMocks } from "../../components/mocks";
 import { ClusterNetwork } from "../../components/platform/clusterNetwork";
 import { sharedGateway } from "../../components/platform/sharedGateway";
 import { publicRoute } from "../../components/publicRoute";
@@ -55,6 +56,9 @@ async function deploy(apps: readonly AppInput[], ownCode?: OwnCode, password = "
   return (name: string, key = "spec"): JsonObject =>
     objectAt(recorded.find((one) => one.name === name)?.inputs as JsonObject, key);
 }
+
+// Each test is a run of its own.
+beforeEach(() => setMocks());
 
 describe("ports besides HTTP", () => {
   it("are published on each VPS only with `publish`, and are open to callers", async () => {

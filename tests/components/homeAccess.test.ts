@@ -7,6 +7,7 @@ import { declareApp } from "../../components/apps/fromTypeScript";
 import { appsInState } from "../../components/apps/deployedApps";
 import { guardApps } from "../../components/apps/guard";
 import { homeAccess } from "../../components/homeAccess";
+import { setMocks } from "../../components/mocks";
 import type { AppInput } from "../../config/appSchema";
 import { type Json, objectsAt, valueAt } from "../../config/json";
 import { accessWarnings } from "../../config/planning/appChanges";
@@ -130,6 +131,9 @@ describe.each(shapeNames)("an application with access: home in the example %s", 
     );
   });
 });
+
+// Each test is a run of its own.
+beforeEach(() => setMocks());
 
 describe("in the hybrid cluster", () => {
   const policy = (name: string, direction: string) =>
