@@ -85,7 +85,8 @@ export function manifestWorkloads(manifest: KubernetesObject): Workload[] {
       spec,
       podSpec,
       replicas,
-      isPlaceable: true,
+      // The target of a patch can have the selector.
+      isPlaceable: !manifest.isPatch || valueAt(podSpec, "nodeSelector") !== undefined,
       podMetadata: valueAt(template, "metadata"),
       keyOf: (field) =>
         field.startsWith("strategy") ? `spec.${field}` : [...path, "spec", field].join("."),

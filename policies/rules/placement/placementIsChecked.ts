@@ -6,7 +6,7 @@ import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { isNodeMachine, isOfHybrid } from "../../read/ancestry";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
-import { releaseOf } from "../../read/releases";
+import { type Release, releaseOf } from "../../read/releases";
 import { patchedPath, unreadInObject, unreadInResource } from "../../read/unreadSources";
 import { manifestWorkloads, mariaDbJobs } from "../../read/workloads";
 
@@ -25,6 +25,17 @@ function changeBy(one: KubernetesObject): string | undefined {
   const hasPods =
     manifestWorkloads(one).length > 0 || /mariadb|cnpg|knative|crossplane/.test(group);
   return hasPods ? "the rules read a patch without its target" : undefined;
+}
+
+/** The rules read the first node selector of a workload, and some charts merge the others into it. */
+function secondSelector(release: Release | undefined): string | undefined {
+  const [path] = (release?.chart?.workloads ?? []).flatMap(({ placementPaths }) =>
+    placementPaths
+      .map((at) => [at, "nodeSelector"].filter(Boolean).join("."))
+      .filter((one) => release?.value(one) !== undefined)
+      .slice(1),
+  );
+  return path && `its chart can add values.${path} to another node selector`;
 }
 
 function changeOfMachine(resource: ResourceValidationArgs): string | undefined {
@@ -76,7 +87,7 @@ export const placementIsChecked = programRule(
         if (release !== undefined && release.chart === undefined) return;
         name(
           () => release?.subject ?? shownResource(resource),
-          unreadInResource(resource) ?? changeOfMachine(resource),
+          unreadInResource(resource) ?? secondSelector(release) ?? changeOfMachine(resource),
         );
         eachObject(resource, (one) => {
           name(

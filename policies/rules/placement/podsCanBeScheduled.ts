@@ -48,6 +48,10 @@ export const podsCanBeScheduled = programRule(
   },
   (program, _settings, report) => {
     if (!program.inputs.some(({ type }) => type === resourceType.talosNode)) return;
+    // `placement-is-checked` names these patches.
+    const patchedLabels = program.inputs
+      .filter(({ type }) => type === "kubernetes:core/v1:NodePatch")
+      .flatMap(({ props }) => Object.keys(valueAt(props, "metadata", "labels") ?? {}));
     eachProgramWorkload(program, (workload, nodes, urn) => {
       const { subject, kind, podSpec, keyOf } = workload;
       // A DaemonSet runs on as many nodes as match, which may be none.
@@ -55,6 +59,10 @@ export const podsCanBeScheduled = programRule(
       const matching = eligibleNodes(podSpec, nodes);
       const { key, text } = placementOf(workload);
       if (matching.length === 0) {
+        const required = formatJson(
+          ["nodeSelector", "affinity"].map((one) => valueAt(podSpec, one)),
+        );
+        if (patchedLabels.some((label) => required.includes(JSON.stringify(label)))) return;
         const fix = `change ${key}; the nodes are ${nodeList(nodes)}.`;
         report({ subject, actual: `${text} matches no node`, expected: "a node", fix, urn });
         return;

@@ -1,3 +1,4 @@
+import { criticalServicesStayOnVps } from "../../../policies/rules/placement/criticalServicesStayOnVps";
 import { placementIsChecked } from "../../../policies/rules/placement/placementIsChecked";
 import { podsCanBeScheduled } from "../../../policies/rules/placement/podsCanBeScheduled";
 import { type Subject, violationsOf } from "../../support/violationsOf";
@@ -35,6 +36,30 @@ describe("a way to add or move a pod or a node", () => {
     expect(await messages(placementIsChecked, right)).toEqual([]);
   });
 
+  it("is not refused for a label that a patch gives a node", async () => {
+    const pods = object("apps/v1:Deployment", {
+      template: { spec: { nodeSelector: { rack: "a" } } },
+    });
+    const withLabel = async (label: string) => {
+      const metadata = { name: "own", labels: { [label]: "a" } };
+      const node = { type: "kubernetes:core/v1:NodePatch", name: "own", inputs: { metadata } };
+      return (await violationsOf(podsCanBeScheduled, [...compliantCluster, node, pods])).violations;
+    };
+    expect([await withLabel("rack"), await withLabel("row")]).toEqual([[], [expect.anything()]]);
+  });
+
+  it("is not refused for a patch that leaves the site to its target", async () => {
+    const count = async (type: string): Promise<number> => {
+      const metadata = { name: "own", namespace: "core" };
+      const all = [...compliantCluster, manifest(type, "own", { metadata, spec: { replicas: 2 } })];
+      const settings = { namespaces: ["core"] };
+      return (await violationsOf(criticalServicesStayOnVps, all, settings)).violations.length;
+    };
+    expect([await count("apps/v1:StatefulSetPatch"), await count("apps/v1:StatefulSet")]).toEqual([
+      0, 1,
+    ]);
+  });
+
   it.each<Subject>([
     object("apps/v1:DeploymentPatch", { template: { spec: onSite("home") } }),
     object("core/v1:NodePatch"),
@@ -47,6 +72,11 @@ describe("a way to add or move a pod or a node", () => {
     object("argoproj.io/v1alpha1:Rollout"),
     manifest("node.k8s.io/v1:RuntimeClass", "own", { scheduling: onSite("home") }),
     release("reloader", {}, { name: "own", postrender: "./move.sh" }),
+    release(
+      "cert-manager",
+      { global: onSite("vps"), nodeSelector: { rack: "a" } },
+      { name: "own" },
+    ),
     patch("machine: {pods: [{}]}"),
     patch("machine: {nodeTaints: {a: NoSchedule}}"),
     patch("machine: {kubelet: {extraArgs: {node-labels: a=b}}}"),
