@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { App } from "../../config/apps/app";
 import { externalProxy, variablesSecret } from "../../config/apps/external";
 import type { AppProxy } from "../../config/features/plan";
+import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
 import { mainContainerOf } from "../../config/planning/appContainers";
 import {
   dollarTokens,
@@ -64,7 +65,7 @@ function proxyDeployment(app: App, proxy: AppProxy): k8s.apps.v1.DeploymentArgs 
     spec: {
       replicas: 1,
       selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec },
+      template: { metadata: { labels }, spec: withoutEmptyValues(spec) },
     },
   };
 }
@@ -81,9 +82,12 @@ export function serveExternalPods(
   opts: pulumi.CustomResourceOptions,
 ): void {
   const metadata = { name: variablesSecret, namespace: app.name };
+  const hasValues = variablesOf(app, mainContainerOf(app)).some(
+    (one) => "value" in one || secrets.some((known) => known.name === one.secret.name),
+  );
   new k8s.core.v1.Secret(
     `${name}.variables`,
-    { metadata, stringData: variableValues(app, secrets) },
+    { metadata, ...(hasValues && { stringData: variableValues(app, secrets) }) },
     opts,
   );
   const proxy = app.extension?.proxy;

@@ -1,4 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
 import { type App, frontPort } from "../../config/planning/apps";
 import { podSpec } from "./pod";
 
@@ -44,7 +45,7 @@ export function knativePodSpec(app: App): PodSpec {
   const mounted = [...initContainers, ...containers].flatMap(({ volumeMounts = [] }) =>
     (volumeMounts as k8s.types.input.core.v1.VolumeMount[]).map(({ name }) => name),
   );
-  return {
+  return withoutEmptyValues({
     ...pod,
     securityContext: {
       runAsNonRoot: app.podSecurity === "restricted",
@@ -56,5 +57,5 @@ export function knativePodSpec(app: App): PodSpec {
     volumes: (volumes as k8s.types.input.core.v1.Volume[]).filter(({ name }) =>
       mounted.includes(name),
     ),
-  };
+  });
 }

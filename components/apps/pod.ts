@@ -1,5 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { isStopped } from "../../config/apps/stopped";
+import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
 import { type AppContainer, helpersOf, mainContainerOf } from "../../config/planning/appContainers";
 import { gpuRuntimeName } from "../../config/planning/appNames";
 import { portsOf } from "../../config/planning/appPorts";
@@ -141,10 +142,8 @@ export function podSpec(app: App): PodSpec {
 /** Annotations of pods, which restart them when they change. */
 type Annotations = NonNullable<k8s.types.input.meta.v1.ObjectMeta["annotations"]>;
 
-const templateOf = (app: App, annotations: Annotations, spec: PodSpec) => ({
-  metadata: { labels: labelsOf(app.name), annotations },
-  spec,
-});
+const templateOf = (app: App, annotations: Annotations, spec: PodSpec) =>
+  withoutEmptyValues({ metadata: { labels: labelsOf(app.name), annotations }, spec });
 
 export const deploymentSpec = (
   app: App,

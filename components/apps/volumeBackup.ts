@@ -7,6 +7,7 @@ import { isStopped } from "../../config/apps/stopped";
 import { backupDeadlineSeconds, spreadCron } from "../../config/backups/schedule";
 import { withBackupUser } from "../../config/backups/databaseServers";
 import type { BucketSettings } from "../../config/bucketSchema";
+import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
 import type { App } from "../../config/planning/apps";
 import { clientPolicy, clientVariables } from "../backup/client";
 import { backupLabel, clientSecret } from "../backup/names";
@@ -41,7 +42,7 @@ function podSpec(app: App, script: string, isReadOnly: boolean): PodSpec {
   const common = { resources: resourcesOf(jobs.volumeBackup), securityContext };
   const temporary = { name: scratch, mountPath: "/tmp" };
   const copies = isReadOnly ? copySteps(app, backedUpPaths(app), common, temporary) : undefined;
-  return {
+  return withoutEmptyValues({
     ...chosenNodes(app),
     ...copies?.pod,
     automountServiceAccountToken: false,
@@ -83,7 +84,7 @@ function podSpec(app: App, script: string, isReadOnly: boolean): PodSpec {
       ...(copies?.volumes ?? []),
       ...claims.map((claim) => ({ name: claim, persistentVolumeClaim: { claimName: claim } })),
     ],
-  };
+  });
 }
 
 /** The nightly backup of the volumes of an application. */

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PlannedObject } from "../../config/features/plan";
 import { isKept, qualifiedName } from "../../config/features/planObjects";
+import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
 import { waitForKey } from "../kubernetes/objectAnnotations";
 import { withUpdateWait } from "../kubernetes/operatorUpdates";
 
@@ -13,7 +14,8 @@ export class PlannedResource extends pulumi.CustomResource {
     const options = isAwaited
       ? withUpdateWait(name, { apiVersion, kind, ...metadata }, opts)
       : opts;
-    super(`kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`, name, object, {
+    const inputs = /^(apps|batch)\//.test(apiVersion) ? withoutEmptyValues(object) : object;
+    super(`kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`, name, inputs, {
       ...options,
       ...(isKept(object) && { retainOnDelete: true }),
     });

@@ -142,7 +142,13 @@ export class Lifecycle {
 
   /** The changes of an update to these inputs. */
   public changes({ type }: Target, olds: Recorded, news: Properties): Change[] {
-    const { behavior, replaceOnChange = [], rereadLists = [] } = this.modelOf(type);
+    const { behavior, replaceOnChange = [], rereadLists = [], stored } = this.modelOf(type);
+    if (stored !== undefined) {
+      const real = changesBetween(stored(olds.inputs), news, []).map(({ path }) => path);
+      return changesBetween(olds.inputs, news, replaceOnChange).filter(
+        ({ path, kind }) => kind !== "delete" || real.includes(path),
+      );
+    }
     const lists = nonNullProperties(olds.outputs, rereadLists);
     return behavior === undefined
       ? changesBetween(olds.inputs, news, replaceOnChange)

@@ -83,6 +83,8 @@ export interface ResourceModel {
   readonly isStateOnly?: true;
   /** Set if a refresh adopts into the inputs neither further keys nor further entries of a list. */
   readonly ignoresAdditions?: true;
+  /** The inputs without the values that the vendor does not store. Their removal is no change. */
+  readonly stored?: (inputs: Properties) => Properties;
   /** Additional checks of the inputs. */
   readonly checkInputs?: (inputs: Properties) => readonly CheckFailure[];
   readonly create?: (creation: CreateRequest) => Promise<Created> | Created;

@@ -103,8 +103,11 @@ export async function surviveLosses(context: DrillContext, text: string): Promis
   const cluster = await context.step("deployment with the policy pack", () =>
     stage.cluster(lab.adopt(text)),
   );
-  const survival = await context.step("second preview", async () => {
-    const { code, output } = await lab.pulumi(["preview", ...lab.forOperators.policies]);
+  const survival = await context.step("a preview after a refresh", async () => {
+    const refresh = await lab.pulumi(["refresh", "--yes", "--skip-preview"]);
+    context.check("the refresh succeeds", refresh.code === 0 || refresh.output, true);
+    const preview = ["preview", "--expect-no-changes", ...lab.forOperators.policies];
+    const { code, output } = await lab.pulumi(preview);
     context.check("it shows no change", (code === 0 && isUnchanged(output)) || output, true);
     return (await lab.outputs())["survival"] as Readonly<Record<string, string>>;
   });

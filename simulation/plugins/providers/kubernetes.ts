@@ -1,5 +1,6 @@
+import { withoutEmptyValues } from "../../../config/kubernetes/emptyValues";
 import { type ProviderModel, type ResourceModel } from "../model";
-import type { Properties } from "../values";
+import { isProperties, type Properties, reveal } from "../values";
 import { replacedOn } from "./kubernetes/replacements";
 
 /** The parts of a type token such as `kubernetes:apps/v1:Deployment`. */
@@ -49,6 +50,13 @@ const contentKeys = [
   "automountServiceAccountToken",
 ];
 
+function storedSecret({ stringData, ...rest }: Properties): Properties {
+  const texts = reveal(stringData ?? {});
+  return isProperties(texts) && Object.keys(texts).length === 0
+    ? rest
+    : { ...rest, stringData: texts };
+}
+
 /** Models for previews, without a cluster. */
 export const offlineModels: KubernetesModels = {
   object: ({ apiVersion, kind }) => ({
@@ -56,7 +64,10 @@ export const offlineModels: KubernetesModels = {
     replaceOnChange: replacedOn(apiVersion, kind),
     importedInputs: contentKeys,
     ignoresAdditions: true,
-    ...(apiVersion === "v1" && kind === "Secret" && { secretOutputs: ["data", "stringData"] }),
+    // The official plugin compares the new inputs with the live object. Knative's webhook drops the same values.
+    ...(/^(apps|batch|serving\.knative\.dev)\//.test(apiVersion) && { stored: withoutEmptyValues }),
+    ...(apiVersion === "v1" &&
+      kind === "Secret" && { secretOutputs: ["data", "stringData"], stored: storedSecret }),
   }),
   patch: (token) => ({
     ...offlineModels.object(token),
