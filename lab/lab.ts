@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import path from "node:path";
 import { parse } from "yaml";
 import type { Progress } from "../cli/base/terminal/progress";
+import { provideSnapshot } from "../cli/commands/preview/simulatedSnapshot";
 import { labStack } from "../cli/stack/selectStack";
 import { runEngine } from "../cli/stack/state/runEngine";
 import { PulumiCli, type PulumiResult } from "../config/pulumi/cli";
@@ -176,7 +177,7 @@ export class Lab {
       stackFile = readStackFile(root, labStack),
     } = this.#options;
     await Promise.all([startSupervisor(directory, timingProfile), this.#createStack()]);
-    this.configure(stackFile);
+    this.#write(stackFile);
   }
 
   async #createStack(): Promise<void> {
@@ -215,8 +216,21 @@ export class Lab {
     return this.#adopted;
   }
 
-  /** Replaces the configuration by that of another stack file, except for the secrets. */
+  /**
+   * Replaces the configuration by that of another stack file, except for the secrets. A project with a Talos snapshot
+   * gets the next one, which `hybrid upgrade` does not create. The first one is left to the first deployment.
+   */
   public configure(stackFile: string): void {
+    this.#write(stackFile);
+    if (new HetznerCloud(this.world).all("image").length > 0) this.provideSnapshot();
+  }
+
+  /** Gives Hetzner the Talos snapshot of the present configuration. */
+  public provideSnapshot(): void {
+    provideSnapshot(this.world, readFileSync(this.#configFile, "utf8"));
+  }
+
+  #write(stackFile: string): void {
     const present = readFileSync(this.#configFile, "utf8");
     const encrypted = Object.fromEntries(
       Object.entries(configOf(present)).filter(([, value]) => isSecret(value)),
@@ -312,6 +326,7 @@ export class Lab {
   ): Promise<PulumiResult> {
     const { logFile } = this;
     const place = { ...options, cwd, env: { ...this.#env, ...variables } };
+    if (args[0] === "up" || args[0] === "preview") this.provideSnapshot();
     if (isDeployment(args[0])) {
       const withConfig = args.toSpliced(1, 0, "--config-file", this.#configFile);
       return runEngine({ run, logFile, progress: this.#options.progress }, withConfig, place);

@@ -4,8 +4,11 @@ import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
 import { changeCommand } from "../../config/fix";
+import { messageOf } from "../../config/messageOf";
 import { imageSuffix } from "../../config/planning/proxmoxHosts";
 import { hasSite, hostOf } from "../../config/planning/topology";
+import { refuse } from "../../config/pulumi/refusal";
+import { RunError } from "../../config/pulumi/runError";
 import type { HomeNodeSettings, Settings } from "../../config/schema";
 import {
   diskImageUrl,
@@ -16,6 +19,7 @@ import {
 } from "../schematic";
 import type { HetznerMachineArgs } from "./hetznerMachine";
 import { awaitImageBuild } from "./imageBuild";
+import { snapshotCommand } from "./snapshotCommand";
 
 /** Boot images of new machines. */
 export interface BootImages {
@@ -36,6 +40,27 @@ interface AllBootImages extends BootImages {
 const placeholderImage = "debian-13";
 
 const isoSetting = "sites.vps.image.attached";
+
+/** Refuses the run if the look-up fails. */
+async function snapshotId(settings: Settings, opts: pulumi.InvokeOptions): Promise<string> {
+  const { document, id } = nodeSchematic(settings, "vps");
+  const withSelector = snapshotSelector(settings.cluster.talosVersion, id);
+  try {
+    const lookup = { withSelector, withArchitecture: "x86", mostRecent: true };
+    const image: { readonly id?: number } = await hcloud.getImage(lookup, opts);
+    // A provider with an unknown token returns nothing in a preview.
+    return image.id === undefined ? (pulumi.unknown as string) : String(image.id);
+  } catch (error) {
+    const missing = [
+      `hybrid:sites.vps.image: Hetzner has no Talos snapshot with these labels, got "${withSelector}". ` +
+        "Fix: run these commands, with the project's token in HCLOUD_TOKEN (docs/production.md#the-talos-snapshot):",
+      `printf '${document.replaceAll("\n", "\\n")}' | curl --fail --data-binary @- https://factory.talos.dev/schematics`,
+      snapshotCommand(settings),
+    ].join("\n  ");
+    const cause = messageOf(error);
+    return refuse(new RunError(cause.includes("Resource (image) was not found") ? missing : cause));
+  }
+}
 
 function hetznerImage(
   settings: Settings,
@@ -59,12 +84,7 @@ function hetznerImage(
     };
   }
   if (image.id !== undefined) return { image: String(image.id) };
-  const withSelector = snapshotSelector(
-    settings.cluster.talosVersion,
-    nodeSchematic(settings, "vps").id,
-  );
-  const lookup = { withSelector, withArchitecture: "x86", mostRecent: true };
-  return { image: hcloud.getImageOutput(lookup, opts).apply(({ id }) => String(id)) };
+  return { image: pulumi.output(snapshotId(settings, opts)) };
 }
 
 /**

@@ -1,11 +1,13 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
 import { root } from "../../config/root";
 import { features } from "../../features";
 import { dummyStackFile, encryptionSaltOf } from "../../simulation/engine/dummyStack";
 import { makeStack } from "../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../simulation/plugins/install";
+import { Store } from "../../simulation/store";
 import { LabError } from "../../lab/lab";
 import { timed } from "./processorTime";
 
@@ -76,7 +78,9 @@ export async function previewOf(directory: string, stackFile: string): Promise<P
   const stack = "bench";
   const directories = { home: path.join(directory, "home"), state: path.join(directory, "state") };
   mkdirSync(directories.state, { recursive: true });
-  installPlugins(directories);
+  const world = new Store(installPlugins(directories));
+  provideSnapshot(world, stackFile);
+  world.close();
   const env = offlineEnvironment(root, directories, process.env);
   const pulumi = async (args: readonly string[]): Promise<void> => {
     await measured(args, directory, env);

@@ -34,20 +34,17 @@ export function imageIdOf(cloud: HetznerCloud, image: string): number {
 
 const talosImageSizeGb = 0.1;
 
-/** The newest snapshot with these labels. Creates a missing one, as the operator would. */
-export function snapshotWith(cloud: HetznerCloud, labels: Labels): Image {
-  const found = cloud
+/** The newest snapshot with these labels. */
+export const snapshotWith = (cloud: HetznerCloud, labels: Labels): Image | undefined =>
+  cloud
     .all("image")
     .findLast((image) =>
       Object.entries(labels).every(([key, value]) => image.labels[key] === value),
     );
-  if (found !== undefined) return found;
-  return cloud.request("create_image", () =>
-    cloud.add("image", {
-      name: `Talos ${labels["version"] ?? ""}`,
-      labels,
-      created: new Date().toISOString(),
-      sizeGb: talosImageSizeGb,
-    }),
-  );
+
+/** Adds a Talos snapshot that the owner has created, unless one has these labels. */
+export function addSnapshot(cloud: HetznerCloud, labels: Labels): void {
+  if (snapshotWith(cloud, labels) !== undefined) return;
+  const [name, created] = [`Talos ${labels["version"] ?? ""}`, new Date().toISOString()];
+  cloud.add("image", { name, labels, created, sizeGb: talosImageSizeGb });
 }

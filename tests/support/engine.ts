@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
 import { run } from "../../config/processes";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { program } from "../../config/root";
@@ -159,7 +160,7 @@ export class EngineProject {
     writeFileSync(path.join(stacks, `${stack}.json`), JSON.stringify({ version: 3, checkpoint }));
   }
 
-  /** Sets the configuration and the encrypted secrets of an existing stack. */
+  /** Sets the configuration and the encrypted secrets of an existing stack. Hetzner gets its Talos snapshot. */
   public configure(
     stack: string,
     config: Readonly<Record<string, unknown>>,
@@ -168,6 +169,7 @@ export class EngineProject {
     const file = path.join(this.#programDirectory, `Pulumi.${stack}.yaml`);
     const encryptionsalt = encryptionSaltOf(readFileSync(file, "utf8"));
     writeFileSync(file, JSON.stringify({ encryptionsalt, config }));
+    provideSnapshot(this.world, JSON.stringify({ config }));
     const secrets = Object.entries(given).flatMap(([key, value]) => [
       "--secret",
       `${key}=${value}`,

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
 import { isProperties, type Properties, type Value } from "../../simulation/plugins/values";
 import { EngineProject, type Finished, root } from "./engine";
 
@@ -144,7 +145,9 @@ async function previewIn(
     }));
     const deployment = { ...state.deployment, resources: unprotected };
     project.writeState(stack, deployment);
-    project.writeStackFile(stack, edit(recordedText(release, `Pulumi.${stack}.yaml`)));
+    const recorded = recordedText(release, `Pulumi.${stack}.yaml`);
+    for (const text of [recorded, edit(recorded)]) provideSnapshot(project.world, text);
+    project.writeStackFile(stack, edit(recorded));
     const finished = await project.pulumi(
       ["preview", "--stack", stack, "--event-log", log, ...options],
       {

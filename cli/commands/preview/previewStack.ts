@@ -19,6 +19,7 @@ import {
 import { makeStack } from "../../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
+import { Store } from "../../../simulation/store";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { Progress } from "../../base/terminal/progress";
 import { shellWord } from "../../base/terminal/shell";
@@ -28,6 +29,7 @@ import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { checkBeforePreview } from "./checks";
+import { provideSnapshot } from "./simulatedSnapshot";
 import { summaryOf } from "./summary";
 
 type Context = Pick<
@@ -166,7 +168,9 @@ export async function offlinePreview(
   const work = path.join(root, ".lab", "preview");
   const directories = { home: path.join(work, "home"), state: path.join(work, "state") };
   mkdirSync(directories.state, { recursive: true });
-  installPlugins(directories);
+  const world = new Store(installPlugins(directories));
+  provideSnapshot(world, text);
+  world.close();
   const env = offlineEnvironment(root, directories, process.env);
 
   const configFile = path.join(work, `${stack}.config.yaml`);

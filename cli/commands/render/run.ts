@@ -1,10 +1,11 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { snapshotCommand } from "../../../components/machines/snapshotCommand";
 import { checkWithEngine } from "../../../config/engineParser";
 import { hasSite } from "../../../config/planning/topology";
 import { readStackFile } from "../../../config/stackFile";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
-import { renderedFiles, snapshotCommand } from "../../deploy/render/renderedFiles";
+import { renderedFiles } from "../../deploy/render/renderedFiles";
 import type { Invocation } from "../../stack/command";
 import { mayBeDeployed } from "../../stack/selectStack";
 import { plannedSettings } from "../../stack/state/clusterVersions";

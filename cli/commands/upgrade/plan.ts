@@ -1,11 +1,8 @@
-import { messageOf } from "../../../config/messageOf";
-import { hasSite } from "../../../config/planning/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
 import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
-import { snapshotCommand } from "../../deploy/render/renderedFiles";
 import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
@@ -57,21 +54,7 @@ export async function otherChangeRefusals(
 }
 
 /** Shows what the last step changes, including other edits of the stack file. */
-export async function showPreview(
-  context: NodeContext,
-  steps: readonly UpgradeStep[],
-): Promise<void> {
-  try {
-    const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
-    await pulumiOf(context, { ...wholeStack, isShown: true }).runOrFail(args);
-  } catch (error) {
-    const talosVersion = steps.find(({ part }) => part === "talos")?.to;
-    if (talosVersion === undefined || !hasSite(context.settings, "vps")) throw error;
-    const settings = {
-      ...context.settings,
-      cluster: { ...context.settings.cluster, talosVersion },
-    };
-    const hint = `If Hetzner has no snapshot with the new version and extensions, create it:\n  ${snapshotCommand(settings)}`;
-    throw new Error(`${messageOf(error)}. ${hint}`, { cause: error });
-  }
+export async function showPreview(context: NodeContext): Promise<void> {
+  const args = ["preview", "--suppress-outputs", "--suppress-progress", ...policyPack];
+  await pulumiOf(context, { ...wholeStack, isShown: true }).runOrFail(args);
 }

@@ -106,7 +106,7 @@ export async function upgrade(
   const settingsHash = checksumOf(JSON.stringify(settings));
   if (refusals.length === 0 && settingsHash !== earlier?.settingsHash) {
     refuseUpgrade(await otherChangeRefusals(context, steps));
-    await showPreview(context, steps);
+    await showPreview(context);
   }
   const goal = describeTarget(target, steps);
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);

@@ -33,12 +33,7 @@ import {
 import { metadataDeny } from "../../../components/platform/metadataPolicy";
 import { proxmoxCsiValuesOf } from "../../../components/platform/proxmoxCsiValues";
 import { publishedPorts } from "../../../components/publishedPorts";
-import {
-  diskImageUrl,
-  imageKind,
-  nodeSchematic,
-  snapshotSelector,
-} from "../../../components/schematic";
+import { imageKind, nodeSchematic } from "../../../components/schematic";
 import {
   externalSecretsValues,
   reloaderValues,
@@ -228,15 +223,4 @@ export function renderedFiles(settings: Settings): readonly RenderedFile[] {
     { name: "mtu.yaml", text: stringify(mtu) },
     { name: "survival.yaml", text: stringify(failureImpactSummary(settings), { lineWidth: 0 }) },
   ];
-}
-
-/** The command that creates the snapshot from which new VPS boot. */
-export function snapshotCommand(settings: Settings): string {
-  const { cluster } = settings;
-  const { id } = nodeSchematic(settings, "vps");
-  return [
-    "hcloud-upload-image upload --architecture x86 --compression xz",
-    `--image-url ${diskImageUrl("hcloud", id, cluster.talosVersion)}`,
-    `--labels ${snapshotSelector(cluster.talosVersion, id)} --description "Talos ${cluster.talosVersion}"`,
-  ].join(" ");
 }

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { provideSnapshot } from "../../../cli/commands/preview/simulatedSnapshot";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { runPulumi } from "../../../config/pulumi/process";
 import { root } from "../../../config/root";
@@ -12,6 +13,7 @@ import {
 import { makeStack } from "../../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
+import { Store } from "../../../simulation/store";
 import { type ApiObject, hasKubernetesContent } from "../../../lab/kubernetes/apiObject";
 
 /** A Helm release that the program declares. */
@@ -43,7 +45,9 @@ async function resourcesOf(
 ): Promise<readonly JsonObject[]> {
   const directories = { home: path.join(directory, "home"), state: path.join(directory, "state") };
   mkdirSync(directories.state, { recursive: true });
-  installPlugins(directories);
+  const world = new Store(installPlugins(directories));
+  provideSnapshot(world, stackFileYaml({ config }));
+  world.close();
   const env = offlineEnvironment(root, directories, process.env);
   const outputOf = async (args: readonly string[], cwd: string): Promise<string> => {
     signal.throwIfAborted();

@@ -1,6 +1,12 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
+import { defaultVersions } from "../../../catalog/images";
 import { plugins } from "../../../catalog/plugins";
 import { bridgeWithPartialTimeouts, talosBridgeSetting } from "../../../simulation/plugins/bridge";
+import { schematic, snapshotLabels } from "../../../components/schematic";
+import { guestAgent } from "../../../config/talosExtensions";
+import { addSnapshot } from "../../../simulation/hetzner/catalogue";
+import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { changeSetting } from "../../../simulation/settings";
 import { checkOutRelease } from "../../harness/releaseSources";
 import type { Stage } from "./stage";
@@ -13,6 +19,11 @@ export async function withRelease<T>(
 ): Promise<T> {
   const sources = path.join(lab.directory, "release");
   checkOutRelease(lab.root, sources, commit);
+  const schema = readFileSync(path.join(sources, "config", "stack.schema.json"), "utf8");
+  // The default of the release, for a stack file that names no version.
+  const [, version = ""] = /"talosVersion": {[^}]*?"default": "(.+?)"/.exec(schema) ?? [];
+  if (version !== defaultVersions.talos)
+    addSnapshot(new HetznerCloud(lab.world), snapshotLabels(version, schematic([guestAgent]).id));
   changeSetting(lab.world, talosBridgeSetting, bridgeWithPartialTimeouts);
   const result = await work(sources);
   changeSetting(lab.world, talosBridgeSetting, plugins.talos.bridge);

@@ -2,10 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import { snapshotWith } from "../../hetzner/catalogue";
 import { HetznerCloud } from "../../hetzner/cloud";
 import { createFirewall, setFirewallRules } from "../../hetzner/firewalls";
-import type { FirewallRule } from "../../hetzner/objects";
+import type { FirewallRule, Image } from "../../hetzner/objects";
 import { createPrimaryIp, protectPrimaryIp } from "../../hetzner/primaryIps";
 import { createVolume } from "../../hetzner/volumes";
 import type { Store } from "../../store";
+import { VendorError } from "../../vendorError";
 import { blocks, flag, inRecordedOrder, number, text, texts } from "../inputs";
 import { type ProviderModel, type ResourceModel, withOfficialBehavior } from "../model";
 import { hcloudTable } from "../tables/hcloud";
@@ -141,6 +142,11 @@ const labelsOf = (selector: string): Readonly<Record<string, string>> =>
       .map((pair) => pair.split("=", 2) as [string, string]),
   );
 
+/** Summary and details of the official plugin's diagnostic. */
+const imageNotFound = (selector: string): string =>
+  `Resource not found: Resource (image) was not found using label selector: ${selector}\n\n` +
+  `Query parameters: architecture=x86 label_selector=${selector} sort=created:desc`;
+
 /** The simulated provider plugin of Hetzner Cloud. */
 export function hcloud(world: Store): ProviderModel {
   const cloud = new HetznerCloud(world);
@@ -176,8 +182,15 @@ export function hcloud(world: Store): ProviderModel {
           type: "Image",
           name: selector,
         });
-        const { id, created } = await requests.send("look up", (api) => snapshotWith(api, labels));
-        return { ...args, id, type: "snapshot", labels, created };
+        const found = await requests.send(
+          "look up",
+          (api) =>
+            // Only a miss checks the token, so that a drill can store a rejected one in the state.
+            snapshotWith(api, labels) ??
+            api.request<Image | undefined>("list_images", () => undefined),
+        );
+        if (found === undefined) throw new VendorError(imageNotFound(selector));
+        return { ...args, id: found.id, type: "snapshot", labels, created: found.created };
       },
     },
   };

@@ -1,7 +1,8 @@
 import { parse, parseAllDocuments } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
-import { renderedFiles, snapshotCommand } from "../../../cli/deploy/render/renderedFiles";
+import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
+import { snapshotCommand } from "../../../components/machines/snapshotCommand";
 import type { Settings } from "../../../config/schema";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 
