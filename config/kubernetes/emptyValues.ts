@@ -2,7 +2,8 @@ const collections: readonly string[] = ["annotations", "env", "volumeMounts", "v
 
 /** False for an Output and a promise. */
 const isPlain = (value: unknown): value is object =>
-  typeof value === "object" && value?.constructor?.name === "Object";
+  (value as Partial<Record<"constructor", { name: string }>> | null)?.constructor?.name ===
+  "Object";
 
 const isEmpty = (value: unknown): boolean =>
   Array.isArray(value) ? value.length === 0 : isPlain(value) && Object.keys(value).length === 0;

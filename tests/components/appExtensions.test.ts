@@ -103,7 +103,7 @@ describe("a proxy in front", () => {
       },
     ]);
     expect(containers).toMatchObject([
-      { name: "blog", env: [], readinessProbe: { tcpSocket: { port: 8_080 } } },
+      { name: "blog", readinessProbe: { tcpSocket: { port: 8_080 } } },
       { name: "door", env: [{ name: "COOKIE" }], readinessProbe: { tcpSocket: { port: 4_180 } } },
     ]);
   });
