@@ -19,7 +19,7 @@ import {
 } from "../schematic";
 import type { HetznerMachineArgs } from "./hetznerMachine";
 import { awaitImageBuild } from "./imageBuild";
-import { snapshotCommand } from "./snapshotCommand";
+import { snapshotCommands } from "./snapshotCommands";
 
 /** Boot images of new machines. */
 export interface BootImages {
@@ -43,7 +43,7 @@ const isoSetting = "sites.vps.image.attached";
 
 /** Refuses the run if the look-up fails. */
 async function snapshotId(settings: Settings, opts: pulumi.InvokeOptions): Promise<string> {
-  const { document, id } = nodeSchematic(settings, "vps");
+  const { id } = nodeSchematic(settings, "vps");
   const withSelector = snapshotSelector(settings.cluster.talosVersion, id);
   try {
     const lookup = { withSelector, withArchitecture: "x86", mostRecent: true };
@@ -51,12 +51,9 @@ async function snapshotId(settings: Settings, opts: pulumi.InvokeOptions): Promi
     // A provider with an unknown token returns nothing in a preview.
     return image.id === undefined ? (pulumi.unknown as string) : String(image.id);
   } catch (error) {
-    const missing = [
-      `hybrid:sites.vps.image: Hetzner has no Talos snapshot with these labels, got "${withSelector}". ` +
-        "Fix: run these commands, with the project's token in HCLOUD_TOKEN (docs/production.md#the-talos-snapshot):",
-      `printf '${document.replaceAll("\n", "\\n")}' | curl --fail --data-binary @- https://factory.talos.dev/schematics`,
-      snapshotCommand(settings),
-    ].join("\n  ");
+    const missing =
+      `hybrid:sites.vps.image: Hetzner has no Talos snapshot with these labels, got "${withSelector}". Fix: run these ` +
+      `commands, with the project's token in HCLOUD_TOKEN (docs/production.md#the-talos-snapshot):\n${snapshotCommands(settings)}`;
     const cause = messageOf(error);
     return refuse(new RunError(cause.includes("Resource (image) was not found") ? missing : cause));
   }

@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { snapshotCommand } from "../../../components/machines/snapshotCommand";
+import { snapshotCommands } from "../../../components/machines/snapshotCommands";
 import { checkWithEngine } from "../../../config/engineParser";
 import { hasSite } from "../../../config/planning/topology";
 import { readStackFile } from "../../../config/stackFile";
@@ -28,6 +28,6 @@ export async function run(invocation: Invocation): Promise<number> {
     terminal.print(`${path.join(folder, name)} (${Buffer.byteLength(text)} bytes)`);
   }
   if (hasSite(settings, "vps"))
-    terminal.print(`\nTo create the snapshot for new VPS:\n  ${snapshotCommand(settings)}`);
+    terminal.print(`\nTo create the snapshot for new VPS:\n${snapshotCommands(settings)}`);
   return 0;
 }

@@ -2,7 +2,7 @@ import { parse, parseAllDocuments } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
-import { snapshotCommand } from "../../../components/machines/snapshotCommand";
+import { snapshotCommands } from "../../../components/machines/snapshotCommands";
 import type { Settings } from "../../../config/schema";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 
@@ -118,7 +118,7 @@ describe("the rendered files", () => {
   });
 
   it("come with the command that creates the snapshot for new VPS", () => {
-    expect(snapshotCommand(settings())).toBe(
+    expect(snapshotCommands(settings())).toContain(
       "hcloud-upload-image upload --architecture x86 --compression xz --image-url " +
         "https://factory.talos.dev/image/" +
         `ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515/${defaultVersions.talos}/` +
