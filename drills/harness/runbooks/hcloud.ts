@@ -19,7 +19,32 @@ function idOf(kind: "server" | "primary_ip", name: string): number {
 }
 
 const name = args[2] ?? "";
-switch (args.toSpliced(2, 1).join(" ")) {
+const [, label = "", value] =
+  /^-l (.+?)=(\S+) -o noheader -o columns=name$/.exec(args.slice(2).join(" ")) ?? [];
+
+function list(kind: "server" | "primary_ip" | "volume" | "image"): void {
+  for (const one of cloud.all(kind)) if (one.labels[label] === value) console.log(one.name);
+}
+
+switch (
+  value === undefined ? args.toSpliced(2, 1).join(" ") : `${args.slice(0, 2).join(" ")} by label`
+) {
+  case "server list by label":
+    list("server");
+    break;
+  case "primary-ip list":
+  case "primary-ip list by label":
+    list("primary_ip");
+    break;
+  case "volume list":
+    list("volume");
+    break;
+  case "image list snapshot":
+    list("image");
+    break;
+  case "primary-ip update --auto-delete=false":
+    cloud.change("primary_ip", Number(name), { autoDelete: false });
+    break;
   case "server list":
     for (const server of cloud.all("server")) console.log(server.id, server.name, server.status);
     break;

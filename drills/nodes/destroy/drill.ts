@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { parseDocument } from "yaml";
 import { decrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { root } from "../../../config/root";
@@ -60,6 +61,9 @@ async function resourcesOf(lab: Lab): Promise<readonly (readonly [string, unknow
     .map(({ urn, outputs }) => [urn, outputs] as const)
     .toSorted(([one], [other]) => one.localeCompare(other));
 }
+
+const isIdentity = (urn: string): boolean =>
+  /(?<!TalosNode)\$(random:|talos:machine\/secrets)[^$]*$/.test(urn);
 
 async function runExample(context: DrillContext, name: string, text: string): Promise<void> {
   const { stage } = context;
@@ -175,9 +179,7 @@ async function runExample(context: DrillContext, name: string, text: string): Pr
       staying.filter((one) => one.startsWith("pvc-") && !report.includes(one)),
       [],
     );
-    const identities = resources.filter(([urn]) =>
-      /(?<!TalosNode)\$(random:|talos:machine\/secrets)[^$]*$/.test(urn),
-    );
+    const identities = resources.filter(([urn]) => isIdentity(urn));
     const now = await resourcesOf(lab);
     context.check(
       "the state has only the identities",
@@ -201,6 +203,60 @@ async function runExample(context: DrillContext, name: string, text: string): Pr
     await terminal.run("destroy-one-vps#forget");
   });
 }
+
+/** The steps of the manual with Pulumi and `hcloud` alone. */
+async function destroyPlainly(context: DrillContext): Promise<void> {
+  const { stage } = context;
+  const { lab } = stage;
+  const primaryIpv4 = { id: 1_000_001, address: "5.78.43.147" };
+  const file = parseDocument(withApps(exampleText("hybrid")));
+  file.setIn(["config", "hybrid:nodes", 0, "primaryIpv4"], primaryIpv4);
+  const text = lab.adopt(file.toString());
+  const cluster = await context.step("deployment", () => stage.cluster(text, []));
+  const { claimed, foreign } = await addDisks(lab, cluster);
+  const keys = (await resourcesOf(lab)).filter(([urn]) => isIdentity(urn));
+  const terminal = await Terminal.open(context, { PRIMARY_IP: `${primaryIpv4.id}` });
+  // As in a project whose settings are in TypeScript.
+  const undo = (await stage.owner()).edit((stackFile) => stackFile.delete("config"));
+
+  await context.step("the steps of the manual", async () => {
+    for (const step of ["save", "keep-address", "unprotect", "edit-state", "destroy"])
+      await terminal.run(`destroy-plain#${step}`);
+    const staying = [...foreign, ...claimed.values(), `primary_ip-${primaryIpv4.id}`];
+    const left = leftovers(lab.world).map(({ what }) => what);
+    const names = left.map((what) => staying.find((one) => what.includes(`${one} at `)) ?? what);
+    context.check("what the vendors have", names.toSorted(), staying.toSorted());
+    const listed = await terminal.run("destroy-plain#left");
+    context.check(
+      "the last step lists",
+      ["pvc-", "primary_ip-", "Talos"].filter((one) => !listed.includes(one)),
+      [],
+    );
+    const now = await resourcesOf(lab);
+    context.check(
+      "the state has only the keys",
+      now.map(([urn]) => urn),
+      keys.map(([urn]) => urn),
+    );
+    context.check("they are unchanged", JSON.stringify(now) === JSON.stringify(keys), true);
+  });
+
+  await context.step("'pulumi up' creates the cluster again", async () => {
+    undo();
+    const { code, output } = await lab.upAgain();
+    context.check("it succeeds", code === 0 || output, true);
+    const now = (await resourcesOf(lab)).filter(([urn]) => isIdentity(urn));
+    context.check("the keys are the same", JSON.stringify(now) === JSON.stringify(keys), true);
+  });
+}
+
+export const destroyPlain: Declaration = {
+  name: "destroy-plain",
+  description: "Pulumi and 'hcloud' destroy a cluster without its stack file, and keep its keys",
+  tools: ownerTools,
+  group: "destroy",
+  run: destroyPlainly,
+};
 
 const examples = [
   ...exampleNames.map((name) => ({
