@@ -13,6 +13,7 @@ import { installPlugins } from "../../simulation/plugins/install";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { Store } from "../../simulation/store";
+import { exampleText } from "./examples";
 import { hangSeconds } from "./hang";
 
 export const root = path.resolve(__dirname, "..", "..");
@@ -119,10 +120,13 @@ export class EngineProject {
     const copies = ["Pulumi.yaml", "start.js", "index.ts"].map(
       (name) => [name, readFileSync(path.join(root, name), "utf8")] as const,
     );
-    return new EngineProject({
+    const project = new EngineProject({
       files: { ...Object.fromEntries(copies), ...sources },
       links: programLinks,
     });
+    // The default snapshot, for settings in code.
+    provideSnapshot(project.world, exampleText("one-vps"));
+    return project;
   }
 
   public get stateDirectory(): string {
