@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { objectAt, objectsAt, textAt } from "../../config/json";
+import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,
@@ -190,6 +192,16 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     it("does not restart a database server, which can have its data outside its volume", () => {
       const steps = preview.steps.filter(({ urn }) => /:Deployment::.*-app-ledger-/.test(urn));
       expect(steps.map(({ op }) => op)).toEqual(["same"]);
+    });
+
+    it("updates no workload for an empty value that the program now omits", () => {
+      const steps = preview.steps.filter(
+        ({ type, old, new: next }) =>
+          /:(Deployment|CronJob)$/.test(type) &&
+          !isDeepStrictEqual(old?.inputs, next?.inputs) &&
+          isDeepStrictEqual(withoutEmptyValues(old?.inputs), next?.inputs),
+      );
+      expect([...new Set(steps.map(({ op }) => op))]).toEqual(["same"]);
     });
 
     it("keeps the place of Nextcloud's files", () => {
