@@ -20,6 +20,10 @@ if (require.main === module) {
     process.exit(1);
   }
   // Pulumi warns of each undefined output, such as that of a service which the stack does not have.
-  const outputs = Object.entries(require(index));
-  module.exports = Object.fromEntries(outputs.filter(([, value]) => value !== undefined));
+  const defined = (outputs) =>
+    Object.fromEntries(Object.entries(outputs ?? {}).filter(([, value]) => value !== undefined));
+  const program = require(index);
+  // Pulumi calls an exported function.
+  module.exports =
+    typeof program === "function" ? async () => defined(await program()) : defined(program);
 }
