@@ -1,18 +1,20 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { checks } from "../config/checks";
 import { cleanArguments } from "../config/cleanForm";
-import { deployedStack } from "../config/deployedStack";
 import { textFix } from "../config/fix";
 import { nodeSchema } from "../config/nodeSchema";
+import { belowNode, deployedNodes } from "../config/planning/deployedNodes";
 import { nodeChanges } from "../config/planning/nodeChanges";
 import { hasVendor, vendorOf } from "../config/planning/topology";
 import type { Problem } from "../config/problem";
 import { guardRun } from "../config/pulumi/refusal";
 import { forCode } from "../config/pulumi/wording";
 import { replacedNode } from "../config/replaceRun";
+import { resourceType } from "../config/resourceTypes";
 import type { NodeSettings, Settings } from "../config/schema";
 import { schemaProblems } from "../config/schemaProblems";
 import { lateValues, throwProblems, type WrittenNode } from "../config/settingsInCode";
+import { deployedResources } from "../config/stackState";
 import { claimNames } from "./clusterDefaults";
 
 /** A worker that is not in the settings of its cluster. */
@@ -68,9 +70,29 @@ export function addedWorker<Args>(
     ),
   );
   void guardRun(
-    deployedStack().then(({ nodes }) => {
+    deployedResources().then((resources) => {
+      // It can have any parent.
+      const nodes = deployedNodes(
+        Object.fromEntries(
+          Object.entries(resources).map(([urn, one]) => [
+            urn.replace(`${resourceType.talosNode}$`, () => belowNode),
+            one,
+          ]),
+        ),
+      );
       if (replacedNode() !== node.name) throwProblems(ofEntry(nodeChanges(all, nodes), index));
     }),
   );
   return cluster.workerArgs(node, address);
+}
+
+/** Below another parent, it still has the providers of its cluster. */
+export function workerOptions(
+  cluster: pulumi.Resource,
+  opts: pulumi.ComponentResourceOptions | undefined,
+): pulumi.ComponentResourceOptions {
+  const providers = [resourceType.server, resourceType.homeVm].flatMap(
+    (type) => cluster.getProvider(type) ?? [],
+  );
+  return pulumi.mergeOptions({ parent: cluster, providers }, opts);
 }

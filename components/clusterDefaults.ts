@@ -92,15 +92,18 @@ export function secretsFrom<Wanted extends Key>(
 
 const taken = ofRun(() => new Set<string>());
 
+const claims = {
+  cluster: { label: "settings.cluster.name", fix: "give each cluster its own name" },
+  node: { label: "settings.nodes", fix: "give the nodes of each cluster their own names" },
+  provider: { label: "providers", fix: "give each further cluster its own, in this option" },
+};
+
 /** The names of nodes and of default providers do not contain that of their cluster, and can no longer change. */
-export function claimNames(kind: "node" | "provider", names: readonly string[]): void {
-  const fix = {
-    node: "give the nodes of each cluster their own names",
-    provider: "give each further cluster its own providers, in the option 'providers'",
-  }[kind];
+export function claimNames(kind: keyof typeof claims, names: readonly string[]): void {
+  const { label, fix } = claims[kind];
   const repeated = names.filter((name) => taken().has(`${kind} ${name}`));
   const message = `expected a new ${kind}, got ${repeated.join(", ")}, which this program already has`;
-  throwProblems(repeated.length === 0 ? [] : [{ path: "nodes", message, ...textFix(fix) }]);
+  throwProblems(repeated.length === 0 ? [] : [{ path: label, label, message, ...textFix(fix) }]);
   for (const name of names) taken().add(`${kind} ${name}`);
 }
 
@@ -115,12 +118,12 @@ const componentsBySection = [
   ["dns.provider", "ProviderDns"],
   ["inference.hostname", "GpuInference"],
   ["vault", "Vault"],
-  ["apps.0", "App"],
+  ...["apps.0", "appBackups", "sharedStorage", "shares", "smtp"].map((at) => [at, "App"] as const),
   ["cluster.etcd.snapshots", "EtcdSnapshots"],
   ["backup", "EtcdSnapshots"],
 ] as const;
 
-async function warnOfUnreadSections(written: ClusterSettings, settings: Settings): Promise<void> {
+async function warnOfUnreadSections(written: object, settings: Settings): Promise<void> {
   const created = new Set(guardedComponents(await Promise.resolve(settings)));
   if (declarationsOf(settings).namespaces.size > 0) created.add("App");
   for (const [at, component] of componentsBySection) {
@@ -167,6 +170,7 @@ export function completeCluster(
   const { settings: written, secrets = {} } = inputs;
   const settings = settingsFrom(written);
   const isPlain = !isValidated(written);
+  claimNames("cluster", [settings.cluster.name]);
   claimNames(
     "node",
     settings.nodes.map((node) => node.name),
@@ -196,7 +200,9 @@ export function completeCluster(
 
   void guardCluster(settings, upgrade, [name, `${name}-auth`]);
   void guardRun(guardAppData(settings));
-  if (!isValidated(written)) void warnOfUnreadSections(written, settings);
+  // Validated settings have these sections, whether the owner wrote them or not.
+  const stated = isPlain ? written : { ...settings, vault: undefined, appBackups: undefined };
+  if (!isEarlier) void warnOfUnreadSections(stated, settings);
   if (isPlain && upgrade !== undefined)
     void warn("upgrade: is set, so workers change all at once. Fix: remove it after the upgrade");
 
@@ -221,7 +227,7 @@ export function completeCluster(
     args: { ...inputs, settings, auth, hcloudCsiToken, gatewayApiChart: chart, upgrade },
     opts: componentOptions(
       missing.length === 0 ? opts : { ...others, providers },
-      isPlain ? settings.helmValues : undefined,
+      isEarlier ? undefined : settings.helmValues,
     ),
   };
 }

@@ -28,7 +28,6 @@ import { ClusterStorage } from "./platform/clusterStorage";
 import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
 import { publishedPorts } from "./publishedPorts";
-import { nodeInstaller } from "./talos/installer";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may
@@ -200,10 +199,7 @@ export class HybridCluster extends pulumi.ComponentResource {
 
   /** The image for `talosctl upgrade`, by the name of its node. */
   public get installers(): Readonly<Record<string, string>> {
-    const { settings } = this;
-    return Object.fromEntries(
-      settings.nodes.map((one) => [one.name, nodeInstaller(settings, one)]),
-    );
+    return Object.fromEntries(this.#members.nodes.map((one) => [one.hostname, one.installer]));
   }
 
   /** Secrets of the arguments, or else of the stack's configuration. @throws ConfigError if one is missing */

@@ -4,7 +4,7 @@ import * as talos from "@pulumiverse/talos";
 import { isOwnMachine, type MachineNode } from "../config/planning/topology";
 import { guarded, orRefuse } from "../config/pulumi/refusal";
 import type { HomeNodeSettings, NodeSettings, Role, Site, VpsNodeSettings } from "../config/schema";
-import { addedWorker, type Worker } from "./addedWorker";
+import { addedWorker, type Worker, workerOptions } from "./addedWorker";
 import { rejectedRebootHook, talosWaitHooks } from "./configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
@@ -13,6 +13,7 @@ import { type ProxmoxMachineArgs, proxmoxMachine } from "./machines/proxmoxMachi
 import { keepFixedSettings } from "./talos/fixedConfiguration";
 import { endpointDocument } from "./talos/cluster";
 import { serializeDocument } from "./talos/document";
+import { configuredInstaller } from "./talos/installer";
 
 interface CommonNodeArgs {
   /** The machine configuration that the provider generates from the machine secrets: a secret. */
@@ -102,6 +103,7 @@ export class TalosNode extends pulumi.ComponentResource {
   public readonly machine: pulumi.CustomResource;
   /** The applied machine configuration. */
   public readonly configuration: talos.machine.ConfigurationApply;
+  readonly #documents: readonly string[];
 
   public constructor(
     name: string,
@@ -111,7 +113,7 @@ export class TalosNode extends pulumi.ComponentResource {
     const ownAddress = (): pulumi.Output<string> => machine.address;
     const [args, opts] =
       "cluster" in inputs
-        ? [orRefuse(() => addedWorker(inputs, ownAddress)), { parent: inputs.cluster, ...options }]
+        ? [orRefuse(() => addedWorker(inputs, ownAddress)), workerOptions(inputs.cluster, options)]
         : [
             {
               ...inputs,
@@ -177,6 +179,7 @@ export class TalosNode extends pulumi.ComponentResource {
       },
     );
 
+    this.#documents = documents;
     this.hostname = node.name;
     this.site = site;
     this.role = role;
@@ -185,5 +188,10 @@ export class TalosNode extends pulumi.ComponentResource {
     const { address } = machine;
     const { isInStackFile } = args;
     this.registerOutputs({ site, role, hostname: node.name, address, isInStackFile });
+  }
+
+  /** The image for `talosctl upgrade`. */
+  public get installer(): string {
+    return configuredInstaller(this.#documents);
   }
 }

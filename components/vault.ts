@@ -81,7 +81,10 @@ function createServers(
   ): k8s.core.v1.Secret =>
     new k8s.core.v1.Secret(
       `${name}-${noun}`,
-      { metadata: { name: objectName, namespace: vaultNamespace }, stringData },
+      {
+        metadata: { name: objectName, namespace: vaultNamespace },
+        ...(Object.keys(stringData).length > 0 && { stringData }),
+      },
       inNamespace,
     );
 

@@ -42,15 +42,15 @@ function refuse(problems: readonly Problem[]): void {
 /**
  * Compares the settings with the state, and returns the new value of the stack output `fixedSettings`.
  *
- * @param ofCluster the cluster's part of the state; default: all of it
+ * @param ofCluster the cluster's part of the state, and what that says; default: all of it
  * @throws ConfigError with all changes that the running cluster cannot take
  */
 export async function checkedFixedSettings(
   settings: Settings,
-  ofCluster?: JsonObject,
+  ofCluster?: { readonly resources: JsonObject; readonly stack: Required<DeployedStack> },
 ): Promise<FixedSettings> {
-  const resources = ofCluster ?? (await deployedResources());
-  const stack = deployedStackOf(resources);
+  const resources = ofCluster?.resources ?? (await deployedResources());
+  const stack = ofCluster?.stack ?? (await deployedStack());
   const replaced = replacedNode();
   if (replaced !== undefined) {
     refuse(replacementProblems(settings, stack, replaced));

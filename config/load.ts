@@ -10,7 +10,7 @@ import { dnsTokenProblems } from "./checks/dnsProvider";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedDatabases } from "./deployedDatabases";
-import { withDeployedVersions } from "./deployedVersions";
+import { deployedVersions, withDeployedVersions } from "./deployedVersions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./features/enabled";
 import type { Features } from "./features/feature";
 import { stackSchemaOf } from "./features/stackSchema";
@@ -20,6 +20,7 @@ import { secretFix } from "./fix";
 import { messageOf } from "./messageOf";
 import { placeholdersOfRun } from "./placeholdersOfRun";
 import type { Problem } from "./problem";
+import { refuse } from "./pulumi/refusal";
 import { RunError } from "./pulumi/runError";
 import type { Settings } from "./schema";
 import { unknownOwnKey } from "./schemaProblems";
@@ -132,6 +133,20 @@ function withTokens(others: Omit<Secrets, TokenKey>, config: pulumi.Config): Sec
  */
 export function loadConfig(
   onRejected?: (valid: PartialSettings) => unknown,
+  features?: Features,
+): LoadedConfig {
+  try {
+    return readConfig(onRejected, features);
+  } catch (error) {
+    // A program that catches the error and ends would delete its cluster.
+    const resources = exportedResources();
+    if (resources === undefined || deployedVersions(resources) !== undefined) void refuse(error);
+    throw error;
+  }
+}
+
+function readConfig(
+  onRejected: Parameters<typeof loadConfig>[0],
   features?: Features,
 ): LoadedConfig {
   const config = new pulumi.Config(namespace);

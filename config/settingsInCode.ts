@@ -70,7 +70,8 @@ const defaulted = [
 ];
 
 export const isValidated = (settings: ClusterSettings | Settings): settings is Settings =>
-  defaulted.every((path) => valueAtPath(settings, path.split(".")) !== undefined);
+  defaulted.every((path) => valueAtPath(settings, path.split(".")) !== undefined) &&
+  settings.nodes.every(({ localPathGiB }) => localPathGiB !== undefined);
 
 /** The sections that only a stack file can have. */
 function misplaced(key: string): readonly Problem[] {

@@ -56,6 +56,8 @@ interface Guard {
   cluster?: { readonly settings: Settings; readonly upgrade: HeldVersions | undefined };
   /** The sections as the components have got them, which can differ from those of the cluster. */
   readonly sections: Partial<Settings>;
+  /** The program has called `guardChanges`. */
+  hasAllSections?: true;
   /** The class of each component, by its name. */
   readonly components: Map<string, string>;
   /** The check that has not started yet. */
@@ -65,10 +67,11 @@ interface Guard {
 const guardOf = ofCluster((): Guard => ({ sections: {}, components: new Map() }));
 
 async function checkChanges(
-  settings: Settings,
-  { cluster, components }: Guard,
+  given: Settings,
+  { cluster, components, sections, hasAllSections }: Guard,
 ): Promise<FixedSettings> {
   const [stack, all] = [pulumi.getStack(), await deployedResources()];
+  const settings = { ...given, ...sections };
   const resources = clusterResources(
     all,
     settings.cluster.name,
@@ -76,7 +79,14 @@ async function checkChanges(
     clusterCount(),
   );
   await rejectDuringRestore(resources, stack);
-  const fixedSettings = await checkedFixedSettings(settings, resources);
+  const read = deployedStackOf(resources, settings.helmValues);
+  // A component that the program creates later can bring its own section, and starts another check.
+  const known = Object.entries(read.fixedSettings).filter(([key]) => {
+    const section = /^(vault(?=\.(flavor|storage))|dns|inference)/.exec(key)?.[0];
+    return section === undefined || hasAllSections === true || section in sections;
+  });
+  const deployed = { ...read, fixedSettings: Object.fromEntries(known) };
+  const fixedSettings = await checkedFixedSettings(settings, { resources, stack: deployed });
   if (replacedNode() !== undefined) return fixedSettings;
   // `guardApps` prints the details, but may hold back only the applications.
   const paths = volumeProblems(appsInState(resources), completeAppsOf(settings), settings).map(
@@ -85,7 +95,6 @@ async function checkChanges(
   if (paths.length > 0) {
     throw new pulumi.RunError(`${paths.join(", ")}: refused, so this run changes no resource`);
   }
-  const deployed = deployedStackOf(resources);
   for (const problem of repositoryKeyProblems(settings, resources)) {
     if (!problem.isWarning) throw new ConfigError([problem], stack);
     await warn(formatProblem(problem, stack));
@@ -104,7 +113,7 @@ function startCheck(guard: Guard, settings: Settings): Promise<FixedSettings> {
   if (guard.next !== undefined) return guard.next;
   guard.next = Promise.resolve().then(() => {
     guard.next = undefined;
-    return checkChanges({ ...settings, ...guard.sections }, guard);
+    return checkChanges(settings, guard);
   });
   void guardRun(guard.next);
   return guard.next;
@@ -150,6 +159,7 @@ export const guardedComponents = (settings: Settings): readonly string[] => [
  * @returns the value of the stack output `fixedSettings`
  */
 export function guardChanges(settings: Settings, upgrade?: HeldVersions): Promise<FixedSettings> {
+  guardOf(settings).hasAllSections = true;
   const checked = guardCluster(settings, upgrade);
   pulumi.runtime.registerStackTransformation(({ props, opts }) =>
     // A child waits for its parent.

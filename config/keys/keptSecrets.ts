@@ -24,9 +24,15 @@ export function keptSecretsIn(
 ): ReadonlyMap<string, KeptSecret> {
   const urns = Object.keys(resources);
   const apps = new Set(urns.filter((urn) => urn.includes(`${resourceType.app}::`)).map(nameOf));
+  // Each cluster of a program has one.
+  const auths = [
+    auth,
+    ...urns.filter((urn) => urn.includes(`${resourceType.persistentAuth}::`)).map(nameOf),
+  ];
   const isKept = (urn: string): boolean => {
     const isChildOf = (type: string): boolean => urn.includes(`${type}$${passwordType}::`);
-    if (isChildOf(resourceType.persistentAuth)) return !nameOf(urn).startsWith(`${auth}-`);
+    if (isChildOf(resourceType.persistentAuth))
+      return !auths.some((one) => nameOf(urn).startsWith(`${one}-`));
     if (urn.endsWith("-digest-salt")) return false;
     // No variable has a hyphen in its name.
     if (isChildOf(resourceType.app)) return apps.has(nameOf(urn).replace(/-[^-]+$/, ""));

@@ -1,6 +1,7 @@
 import { claimedGib } from "../cost/quantity";
 import { isList, type Json, type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../json";
 import { resourceType } from "../resourceTypes";
+import { valueAtPath } from "../values";
 import { tagOf } from "../versions";
 import { clusterNameOf, type DeployedNode, deployedNodes, patchValue } from "./deployedNodes";
 import { type DeployedStack, type FixedSettings, fixedResources } from "./fixedSettings";
@@ -100,13 +101,24 @@ const stackFileNodes = (resources: JsonObject): readonly string[] =>
     .filter((resource) => valueAt(resource, "outputs", "isInStackFile") === true)
     .map((resource) => textAt(resource, "outputs", "hostname"));
 
+/** The values of charts from which the resources give a setting. */
+const chartValues: Readonly<Record<string, readonly PropertyKey[]>> = {
+  "vault.storage.sizeGiB": ["server", "dataStorage", "size"],
+  "dns.externalDns.ownerId": ["txtOwnerId"],
+  "sites.home.proxmox.volumeDatastore": ["storageClass", 0],
+};
+
 /**
  * What a state says about the settings of its last update. The resources supply what the output
  * `fixedSettings` lacks. They do not replace it, because `helmValues` can override the values of a release.
  *
  * @param resources type and outputs of each resource, by URN
+ * @param helmValues what they override is no setting
  */
-export function deployedStackOf(resources: JsonObject): Required<DeployedStack> {
+export function deployedStackOf(
+  resources: JsonObject,
+  helmValues: object = {},
+): Required<DeployedStack> {
   const urns = Object.keys(resources);
   const find: Find = (pattern) =>
     objectAt(resources, urns.find((urn) => pattern.test(urn)) ?? "", "outputs");
@@ -115,6 +127,9 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
   const ha = objectAt(vault, "values", "server", "ha");
   const vaultConfiguration = textAt(ha, "raft", "config") || textAt(ha, "config");
   const outputs = find(/::pulumi:pulumi:Stack::/);
+  const overridden = Object.entries(chartValues).filter(([, path]) =>
+    Object.values(helmValues).some((values) => valueAtPath(values, path) !== undefined),
+  );
   const fixedSettings: Record<string, string | number> = {
     ...withValues({
       ...ofCluster(urns, nodes),
@@ -122,6 +137,7 @@ export function deployedStackOf(resources: JsonObject): Required<DeployedStack> 
       ...ofVault(vault, vaultConfiguration, urns),
       ...ofServices(find),
       "nodes.quorumMember": quorumMembersOf(vault),
+      ...Object.fromEntries(overridden.map(([key]) => [key, undefined])),
     }),
     ...(objectAt(outputs, "fixedSettings") as FixedSettings),
   };

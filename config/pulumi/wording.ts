@@ -15,6 +15,13 @@ const headings: Readonly<Record<string, string>> = {
   "secret generate": "secrets",
 };
 
+/** Commands of other programs that do the same. */
+const equivalents: Readonly<Record<string, string>> = {
+  credentials: "pulumi stack output kubeconfig --show-secrets",
+  doctor: "talosctl health",
+  recover: "pulumi refresh",
+};
+
 const commands =
   "upgrade|replace-node|secret \\w+|recover|restore|destroy|credentials|doctor|status|render|backup|(?:node|app|state) \\w+";
 
@@ -40,10 +47,19 @@ export function forCode(text: string): string {
     .replaceAll(/\bhybrid secret set (?=apps:)/g, "pulumi config set --secret ")
     .replaceAll(/\bhybrid secret set /g, "pulumi config set --secret hybrid:")
     .replaceAll(/(?<=pulumi config set --secret \S+) --from-file (\S+)/g, " < $1")
+    .replaceAll(/that 'hybrid node add' prints/g, `of ${page}#without-the-command`)
+    .replaceAll(/let ('hybrid node add .*?') write/g, "by $1, write")
+    .replaceAll(
+      /'hybrid backup' takes the first one now/g,
+      "the next scheduled backup is the first",
+    )
     .replaceAll(/\bhybrid up\b/g, "pulumi up")
     .replaceAll(otherCommand, (_all, _quote, quoted?: string, bare?: string) => {
-      const heading = headings[quoted ?? bare ?? ""] ?? "without-the-command";
-      return `the steps of ${page}#${heading}`;
+      const command = quoted ?? bare ?? "";
+      const other = equivalents[command];
+      return other
+        ? `'${other}'`
+        : `the steps of ${page}#${headings[command] ?? "without-the-command"}`;
     });
 }
 

@@ -31,9 +31,8 @@ function emptyValuesIn(value: Json, path: string): readonly string[] {
 }
 
 const withoutVariables = `${exampleText("one-vps")}  hybrid:apps: [{ name: shop, site: vps, workloads: external }]\n`;
-const { "key holders": _keyHolders, ...others } = stacks;
 
-it.each(Object.entries({ ...others, withoutVariables }))(
+it.each(Object.entries({ ...stacks, withoutVariables }))(
   "the stack '%s' has no empty value that the API server drops",
   async (_name, text) => {
     jest.spyOn(console, "warn").mockImplementation(() => undefined);

@@ -106,6 +106,23 @@ it("creates a provider only for a vendor that has none", async () => {
   expect(named(resources, "providers:hcloud").toSorted()).toEqual(["hetzner", "own"]);
 });
 
+it("gives a worker below an owner's component the provider and the installer of its cluster", async () => {
+  const providers = new Set<string | undefined>();
+  const run = await setMocks({
+    newResource: ({ type, provider }) => {
+      if (type.endsWith(":Server")) providers.add(provider);
+      return { id: "1", state: {} };
+    },
+  });
+  const cluster = clusterOf();
+  const parent = new pulumi.ComponentResource("own:index:Pool", "pool");
+  const { installer } = new TalosNode("extra", { cluster, node: worker }, { parent });
+  await run.resources();
+  expect([...providers]).toEqual([expect.stringContaining("::hetzner::")]);
+  expect(installer).toMatch(/installer.*:v\d/);
+  expect(cluster.installers).toEqual({ "vps-0": installer });
+});
+
 it("warns of a section without its component", async () => {
   const warn = jest.spyOn(console, "warn").mockImplementation(() => undefined);
   const sections = { vault: {}, backup: { bucket: "backups", endpoint: "https://s3.example.net" } };
@@ -136,6 +153,11 @@ it.each<[string, () => unknown, RegExp]>([
     "a misspelt key",
     () => clusterOf({ gatewy: {} }),
     /settings\.gatewy: unknown key; did you mean "gateway"\?\n +fix: in the settings, /,
+  ],
+  [
+    "two clusters with one name",
+    () => [clusterOf(), clusterOf({ nodes: [{ ...node, name: "other" }] })],
+    /expected a new cluster, got one-vps/,
   ],
   ["a feature", () => clusterOf({ postgres: {} }), /settings\.postgres: belongs to a feature/],
   ["a policy", () => clusterOf({ policy: {} }), /settings\.policy: .*\n.*hybrid:policy/],

@@ -25,7 +25,7 @@ const passphrase = { PULUMI_CONFIG_PASSPHRASE: "recorded" };
 let project: EngineProject;
 beforeEach(() => {
   project = EngineProject.ofSources({
-    "index.ts": `export = require(${fixture("ownProgram")}).ownProgram(JSON.parse(process.env.TEST_PROGRAM));`,
+    "index.ts": `export = () => require(${fixture("ownProgram")}).ownProgram(JSON.parse(process.env.TEST_PROGRAM));`,
     "inline.js": `require("./tools/typescript.js"); require(${fixture("inline")});`,
   });
 });
@@ -77,6 +77,11 @@ it.each<[string, OwnProgram, RegExp]>([
     { settings: { ...settings, nodes: [] }, catches: true },
     /settings\.nodes: /,
   ],
+  [
+    "to a stack file that the program catches",
+    { settings, loadsConfig: true, catches: true },
+    /hybrid:nodes: is missing/,
+  ],
 ])("refuses a change %s, and changes nothing without a preview", async (_, given, message) => {
   const differences = deploy("prod", given.hasParent);
   await differences();
@@ -85,8 +90,32 @@ it.each<[string, OwnProgram, RegExp]>([
     { ...passphrase, TEST_PROGRAM: JSON.stringify(given) },
   );
   expect(stdout).toMatch(message);
-  expect(stdout).not.toMatch(/\n\s+at |pulumi config set|hybrid up/);
+  expect(stdout).not.toMatch(/\n\s+at /);
+  expect(stdout.includes("hybrid:nodes")).toBe(given.loadsConfig === true);
   expect([code === 0, await differences()]).toEqual([false, []]);
+});
+
+it.each<[string, OwnProgram]>([
+  [
+    "helmValues",
+    {
+      settings: {
+        ...changed,
+        helmValues: { openbao: { server: { dataStorage: { size: "10Gi" } } } },
+      },
+    },
+  ],
+  [
+    "a later Vault",
+    { settings: changed, ofVault: { storage: { ...storage, sizeGiB: 10 } }, isLate: true },
+  ],
+])("accepts the deployed size from %s", async (_, given) => {
+  await deploy("prod")();
+  const { code, stdout } = await project.pulumi(["preview", "--stack", "prod"], {
+    ...passphrase,
+    TEST_PROGRAM: JSON.stringify(given),
+  });
+  expect([code, stdout.match(/error: .*\n.*/g)]).toEqual([0, null]);
 });
 
 it("judges each inline program by its own state, one after another and at the same time", async () => {

@@ -77,3 +77,15 @@ it("keeps the passwords of 0.3.0 on which data depends, and no others", () => {
   const ofLogin = ["token", "secret-key", "first-password"].map((noun) => `hybrid-login-${noun}`);
   expect(kept.toSorted()).toEqual([...ofApps, ...ofLogin, "hybrid-monitoring-admin"].toSorted());
 });
+
+it("keeps no password of another cluster's PersistentAuth", () => {
+  const auth = "urn:pulumi:s::p::hybrid:secrets:PersistentAuth";
+  const password = `${auth}$random:index/randomPassword:RandomPassword`;
+  const urns = [
+    `${auth}::other-auth`,
+    `${password}::other-auth-dns-api-key`,
+    `${password}::app-KEY`,
+  ];
+  const kept = keptSecretsIn(Object.fromEntries(urns.map((urn) => [urn, {}])), "own-auth");
+  expect([...kept.keys()]).toEqual(["app-KEY"]);
+});
