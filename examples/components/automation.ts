@@ -14,7 +14,7 @@ export function program(args: HybridClusterInputs): Record<string, unknown> {
 export async function deploy(
   stackName: string,
   args: HybridClusterInputs,
-  policyPacks: string[],
+  options: Pick<automation.UpOptions, "policyPacks" | "policyPackConfigs" | "onOutput">,
 ): Promise<automation.OutputMap> {
   const stack = await automation.LocalWorkspace.createOrSelectStack({
     projectName: "clusters",
@@ -22,6 +22,6 @@ export async function deploy(
     program: () => Promise.resolve(program(args)),
   });
   // Rules that compare resources can only stop a preview.
-  await stack.preview({ policyPacks });
-  return (await stack.up({ policyPacks })).outputs;
+  await stack.preview(options);
+  return (await stack.up(options)).outputs;
 }
