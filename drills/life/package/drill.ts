@@ -1,10 +1,27 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { root } from "../../../config/root";
+import {
+  configOf,
+  encryptionSaltOf,
+  isSecret,
+  stackFileYaml,
+} from "../../../simulation/engine/dummyStack";
 import { documentedProgram } from "../../../tests/support/documentedCode";
 import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
+import { checkEnd } from "../../harness/hybrid";
+import { stepOf } from "../../harness/runbooks/page";
 import { isUnchanged } from "../../../lab/lab";
 import { takeDown } from "../../../lab/takeDown";
 import { copyCheckout, NpmUser, writeFiles } from "./npmUser";
@@ -108,6 +125,30 @@ async function begin(
   context.check("files written into the package", changed, []);
 }
 
+/** The examples of the components, in a stack that has only secrets, and under the owner's Jest. */
+async function useExamples(context: DrillContext, user: NpmUser, project: string): Promise<void> {
+  const { lab } = context.stage;
+  cpSync(path.join(project, "node_modules/hybrid/examples/components"), project, {
+    recursive: true,
+  });
+  const stackFile = readFileSync(lab.forOperators.configFile, "utf8");
+  const config = Object.fromEntries(
+    Object.entries(configOf(stackFile)).filter(([, value]) => isSecret(value)),
+  );
+  const secrets = stackFileYaml({ encryptionsalt: encryptionSaltOf(stackFile), config });
+  writeFiles(project, { "index.ts": 'export * from "./vault";', "secrets.yaml": secrets });
+  const options = [
+    "--config-file",
+    path.join(project, "secrets.yaml"),
+    "--policy-pack",
+    "node_modules/hybrid/policies",
+  ];
+  const preview = await lab.pulumi(["preview", "--cwd", project, ...options]);
+  checkEnd(context, preview, 0, "demo-vault-members", "hybrid-cluster@");
+  context.runSteps.add("package#jest");
+  checkEnd(context, await user.run(project, "sh", "-euc", stepOf("package#jest")), 0, "1 passed");
+}
+
 async function drill(context: DrillContext, directory: string): Promise<void> {
   const { stage } = context;
   const { lab } = stage;
@@ -150,6 +191,9 @@ async function drill(context: DrillContext, directory: string): Promise<void> {
       code === 0 && output.includes("hcloud:index:Server ") && output.includes("hybrid-cluster@");
     context.check("its preview passes", passes || output, true);
   });
+  await context.step("the examples run without a stack file, and under Jest", () =>
+    useExamples(context, user, fromGit),
+  );
 
   await context.step("a clone deploys a cluster and a dynamic provider", () => {
     writeFiles(clone, { "custom/index.ts": dynamicProvider });

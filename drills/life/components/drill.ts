@@ -1,0 +1,186 @@
+import type { ClusterSettings, HybridClusterInputs } from "../../../api";
+import { defaultVersions } from "../../../catalog/images";
+import { type Json, valueAt } from "../../../config/json";
+import type { HeldVersions } from "../../../config/upgradeRun";
+import { newestTalos } from "../../../config/versions";
+import { HetznerCloud } from "../../../simulation/hetzner/cloud";
+import { recordsOf } from "../../../simulation/talos/records";
+import { homeAddress } from "../../grounds/cluster/drillLab";
+import { machinesOf, versionsOf } from "../../grounds/cluster/observer";
+import type { Declaration } from "../../harness/declaration";
+import type { DrillContext } from "../../harness/drill";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
+import type { Typed } from "../../harness/owner";
+import type { Variables } from "../../harness/runbooks/runCommands";
+import { Project } from "./project";
+
+const names = ["vps-0", "vps-1", "vps-2"] as const;
+const vps = { site: "vps", role: "controlplane", serverType: "cx33", localPathGiB: 20 } as const;
+const [oldKubernetes, newKubernetes] = ["v1.35.4", defaultVersions.kubernetes];
+
+interface Change {
+  readonly talosVersion?: string;
+  readonly kubernetesVersion?: string;
+  readonly upgrade?: HeldVersions;
+  readonly vault?: ClusterSettings["vault"];
+}
+
+/** Without a change, those of the upgraded cluster. */
+function argsOf({ stage }: DrillContext, change: Change = {}): HybridClusterInputs {
+  const { talosVersion = newestTalos, kubernetesVersion = newKubernetes, upgrade, vault } = change;
+  const gate = { pollSeconds: 0.2, settleSeconds: 0.2 };
+  const secrets = Object.entries(stage.lab.secrets).map(
+    ([key, value]) => [key.replace("hybrid:", ""), value] as const,
+  );
+  return {
+    settings: {
+      cluster: { name: "demo", talosVersion, kubernetesVersion, gate },
+      network: { adminCidrs: [`${homeAddress}/32`] },
+      sites: { vps: { location: "fsn1" } },
+      nodes: names.map((name) => ({ name, ...vps })),
+      certificates: { email: "ops@example.org" },
+      vault,
+    },
+    secrets: Object.fromEntries(secrets),
+    upgrade,
+  };
+}
+
+async function deploy(context: DrillContext, project: Project, change?: Change): Promise<string> {
+  const end = await project.inline(argsOf(context, change));
+  requireEnd(context, end, 0, "hybrid-cluster@");
+  return end.output;
+}
+
+/** Checks the message of the rejected promise, and that the host has exited by itself. */
+function checkRejection(
+  context: DrillContext,
+  { code, output }: Typed,
+  ...texts: readonly string[]
+): void {
+  const message = output.slice(Math.max(0, output.indexOf("rejected: ")));
+  checkEnd(context, { code, output: message }, 2, ...texts);
+}
+
+const valuesOf = ({ stage }: DrillContext, NODE: string): Variables => ({
+  NODE,
+  NODE_ADDRESS: machinesOf(stage).find(({ name }) => name === NODE)?.addresses.internal ?? "",
+});
+
+const awaitVault = (context: DrillContext, project: Project): Promise<void> =>
+  context.eventually("Vault has three ready pods", "3", () =>
+    project.type("kubectl -n vault get statefulset -o 'jsonpath={.items[0].status.readyReplicas}'"),
+  );
+
+/** The simulated Talos has no events, by which `talosctl upgrade` waits for the reboot. */
+const waitingForReboot = `talosctl() {
+  command talosctl "$@" --wait=false
+  until kubectl get node "$NODE" -o wide | grep -F '(${newestTalos})'; do sleep 1; done
+}`;
+
+async function upgradeTalos(context: DrillContext, project: Project): Promise<void> {
+  const { stage } = context;
+  await project.run("components#snapshot", valuesOf(context, names[0]));
+  await deploy(context, project, { kubernetesVersion: oldKubernetes, upgrade: {} });
+  context.check("no node has rebooted", versionsOf(stage)[0], [defaultVersions.talos]);
+  const images = JSON.parse(await project.type("pulumi stack output installers")) as Variables;
+  for (const name of names) {
+    const values = { ...valuesOf(context, name), IMAGE: images[name] ?? "" };
+    await project.run("components#upgrade", values, waitingForReboot);
+  }
+  context.check("every node runs the new Talos", versionsOf(stage)[0], [newestTalos]);
+}
+
+async function upgradeKubernetes(context: DrillContext, project: Project): Promise<void> {
+  const [old, next] = [oldKubernetes, newKubernetes];
+  const stepTo = async (upgrade: HeldVersions, versions: readonly string[]): Promise<void> => {
+    const hasPack = upgrade.controllers === undefined;
+    requireEnd(
+      context,
+      await project.inline(argsOf(context, { upgrade }), { previews: false, hasPack }),
+      0,
+      "updated",
+    );
+    const running = versionsOf(context.stage).slice(1).flat();
+    context.check("API servers, controllers and kubelets", running, versions);
+  };
+  await stepTo({ controllers: old, kubelet: old }, [next, old, old]);
+  await stepTo({ kubelet: old }, [next, next, old]);
+  // Only a hook sees the held kubelet. Outside of its run, it would word its message for a stack file.
+  const early = await project.inline(argsOf(context));
+  checkRejection(context, early, "hook", "settings.cluster.kubernetesVersion: 'pulumi up'");
+  await stepTo({}, [next, next, next]);
+}
+
+async function replaceNode(context: DrillContext, project: Project): Promise<void> {
+  const { world } = context.stage.lab;
+  const servers = (): readonly number[] =>
+    names.map(
+      (name) => new HetznerCloud(world).all("server").find((one) => one.name === name)?.id ?? 0,
+    );
+  const [before, values] = [servers(), valuesOf(context, names[0])];
+  const members = (): unknown => recordsOf(world).clusters.entries()[0]?.[1].members.length;
+  for (const step of ["drain", "list-volumes", "give-up-volumes", "leave"])
+    await project.run(`replace-control-planes#${step}`, values);
+  await context.eventually("two etcd members are left", 2, members);
+  await project.run("components#unprotect", values);
+  await project.run("components#replace", values);
+  const isNew = servers().map((id) => !before.includes(id));
+  context.check("only this server is new", isNew, [true, false, false]);
+  context.check("etcd has three members", members(), 3);
+}
+
+async function run(context: DrillContext): Promise<void> {
+  const { stage } = context;
+  await stage.lab.start();
+  const project = new Project(context);
+
+  await context.step("an inline program deploys three servers and Vault", async () => {
+    const versions = { talosVersion: defaultVersions.talos, kubernetesVersion: oldKubernetes };
+    await deploy(context, project, versions);
+    await project.run("components#credentials");
+    await awaitVault(context, project);
+  });
+  await context.step("upgrade Talos", () => upgradeTalos(context, project));
+  await context.step("upgrade Kubernetes", () => upgradeKubernetes(context, project));
+
+  await context.step("another storage backend of Vault is refused", async () => {
+    const resources = async (): Promise<string> => {
+      const state = await project.type("pulumi stack export --show-secrets");
+      return JSON.stringify(valueAt(JSON.parse(state) as Json, "deployment", "resources"));
+    };
+    const before = await resources();
+    const args = argsOf(context, { vault: { storage: { backend: "postgresql" } } });
+    for (const previews of [true, false])
+      checkRejection(
+        context,
+        await project.inline(args, { previews }),
+        "settings.vault.storage.backend",
+        "without its data",
+      );
+    context.check("the state is unchanged", (await resources()) === before, true);
+  });
+
+  await context.step("without the argument 'upgrade', nothing changes", async () => {
+    const output = await deploy(context, project);
+    context.check(
+      "in the preview and the update",
+      output.match(/^Resources:\s+\d+ unchanged$/gm)?.length ?? output,
+      2,
+    );
+  });
+
+  await context.step("replace the first control plane", async () => {
+    await replaceNode(context, project);
+    await awaitVault(context, project);
+    requireEnd(context, await project.inline(argsOf(context), { previews: false }), 0, "unchanged");
+  });
+}
+
+export const components: Declaration = {
+  name: "components",
+  description:
+    "an inline program without a stack file deploys, upgrades, keeps the data of Vault and replaces a node",
+  tools: ["cluster", "kubectl", "talosctl", "etcdctl"],
+  run,
+};
