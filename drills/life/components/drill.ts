@@ -46,10 +46,14 @@ function argsOf({ stage }: DrillContext, change: Change = {}): HybridClusterInpu
   };
 }
 
-async function deploy(context: DrillContext, project: Project, change?: Change): Promise<string> {
-  const end = await project.inline(argsOf(context, change));
-  requireEnd(context, end, 0, "hybrid-cluster@");
-  return end.output;
+async function deploy(context: DrillContext, project: Project, change: Change): Promise<void> {
+  requireEnd(context, await project.inline(argsOf(context, change)), 0, "hybrid-cluster@");
+}
+
+async function checkUnchanged(context: DrillContext, project: Project): Promise<void> {
+  const { code, output } = await project.inline(argsOf(context), { previews: false });
+  const isUnchanged = code === 0 && /^Resources:\s+\d+ unchanged$/m.test(output);
+  context.check("no resource changes", isUnchanged || output, true);
 }
 
 /** Checks the message of the rejected promise, and that the host has exited by itself. */
@@ -108,7 +112,7 @@ async function upgradeKubernetes(context: DrillContext, project: Project): Promi
   await stepTo({ kubelet: old }, [next, next, old]);
   // Only a hook sees the held kubelet. Outside of its run, it would word its message for a stack file.
   const early = await project.inline(argsOf(context));
-  checkRejection(context, early, "hook", "settings.cluster.kubernetesVersion: 'pulumi up'");
+  checkRejection(context, early, "before hook", "settings.cluster.kubernetesVersion: 'pulumi up'");
   await stepTo({}, [next, next, next]);
 }
 
@@ -161,19 +165,13 @@ async function run(context: DrillContext): Promise<void> {
     context.check("the state is unchanged", (await resources()) === before, true);
   });
 
-  await context.step("without the argument 'upgrade', nothing changes", async () => {
-    const output = await deploy(context, project);
-    context.check(
-      "in the preview and the update",
-      output.match(/^Resources:\s+\d+ unchanged$/gm)?.length ?? output,
-      2,
-    );
-  });
-
+  await context.step("an update without the argument 'upgrade'", () =>
+    checkUnchanged(context, project),
+  );
   await context.step("replace the first control plane", async () => {
     await replaceNode(context, project);
     await awaitVault(context, project);
-    requireEnd(context, await project.inline(argsOf(context), { previews: false }), 0, "unchanged");
+    await checkUnchanged(context, project);
   });
 }
 

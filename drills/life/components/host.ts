@@ -14,7 +14,7 @@ const args = JSON.parse(readFileSync("args.json", "utf8")) as HybridClusterInput
 const options = {
   policyPacks: pack.slice(0, 1),
   policyPackConfigs: pack.slice(1),
-  onOutput: console.log,
+  onOutput: (text: string) => process.stdout.write(text),
 };
 
 async function upWithoutPreview(): Promise<unknown> {
