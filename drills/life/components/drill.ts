@@ -1,8 +1,11 @@
 import type { ClusterSettings, HybridClusterInputs } from "../../../api";
 import { defaultVersions } from "../../../catalog/images";
+import { schematic, snapshotLabels } from "../../../components/schematic";
 import { type Json, valueAt } from "../../../config/json";
+import { guestAgent } from "../../../config/talosExtensions";
 import type { HeldVersions } from "../../../config/upgradeRun";
 import { newestTalos } from "../../../config/versions";
+import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { recordsOf } from "../../../simulation/talos/records";
 import { homeAddress } from "../../grounds/cluster/drillLab";
@@ -66,6 +69,13 @@ function checkRejection(
   checkEnd(context, { code, output: message }, 2, ...texts);
 }
 
+function createSnapshot({ stage }: DrillContext, version: string): void {
+  addSnapshot(
+    new HetznerCloud(stage.lab.world),
+    snapshotLabels(version, schematic([guestAgent]).id),
+  );
+}
+
 const valuesOf = ({ stage }: DrillContext, NODE: string): Variables => ({
   NODE,
   NODE_ADDRESS: machinesOf(stage).find(({ name }) => name === NODE)?.addresses.internal ?? "",
@@ -85,7 +95,11 @@ const waitingForReboot = `talosctl() {
 async function upgradeTalos(context: DrillContext, project: Project): Promise<void> {
   const { stage } = context;
   await project.run("components#snapshot", valuesOf(context, names[0]));
-  await deploy(context, project, { kubernetesVersion: oldKubernetes, upgrade: {} });
+  const change = { kubernetesVersion: oldKubernetes, upgrade: {} };
+  const early = await project.inline(argsOf(context, change));
+  checkRejection(context, early, "settings.sites.vps.image: Hetzner has no Talos snapshot");
+  createSnapshot(context, newestTalos);
+  await deploy(context, project, change);
   context.check("no node has rebooted", versionsOf(stage)[0], [defaultVersions.talos]);
   const images = JSON.parse(await project.type("pulumi stack output installers")) as Variables;
   for (const name of names) {
@@ -138,6 +152,7 @@ async function run(context: DrillContext): Promise<void> {
   const { stage } = context;
   await stage.lab.start();
   const project = new Project(context);
+  createSnapshot(context, defaultVersions.talos);
 
   await context.step("an inline program deploys three servers and Vault", async () => {
     const versions = { talosVersion: defaultVersions.talos, kubernetesVersion: oldKubernetes };
