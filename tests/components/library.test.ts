@@ -123,6 +123,12 @@ it("gives a worker below an owner's component the provider and the installer of 
   expect(cluster.installers).toEqual({ "vps-0": installer });
 });
 
+it("names the settings in the output on missing backups", async () => {
+  await resourcesOf(() => {
+    expect(new Vault("vault", { cluster: clusterOf() }).backups).toContain("set settings.backup");
+  });
+});
+
 it("warns of a section without its component", async () => {
   const warn = jest.spyOn(console, "warn").mockImplementation(() => undefined);
   const sections = { vault: {}, backup: { bucket: "backups", endpoint: "https://s3.example.net" } };
