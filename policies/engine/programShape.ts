@@ -1,7 +1,8 @@
 import type { Policies, PolicyPackConfig, ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../config/resourceTypes";
-import { isRecord } from "../../config/values";
+import { isRecord, valueAt } from "../../config/values";
 import { rulesConfiguration } from "./stackConfiguration";
+import { known } from "./unknown";
 
 /* A HybridCluster whose settings are in code has the sections that the rules need among its inputs. */
 
@@ -10,9 +11,11 @@ let ofProgram: PolicyPackConfig = {};
 /** The cluster registers before its nodes, and before everything that uses its provider. */
 export function noteShape({ type, props }: ResourceValidationArgs): void {
   if (type === resourceType.stack) ofProgram = {};
-  const { shape, cluster } = props as Readonly<Record<string, unknown>>;
-  if (type !== resourceType.hybridCluster || !isRecord(shape)) return;
-  const sections = Object.entries({ ...shape, cluster });
+  if (type !== resourceType.hybridCluster) return;
+  const shape = known(() => valueAt(props, "shape"))?.value;
+  if (!isRecord(shape)) return;
+  // Settings are plain values, so a preview knows them.
+  const sections = Object.entries({ ...shape, cluster: valueAt(props, "cluster") });
   ofProgram = rulesConfiguration(
     Object.fromEntries(sections.map(([key, value]) => [`hybrid:${key}`, JSON.stringify(value)])),
   );
