@@ -37,4 +37,4 @@ export type { WrittenApp } from "./config/appSchema";
 export { gatewayApiChart } from "./config/gatewayApiChart";
 export { loadConfig, type Secrets } from "./config/load";
 export type { Settings } from "./config/schema";
-export type { ClusterSettings } from "./config/settingsInCode";
+export type { ClusterSettings } from "./config/pulumi/settingsInCode";

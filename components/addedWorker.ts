@@ -13,7 +13,7 @@ import { replacedNode } from "../config/replaceRun";
 import { resourceType } from "../config/resourceTypes";
 import type { NodeSettings, Settings } from "../config/schema";
 import { schemaProblems } from "../config/schemaProblems";
-import { lateValues, throwProblems, type WrittenNode } from "../config/settingsInCode";
+import { lateValues, throwProblems, type WrittenNode } from "../config/pulumi/settingsInCode";
 import { deployedResources } from "../config/stackState";
 import { claimNames } from "./clusterDefaults";
 

@@ -15,7 +15,7 @@ import {
   isValidated,
   settingsFrom,
   throwProblems,
-} from "../config/settingsInCode";
+} from "../config/pulumi/settingsInCode";
 import { namespace } from "../config/stackText";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "../config/upgradeRun";
 import { valueAtPath } from "../config/values";

@@ -4,7 +4,7 @@ import { eachPort } from "../config/planning/appPorts";
 import { hasVendor } from "../config/planning/topology";
 import { orRefuse } from "../config/pulumi/refusal";
 import type { Role, Settings, Site } from "../config/schema";
-import { isValidated } from "../config/settingsInCode";
+import { isValidated } from "../config/pulumi/settingsInCode";
 import { namespace } from "../config/stackText";
 import { clusterAccess } from "./clusterAccess";
 import {

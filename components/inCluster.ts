@@ -3,7 +3,7 @@ import { editFix } from "../config/fix";
 import { orRefuse } from "../config/pulumi/refusal";
 import type { Settings } from "../config/schema";
 import { type BackupSecretKey, backupSecretKeys } from "../config/secrets";
-import { lateValues, throwProblems } from "../config/settingsInCode";
+import { lateValues, throwProblems } from "../config/pulumi/settingsInCode";
 import { componentOptions } from "./clusterDefaults";
 import type { Dependencies } from "./dependencies";
 import { guardSection } from "./gate/changeGuard";

@@ -80,9 +80,9 @@ export function wordedError(error: unknown): unknown {
 }
 
 /** Prints a warning once in a run. */
-export async function warn(text: string, resource?: pulumi.Resource): Promise<void> {
+export async function warn(text: string): Promise<void> {
   const { warnings } = run();
   if (warnings.has(text)) return;
   warnings.add(text);
-  await pulumi.log.warn(worded(text), resource);
+  await pulumi.log.warn(worded(text));
 }

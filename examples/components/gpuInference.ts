@@ -43,6 +43,7 @@ const cluster = new HybridCluster("demo", {
     ],
     certificates: { email: "ops@example.org" }, // yours
     gateway: { hostnames: ["ai.example.org"] }, // yours
+    dns: { target: "home.example.net" }, // yours: the public name of your router
     inference: { hostname: "ai.example.org" },
   },
 });

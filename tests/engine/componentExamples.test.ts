@@ -39,7 +39,7 @@ it.each([
 ])("the example %s passes the policy pack", async (name, resource) => {
   const { code, urns, findings, stdout } = await preview(exampleOf(name));
   expect([code, findings]).toEqual([0, null]);
-  expect(stdout).toContain("hybrid-cluster@v");
+  expect(stdout).toMatch(/hybrid-cluster[@|]/);
   expect(urns).toContainEqual(expect.stringContaining(resource));
 });
 

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { ExportedState } from "../../config/pulumi/state";
-import type { ClusterSettings } from "../../config/settingsInCode";
+import type { ClusterSettings } from "../../config/pulumi/settingsInCode";
 import { parseStackFile } from "../../config/stackText";
 import { EngineProject, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
