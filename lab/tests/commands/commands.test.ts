@@ -7,7 +7,7 @@ import { parse, stringify } from "yaml";
 import { root } from "../../../config/root";
 import type { LabOptions } from "../../lab";
 import { stopSupervisor, supervisorStatus } from "../../supervisor/control";
-import { labProcesses } from "../../supervisor/labProcesses";
+import { enginesOf, labProcesses } from "../../supervisor/labProcesses";
 import { labStackFile, networks } from "../labs";
 import { describeWithControlPlane } from "../supervisor/testLab";
 
@@ -101,14 +101,16 @@ describeWithControlPlane("the commands of the lab", () => {
     expect(labProcesses(directory)).toHaveLength(5);
   });
 
-  it("'hybrid lab' continues after kill -9 of the command and of the supervisor", async () => {
+  it("'hybrid lab' continues after kill -9 of the command, the engine and the supervisor", async () => {
     const killed = start("bringUp", smallStackFile(), true);
     await killed.printed(/kubernetes:\S+ \S+ creating/);
+    // An engine that survives can end by itself and release its lock, before the next command looks.
+    for (const { pid } of enginesOf(directory)) process.kill(pid, "SIGKILL");
     killed.child.kill("SIGKILL");
     process.kill(supervisorStatus(directory)?.supervisor.pid ?? 0, "SIGKILL");
     const { code, stdout, stderr } = await start("bringUp").ended;
     expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(/the last run was killed|the engine of a killed command/);
+    expect(stdout).toContain("the last run was killed");
     expect(stdout).toMatch(
       /\ndeploying …\n.*\nResources: \d+ created.*\nWorkloads: (\d\d+) of \1 are ready/s,
     );
