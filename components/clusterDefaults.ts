@@ -5,6 +5,7 @@ import { textFix } from "../config/fix";
 import { gatewayApiChart } from "../config/gatewayApiChart";
 import { generatorContract } from "../config/planning/talosLibrary";
 import { hasAccountAt, hasSite } from "../config/planning/topology";
+import { parsePath } from "../config/problem";
 import { guarded, guardRun } from "../config/pulumi/refusal";
 import { hasEngine, isInline, ofRun } from "../config/pulumi/run";
 import { warn } from "../config/pulumi/wording";
@@ -114,11 +115,11 @@ const vendors = [
 
 /** The sections that HybridCluster leaves to another component. */
 const componentsBySection = [
-  ["dns.zones.0", "GaleraDns"],
+  ["dns.zones[0]", "GaleraDns"],
   ["dns.provider", "ProviderDns"],
   ["inference.hostname", "GpuInference"],
   ["vault", "Vault"],
-  ...["apps.0", "appBackups", "sharedStorage", "shares", "smtp"].map((at) => [at, "App"] as const),
+  ...["apps[0]", "appBackups", "sharedStorage", "shares", "smtp"].map((at) => [at, "App"] as const),
   ["cluster.etcd.snapshots", "EtcdSnapshots"],
   ["backup", "EtcdSnapshots"],
 ] as const;
@@ -127,10 +128,9 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
   const created = new Set(guardedComponents(await Promise.resolve(settings)));
   if (declarationsOf(settings).namespaces.size > 0) created.add("App");
   for (const [at, component] of componentsBySection) {
-    const keys = at.split(".").map((key) => (key === "0" ? 0 : key));
-    if (valueAtPath(written, keys) === undefined || created.has(component)) continue;
+    if (valueAtPath(written, parsePath(at)) === undefined || created.has(component)) continue;
     await warn(
-      `hybrid:${at.replace(/\.0$/, "")}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
+      `hybrid:${at.replace("[0]", "")}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
     );
   }
 }

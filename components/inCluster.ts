@@ -4,6 +4,7 @@ import { orRefuse } from "../config/pulumi/refusal";
 import type { Settings } from "../config/schema";
 import { type BackupSecretKey, backupSecretKeys } from "../config/secrets";
 import { lateValues, throwProblems } from "../config/pulumi/settingsInCode";
+import { isPlainObject } from "../config/values";
 import { componentOptions } from "./clusterDefaults";
 import type { Dependencies } from "./dependencies";
 import { guardSection } from "./gate/changeGuard";
@@ -34,8 +35,7 @@ function asSecrets(value: unknown): unknown {
   if (typeof value === "string" || value instanceof Promise) return pulumi.secret(value);
   if (Array.isArray(value)) return value.map(asSecrets);
   if (pulumi.Output.isInstance(value)) return value;
-  const isMap = typeof value === "object" && value?.constructor.name === "Object";
-  if (!isMap) return value;
+  if (!isPlainObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, asSecrets(one)]));
 }
 

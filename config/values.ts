@@ -82,3 +82,8 @@ export function lazyRecord(
 /** The whole days between two dates or times of ISO 8601. */
 export const daysBetween = (earlier: string, later: string): number =>
   Math.floor((Date.parse(later.slice(0, 10)) - Date.parse(earlier)) / 86_400_000);
+
+/** False for an Output and a promise. */
+export const isPlainObject = (value: unknown): value is object =>
+  (value as Partial<Record<"constructor", { name: string }>> | null)?.constructor?.name ===
+  "Object";

@@ -1,12 +1,11 @@
+import { isPlainObject } from "../values";
+
 const collections: readonly string[] = ["annotations", "env", "volumeMounts", "volumes"];
 
-/** False for an Output and a promise. */
-const isPlain = (value: unknown): value is object =>
-  (value as Partial<Record<"constructor", { name: string }>> | null)?.constructor?.name ===
-  "Object";
-
 const isEmpty = (value: unknown): boolean =>
-  Array.isArray(value) ? value.length === 0 : isPlain(value) && Object.keys(value).length === 0;
+  Array.isArray(value)
+    ? value.length === 0
+    : isPlainObject(value) && Object.keys(value).length === 0;
 
 function isDropped(key: string, value: unknown, parent: object): boolean {
   if (key === "readOnly") return value === false;
@@ -20,7 +19,7 @@ function isDropped(key: string, value: unknown, parent: object): boolean {
  */
 export function withoutEmptyValues<Part>(part: Part): Part {
   if (Array.isArray(part)) return part.map(withoutEmptyValues) as Part;
-  if (!isPlain(part)) return part;
+  if (!isPlainObject(part)) return part;
   const kept = Object.entries(part).filter(([key, value]) => !isDropped(key, value, part));
   return Object.fromEntries(kept.map(([key, value]) => [key, withoutEmptyValues(value)])) as Part;
 }

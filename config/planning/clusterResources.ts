@@ -1,11 +1,9 @@
 import { type JsonObject, textAt } from "../json";
 import { resourceType } from "../resourceTypes";
-import { belowNode, clusterNameOf, deployedNodes } from "./deployedNodes";
+import { belowNode, clusterNameOf, deployedNodes, nameOf } from "./deployedNodes";
 
 const componentType =
   /hybrid:(cluster:HybridCluster|secrets:(PersistentAuth|Vault)|dns:GaleraDns|inference:GpuInference)/;
-
-const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
 
 /** The longest of the names with which that of a resource starts. A URN has the types of its parents, not their names. */
 const ownerAmong = (names: readonly string[], urn: string): string =>

@@ -76,6 +76,8 @@ export type DeployedNode = DeployedServer | DeployedVm;
 /** The part of the URN that all resources of the cluster's nodes have, also below an owner's component. */
 export const belowNode = `${resourceType.hybridCluster}$${resourceType.talosNode}$`;
 
+export const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
+
 /** The first value at a path in the patches, which is the program's own. */
 export const patchValue = (
   { patches }: Pick<Common, "patches">,

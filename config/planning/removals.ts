@@ -3,7 +3,7 @@ import { editFix, removalFix, settingFix } from "../fix";
 import { formatValue, type Problem } from "../problem";
 import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
-import { belowNode } from "./deployedNodes";
+import { belowNode, nameOf } from "./deployedNodes";
 import { type DeployedStack, fixedResources } from "./fixedSettings";
 import { type RefusedChange, refusedChange } from "./refusedChange";
 import { hasSite, hasVendor } from "./topology";
@@ -17,8 +17,6 @@ export interface Removal extends Pick<Problem, "fix" | "remedy"> {
   readonly urns: readonly string[];
   readonly refusal?: Refusal;
 }
-
-const nameOf = (urn: string): string => urn.slice(urn.lastIndexOf("::") + 2);
 
 function removedNodes(
   { nodes }: Settings,
