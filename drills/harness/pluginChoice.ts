@@ -1,4 +1,3 @@
-import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
 import { type PluginName, pluginNames, plugins } from "../../catalog/plugins";
 import { runPulumi } from "../../config/pulumi/process";
@@ -6,6 +5,7 @@ import { root } from "../../config/root";
 import { installPlugin, pluginFile } from "../../simulation/plugins/install";
 import type { DrillContext } from "./drill";
 import { CannotRunError } from "./cannotRunError";
+import { isProgram } from "./givenProgram";
 
 /* The variable PLUGINS: `official`, or a list such as `talos=/path/to/plugin,random=official`. */
 
@@ -45,15 +45,6 @@ export async function downloadOfficialPlugins(signal: AbortSignal): Promise<void
     throw new CannotRunError(
       `PLUGINS: cannot download ${name} ${version}. Fix: check the connection, and set GITHUB_TOKEN if GitHub limits your address`,
     );
-  }
-}
-
-function isProgram(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return statSync(file).isFile();
-  } catch {
-    return false;
   }
 }
 
