@@ -13,6 +13,7 @@ import {
 } from "../secrets/serviceSecret";
 import { defaultKeyNames, inferenceNamespace, keySecrets, oauth2Secret } from "./names";
 import { oauth2Secrets } from "./oauth2Proxy";
+import { minKeyLength } from "./proxy/keyScript";
 import type { Proxy } from "./proxyFiles";
 
 /**
@@ -46,7 +47,19 @@ export function createClientSecrets(
   );
 }
 
-/** Copies the generated client key, and no other, into the namespace of an application. */
+/**
+ * The last line that the proxy accepts as a key. The value is a list during a rotation, and can have hashes. Without
+ * such a line, the Secret keeps its key, and `hybrid status` prints the message.
+ */
+const lastKey = [
+  `{{ $key := "" }}{{ range splitList "\\n" .${modelKeySecret.key} }}{{ $line := trim . }}`,
+  `{{ if and (ge (len $line) ${minKeyLength}) (not (regexMatch "^sha256:[0-9a-f]{64}$" $line)) }}`,
+  `{{ $key = $line }}{{ end }}{{ end }}{{ if not $key }}`,
+  `{{ fail "${defaultKeyNames.client} of ${keySecrets.client} is revoked or only a hash, but applications need a key in clear" }}`,
+  `{{ end }}{{ $key }}`,
+].join("");
+
+/** Copies one key of the generated client, and no other, into the namespace of an application. */
 export function createModelKey(
   name: string,
   namespace: string,
@@ -63,6 +76,7 @@ export function createModelKey(
   });
   const remoteRef = { key: keySecrets.client, property: defaultKeyNames.client };
   const data = [{ secretKey: modelKeySecret.key, remoteRef }];
+  const template = { data: { [modelKeySecret.key]: lastKey } };
   return operatorObject(
     name,
     {
@@ -70,7 +84,7 @@ export function createModelKey(
       kind: "ExternalSecret",
       name: service,
       namespace,
-      spec: { ...spec, data },
+      spec: { ...spec, data, target: { ...spec.target, template } },
       awaited: undefined,
     },
     opts,

@@ -9,6 +9,7 @@ import {
   textAt,
   valueAt,
 } from "../../../config/json";
+import { modelKeySecret } from "../../../config/planning/appSecrets";
 import { type Authority, selfSigned } from "../../../simulation/certificates";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { fullName } from "./images";
@@ -62,9 +63,6 @@ const secretFor = (source: ApiObject, name: string, type: string, stringData: Js
 /** The Secret that External Secrets would create. */
 function externalSecret(object: ApiObject, owner: string, { vault = {} }: Adaptation): ApiObject {
   const spec = objectAt(object, "spec");
-  if (valueAt(spec, "target", "template", "data") !== undefined) {
-    throw new Error(`${owner}: templates are not supported. Fix: apply its Secret in the drill`);
-  }
   const missing = (what: string): never => {
     throw new Error(`${owner}: Vault has no ${what}. Fix: add it to 'vault' of the drill`);
   };
@@ -75,6 +73,12 @@ function externalSecret(object: ApiObject, owner: string, { vault = {} }: Adapta
     const value = ownValue(entry(key), property) ?? missing(`key '${property}' in '${key}'`);
     return [textAt(one, "secretKey"), value];
   });
+  // The template of the models' key leaves such a value as it is.
+  const isOneKey =
+    object.metadata.name === modelKeySecret.name && /^[\w-]{32,}$/.test(single[0]?.[1] ?? "");
+  if (valueAt(spec, "target", "template", "data") !== undefined && !isOneKey) {
+    throw new Error(`${owner}: templates are not supported. Fix: apply its Secret in the drill`);
+  }
   const secret = secretFor(
     object,
     textAt(spec, "target", "name") || object.metadata.name,
