@@ -1,10 +1,11 @@
 import type { ClusterReader } from "../../cli/health/pods/podReport";
 import { servicesOf } from "../../cli/health/status/needs";
+import { readers } from "../../cli/health/status/operatorKinds";
 import { platformParts } from "../../cli/health/status/platformParts";
 import { type ListName, listPaths } from "../../cli/health/status/snapshot";
 import { ApiError } from "../../components/kubernetes/connection";
 import { appsIn } from "../../config/apps/resolved";
-import { type Json, type JsonObject, mergeJson, textAt } from "../../config/json";
+import { type Json, type JsonObject, mergeJson, ownValue, textAt } from "../../config/json";
 import type { Settings } from "../../config/schema";
 import { siteLabelKey } from "../../config/siteLabel";
 import { FakeCluster, type FakeClusterOptions } from "./fakeCluster";
@@ -33,6 +34,8 @@ export class StatusCluster implements ClusterReader {
   public readonly summaries = new Map<string, JsonObject>();
   /** Lists and logs that fail with this status. */
   public readonly refused = new Map<string, number>();
+  /** The API versions of the operators. */
+  public served: readonly string[] = Object.keys(readers);
   /** Values of a Secret in every namespace. */
   public secrets: Readonly<Record<string, string>> = {};
   readonly #objects = new Map<string, Map<string, JsonObject>>();
@@ -79,9 +82,10 @@ export class StatusCluster implements ClusterReader {
   }
 
   /** Creates an object, or merges into it. @param key `<namespace>/<name>`, or a name */
-  public set(list: ListName, key: string, ...changes: readonly Json[]): void {
+  public set(list: ListName | `/apis/${string}`, key: string, ...changes: readonly Json[]): void {
+    const path = ownValue(listPaths, list) ?? list;
     const [name = "", namespace] = key.split("/").reverse();
-    const objects = this.#objects.get(listPaths[list]) ?? new Map<string, JsonObject>();
+    const objects = this.#objects.get(path) ?? new Map<string, JsonObject>();
     const metadata = {
       name,
       uid: key,
@@ -89,7 +93,7 @@ export class StatusCluster implements ClusterReader {
       ...(namespace && { namespace }),
     };
     objects.set(key, changes.reduce(mergeJson, objects.get(key) ?? { metadata }) as JsonObject);
-    this.#objects.set(listPaths[list], objects);
+    this.#objects.set(path, objects);
   }
 
   public delete(key: string, ...lists: readonly ListName[]): void {
@@ -111,6 +115,10 @@ export class StatusCluster implements ClusterReader {
     this.requests.push(path);
     const status = this.refused.get(path);
     if (status !== undefined) return Promise.reject(new ApiError(status, "", "it is forbidden"));
+    if (path === "/apis") {
+      const versions = this.served.map((groupVersion) => ({ groupVersion }));
+      return Promise.resolve({ groups: [{ versions }] });
+    }
     if (path.endsWith("/stats/summary"))
       return Promise.resolve(this.summaries.get(path.split("/")[4] ?? "") ?? null);
     if (!path.endsWith("/secrets"))

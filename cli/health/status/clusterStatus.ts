@@ -3,6 +3,7 @@ import type { ClusterReader } from "../pods/podReport";
 import { runningBackups } from "../runningBackups";
 import { withBackups } from "./backups";
 import { judge } from "./judge";
+import { readOperators, withOperators } from "./operators";
 import { withQuotes } from "./quotes";
 import type { Report } from "./report";
 import { withRestore } from "./restore";
@@ -15,10 +16,11 @@ export interface Status {
 }
 
 export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise<Status> {
-  const cluster = await readSnapshot(api);
+  const [cluster, lists] = await Promise.all([readSnapshot(api), readOperators(api)]);
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
-  const report = withBackups(context, judge(context), await runningBackups(api, cluster.lists));
+  const judged = withOperators(context, judge(context), lists);
+  const report = withBackups(context, judged, await runningBackups(api, cluster.lists));
   return { cluster, report: await withQuotes(api, withRestore(context, report)) };
 }

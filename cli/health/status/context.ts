@@ -37,7 +37,7 @@ export const lastWarning = (
   reasons?: readonly string[],
 ): JsonObject | undefined =>
   cluster
-    .in(namespaceOf(object), "warnings")
+    .in(namespaceOf(object) || "default", "warnings")
     .filter((event) => textAt(event, "involvedObject", "uid") === uidOf(object))
     .filter((event) => reasons?.includes(textAt(event, "reason")) ?? true)
     .toSorted((one, other) => timeOf(one).localeCompare(timeOf(other)))

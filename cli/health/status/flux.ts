@@ -1,6 +1,6 @@
 import { textAt, valueAt } from "../../../config/json";
 import { conditionOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
-import type { FluxStatus, Problem } from "./report";
+import type { ObjectStatus, Problem } from "./report";
 import type { Snapshot } from "./snapshot";
 
 /** Sources first: their failure causes the others. */
@@ -15,9 +15,9 @@ const kinds = [
 ] as const;
 
 /** The objects of Flux that have failed, or wait for another one. A suspended object keeps an old status. */
-export const judgeFlux = (cluster: Snapshot): readonly FluxStatus[] =>
+export const judgeFlux = (cluster: Snapshot): readonly ObjectStatus[] =>
   kinds.flatMap(([list, kind, failure]) =>
-    cluster.lists[list].flatMap((object): readonly FluxStatus[] => {
+    cluster.lists[list].flatMap((object): readonly ObjectStatus[] => {
       const ready = conditionOf(object, "Ready");
       if (textAt(ready, "status") !== "False" || valueAt(object, "spec", "suspend") === true)
         return [];

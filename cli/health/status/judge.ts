@@ -43,6 +43,7 @@ export function judge(context: StatusContext): Report {
       ...withoutEntry,
     ],
     flux: judgeFlux(cluster),
+    objects: [],
     disks: cluster.disks,
     notes: notesOf(context).filter(({ name }) => !isOfTenant(name)),
     unread: Object.entries(cluster.unread).map(([list, reason]) => `${list}: ${reason}`),

@@ -113,6 +113,7 @@ export async function withQuotes(api: ClusterReader, report: Report): Promise<Re
     platform: safe(report.platform),
     applications: safe(report.applications),
     flux: safe(report.flux),
+    objects: safe(report.objects),
   };
   // Names, images and versions come from the cluster too.
   return JSON.parse(JSON.stringify(masked), (_key, value: unknown) =>

@@ -45,6 +45,7 @@ export type ProblemKind =
   | "certificate"
   | "dns"
   | "flux"
+  | "operator"
   | "restore";
 
 export interface Problem {
@@ -66,7 +67,7 @@ export interface Problem {
 
 export interface Note {
   readonly name: string;
-  readonly kind: "disk" | "restarts" | "clock" | "bucket" | "backup-test";
+  readonly kind: "disk" | "restarts" | "clock" | "bucket" | "backup-test" | "role";
   readonly text: string;
   readonly next: string;
 }
@@ -109,7 +110,7 @@ export interface ServiceStatus extends Judged {
   readonly backups?: readonly BackupStatus[];
 }
 
-export interface FluxStatus extends Judged {
+export interface ObjectStatus extends Judged {
   readonly source: "cluster" | "tenant";
 }
 
@@ -119,7 +120,9 @@ export interface Report {
   readonly platform: readonly ServiceStatus[];
   readonly applications: readonly ServiceStatus[];
   /** Only the objects that are not ready. */
-  readonly flux: readonly FluxStatus[];
+  readonly flux: readonly ObjectStatus[];
+  /** Only those whose operator reports a failure. */
+  readonly objects: readonly ObjectStatus[];
   /** Of the nodes that answer. Empty without the right `nodes/proxy`. */
   readonly disks: readonly DiskUse[];
   readonly notes: readonly Note[];
@@ -127,13 +130,14 @@ export interface Report {
   readonly unread: readonly string[];
 }
 
-export type Subject = NodeStatus | ServiceStatus | FluxStatus;
+export type Subject = NodeStatus | ServiceStatus | ObjectStatus;
 
-export const subjectsOf = ({ nodes, platform, applications, flux }: Report): readonly Subject[] => [
-  ...nodes,
-  ...platform,
-  ...applications,
-  ...flux,
+export const subjectsOf = (report: Report): readonly Subject[] => [
+  ...report.nodes,
+  ...report.platform,
+  ...report.applications,
+  ...report.flux,
+  ...report.objects,
 ];
 
 /** What a tenant runs is not the owner's to mend. */

@@ -36,5 +36,6 @@ export function withRestore(context: StatusContext, report: Report): Report {
     // A test refuses to run meanwhile.
     notes: report.notes.filter(({ kind }) => kind !== "backup-test"),
     flux: report.flux.map(advised),
+    objects: report.objects.map(advised),
   };
 }

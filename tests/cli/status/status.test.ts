@@ -7,6 +7,7 @@ import { runMain } from "../../../cli/base/command/runMain";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { safeLogLine } from "../../../cli/health/pods/podText";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
+import { readers } from "../../../cli/health/status/operatorKinds";
 import { maximumQuotes } from "../../../cli/health/status/quotes";
 import {
   exitCodeOfReport,
@@ -900,7 +901,8 @@ it("sends as many requests for 200 applications as for 20, healthy or crashed", 
     ).toHaveLength(count);
     return api.requests.length;
   };
-  const lists = Object.keys(listPaths).length + base.nodes.length;
+  const ofOperators = 1 + Object.values(readers).flatMap(Object.keys).length;
+  const lists = Object.keys(listPaths).length + ofOperators + base.nodes.length;
   expect([await requests(20, false), await requests(200, false)]).toEqual([lists, lists]);
   const most = lists + 2 * maximumQuotes;
   expect([await requests(20, true), await requests(200, true)]).toEqual([most, most]);

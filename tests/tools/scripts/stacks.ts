@@ -12,7 +12,7 @@ import { everything } from "../../support/programGraph";
 import { entries, login, nodes, safe, sharedStorage, smtp } from "../../support/readyMade";
 import { merged, settingsInput } from "../../support/settings";
 
-const stackFile = (sections: Sections): string =>
+export const stackFile = (sections: Sections): string =>
   stringify(
     {
       config: Object.fromEntries(

@@ -1,0 +1,108 @@
+import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { createdAt, isDeleted, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import type { ClusterReader } from "../pods/podReport";
+import { lastWarning, type StatusContext, up } from "./context";
+import { type Reader, readers } from "./operatorKinds";
+import { settlingSeconds } from "./podCause";
+import type { ObjectStatus, Problem, Report } from "./report";
+
+interface Listed {
+  /** As kubectl names it, with its group. */
+  readonly resource: string;
+  readonly reader: Reader;
+  readonly objects: readonly Json[];
+  readonly error?: ApiError;
+}
+
+/** One request for the API groups, and one for each kind that the cluster serves. A role gets 403 for the others too. */
+export async function readOperators(api: Pick<ClusterReader, "ask">): Promise<readonly Listed[]> {
+  const served = objectsAt(await api.ask({ method: "GET", path: "/apis" }), "groups")
+    .flatMap((group) => objectsAt(group, "versions"))
+    .map((version) => textAt(version, "groupVersion"));
+  const lists = served.flatMap((version) =>
+    Object.entries(readers[version] ?? {}).map(async ([plural, reader]): Promise<Listed> => {
+      const kind = { resource: `${plural}.${version.replace(/\/.*/, "")}`, reader };
+      try {
+        const list = await api.ask({ method: "GET", path: `/apis/${version}/${plural}` });
+        return { ...kind, objects: objectsAt(list, "items") };
+      } catch (error) {
+        if (!(error instanceof ApiError)) throw error;
+        return { ...kind, objects: [], ...(!isNotFound(error) && { error }) };
+      }
+    }),
+  );
+  return Promise.all(lists);
+}
+
+const synchronize = "force a synchronization (docs/runbooks/vault-keys.md#force-a-synchronization)";
+
+function adviceFor(context: StatusContext, resource: string, object: Json, fault: Json) {
+  const [namespace, message] = [namespaceOf(object), textAt(fault, "message")];
+  if (resource.endsWith(".external-secrets.io")) {
+    // The condition has a general text, and the event the response of Vault.
+    const detail = textAt(lastWarning(context.cluster, object), "message") || message;
+    const cause = "it is not synchronized with Vault, so changed and revoked secrets do not arrive";
+    const repair = namespace ? "correct the secret in Vault" : "unseal or repair Vault";
+    return { kind: "secret", cause, detail, next: `${repair}, then ${synchronize}` } as const;
+  }
+  if (resource.endsWith(".dns.cav.enablers.ob")) {
+    const cause = "PowerDNS has not confirmed it, and may serve other records";
+    return { kind: "dns", cause, detail: message, next: up(context) } as const;
+  }
+  const next = `kubectl${namespace && ` -n ${namespace}`} describe ${resource} ${nameOf(object)}`;
+  const detail = message || textAt(fault, "reason");
+  return { kind: "operator", cause: "its operator has not applied it", detail, next } as const;
+}
+
+function judgeObject(context: StatusContext, list: Listed, object: Json): readonly ObjectStatus[] {
+  const { cluster } = context;
+  const fault = isDeleted(object) ? undefined : list.reader(object, context);
+  if (fault === undefined) return [];
+  const namespace = namespaceOf(object);
+  // An operator can write the time of its last attempt into a failed condition.
+  const since =
+    textAt(fault, "status") === "Unknown" ? textAt(fault, "lastTransitionTime") : createdAt(object);
+  const state = cluster.secondsSince(since) < settlingSeconds ? "starting" : "degraded";
+  const problem: Problem = {
+    ...adviceFor(context, list.resource, object, fault),
+    state,
+    ...(namespace && { namespace }),
+  };
+  const name = `${textAt(object, "kind")} ${namespace && `${namespace}/`}${nameOf(object)}`;
+  const source = cluster.isOfTenant(namespace) ? "tenant" : "cluster";
+  return [{ name, source, state, problems: [problem] }];
+}
+
+/** Adds the objects whose operator reports a failure. */
+export function withOperators(
+  context: StatusContext,
+  report: Report,
+  lists: readonly Listed[],
+): Report {
+  const failedStores = lists
+    .filter(({ resource }) => resource.startsWith("clustersecretstores."))
+    .flatMap(({ objects }) => objects.filter((one) => !isReady(one)).map(nameOf));
+  const objects = lists.flatMap((list) =>
+    list.objects
+      .filter((one) => !failedStores.includes(textAt(one, "spec", "secretStoreRef", "name")))
+      .flatMap((one) => judgeObject(context, list, one)),
+  );
+  const forbidden = lists.filter(({ error }) => error?.status === 403).map((one) => one.resource);
+  const note = {
+    name: "operators",
+    kind: "role",
+    text: `not checked, because your role may not list ${forbidden.join(", ")}`,
+    next: "run 'hybrid status' as the administrator",
+  } as const;
+  const failed = lists.flatMap(({ resource, error }) =>
+    error && error.status !== 403 ? [`${resource}: ${error.message}`] : [],
+  );
+  return {
+    ...report,
+    objects,
+    notes: [...report.notes, ...(forbidden.length > 0 ? [note] : [])],
+    unread: [...report.unread, ...failed],
+  };
+}
