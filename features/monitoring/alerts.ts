@@ -104,6 +104,12 @@ const serviceAlerts: readonly Alert[] = [
     `${byCertificate('certmanager_certificate_ready_status{condition="True"}')} == 0`,
   ),
   warning(
+    "SecretNotSynchronized",
+    15,
+    "Secret {{ $labels.namespace }}/{{ $labels.name }} is not synchronized with Vault, so revoked keys stay valid.",
+    'max by (namespace, name) (externalsecret_status_condition{condition="Ready",status="False"}) == 1',
+  ),
+  warning(
     "PodRestarts",
     0,
     "Container {{ $labels.container }} of {{ $labels.namespace }}/{{ $labels.pod }} keeps restarting.",

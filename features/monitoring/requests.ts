@@ -47,6 +47,7 @@ export const alertNames = [
   "VolumeFillsUp",
   "CertificateExpires",
   "CertificateNotReady",
+  "SecretNotSynchronized",
   "BackupFailed",
   "BackupTooOld",
   "PodRestarts",

@@ -140,6 +140,14 @@ const platformTargets = (core: CoreSettings): readonly Target[] => [
     ),
   },
   {
+    job: "external-secrets",
+    namespace: charts.externalSecrets.namespace,
+    labels: { [appName]: charts.externalSecrets.name },
+    port: 8_080,
+    hasOwnLabels: true,
+    metrics: ["externalsecret_status_condition"],
+  },
+  {
     job: "vault",
     namespace: charts.vault.namespace,
     labels: { [appName]: core.vault.flavor, component: "server" },

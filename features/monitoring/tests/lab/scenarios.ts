@@ -20,6 +20,7 @@ const homeIsDown = "No node of the site home answers. The site or the link to it
 const volume = '{namespace="wiki",persistentvolumeclaim="data"}';
 const disk = '{fstype="xfs",mountpoint="/var",node="a"}';
 const certificate = 'namespace="gateway",name="www"';
+const keys = 'namespace="inference",name="clients"';
 const cron = (metric: string, namespace: string, name: string): string =>
   `kube_cronjob_${metric}{namespace="${namespace}",cronjob="${name}"}`;
 const success = "status_last_successful_time";
@@ -164,6 +165,14 @@ export const scenarios: readonly Scenario[] = [
       [`certmanager_certificate_ready_status{${certificate},condition="False"}`]: ["0", "1"],
     },
     summary: "Certificate gateway/www is not issued, or has expired.",
+  },
+  {
+    rule: ["SecretNotSynchronized"],
+    series: {
+      [`externalsecret_status_condition{${keys},condition="Ready",status="True"}`]: fails,
+      [`externalsecret_status_condition{${keys},condition="Ready",status="False"}`]: ["0", "1"],
+    },
+    summary: "Secret inference/clients is not synchronized with Vault, so revoked keys stay valid.",
   },
   {
     rule: ["PodRestarts"],
