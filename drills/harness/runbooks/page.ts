@@ -38,7 +38,8 @@ export function blocksOf(page: string): readonly Block[] {
   });
 }
 
-const allBlocks = (): readonly Block[] => [...pages(), "../components.md"].flatMap(blocksOf);
+const allBlocks = (): readonly Block[] =>
+  [...pages(), "../components.md", "../inference.md"].flatMap(blocksOf);
 
 /** Every step that a drill has to run. */
 export const stepsLeftTo = (drill: string): readonly string[] =>

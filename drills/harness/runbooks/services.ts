@@ -123,3 +123,16 @@ export const vaultLeak = {
   destroy: vault("destroy-version"),
   revokeLogins: vault("revoke-logins"),
 };
+
+const apiKey = (step: string): string => `cd "$WORK"\n${stepOf(`api-keys#${step}`)}`;
+export const apiKeys = {
+  add: apiKey("add"),
+  hash: apiKey("hash"),
+  storeBoth: apiKey("store-both"),
+  storeNew: apiKey("store-new"),
+  revoke: apiKey("revoke"),
+  rotateDefault: `sleep() { command sleep "$PAUSE"; }\n${apiKey("rotate-default")}`,
+  synchronize: apiKey("synchronize"),
+  checkSecret: stepOf("api-keys#check-secret"),
+  checkKey: apiKey("check-key").replace("https://ai.example.org", '"$PROXY"'),
+};

@@ -59,6 +59,8 @@ export class VaultStage {
     public readonly servers: readonly VaultServer[],
     public readonly settings: ReturnType<typeof autoUnsealed>,
     public readonly issueToken: (account: string) => Promise<string>,
+    /** The file of the administrator. */
+    public readonly kubeconfig: string,
   ) {}
 
   /** Starts everything and runs the initialization job. */
@@ -85,7 +87,8 @@ export class VaultStage {
     const externalCa = readFileSync(externalVaultEnvironment.VAULT_CACERT, "utf8");
     await replaceFile(systemCaFile, externalCa);
     setDefaultCACertificates([readFileSync(at("tls", "ca.crt"), "utf8"), externalCa]);
-    const issueToken = await connectKubernetes(await startAlone(at("kubernetes"), issuerFlags));
+    const controlPlane = await startAlone(at("kubernetes"), issuerFlags);
+    const issueToken = await connectKubernetes(controlPlane);
     const settings = autoUnsealed(clientId);
     const servers = serverHosts.map((host) => new VaultServer(host));
     const service = await Service.open(drillAddress, apiPort, "127.0.0.254");
@@ -100,7 +103,14 @@ export class VaultStage {
       server.start();
       void follow(server);
     }
-    const stage = new VaultStage(segment, external, servers, settings, issueToken);
+    const stage = new VaultStage(
+      segment,
+      external,
+      servers,
+      settings,
+      issueToken,
+      controlPlane.adminKubeconfig,
+    );
     await stage.initialize();
     return stage;
   }

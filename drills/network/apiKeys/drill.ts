@@ -1,0 +1,9 @@
+import { programDrill } from "../../harness/declaration";
+
+export default programDrill({
+  name: "api-keys",
+  description:
+    "real External Secrets, OpenBao and nginx: keys are added, rotated and revoked, also after an outage",
+  tools: ["control-plane", "kubectl", "helm", "bao"],
+  programs: ["drills/network/apiKeys/main.ts"],
+});
