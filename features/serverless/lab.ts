@@ -1,5 +1,5 @@
 import { type JsonObject, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { servingApi } from "../../config/planning/scaleToZero";
+import { kourier, servingApi, servingNamespace } from "../../config/planning/scaleToZero";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";
@@ -61,6 +61,15 @@ export const workloadsOf = (installation: ApiObject): readonly ApiObject[] =>
       }),
     );
 
+const kourierServices = [kourier.external, kourier.internal].map(
+  ({ service, port }): ApiObject => ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: service, namespace: servingNamespace, labels: modelledLabel },
+    spec: { selector: kourier.labels, ports: [{ port: 80, targetPort: port }] },
+  }),
+);
+
 /** Creates the objects of an owner. It is ready with its Deployments. */
 async function run(
   client: ApiClient,
@@ -88,7 +97,8 @@ async function reconcile(client: ApiClient): Promise<void> {
   for (const [kind, kinds] of Object.entries(installedKinds)) {
     for (const one of await client.list(operatorApi, kind)) {
       if (objectsAt(one, "status", "conditions")[0]?.["status"] === "True") ready.add(kind);
-      await run(client, one, [...kinds, ...workloadsOf(one)]);
+      const services = kind === "KnativeServing" ? kourierServices : [];
+      await run(client, one, [...kinds, ...services, ...workloadsOf(one)]);
     }
   }
   for (const one of ready.has("KnativeServing") ? await client.list(servingApi, "Service") : []) {
