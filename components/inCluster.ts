@@ -6,7 +6,7 @@ import { type BackupSecretKey, backupSecretKeys } from "../config/secrets";
 import { lateValues, throwProblems } from "../config/pulumi/settingsInCode";
 import { isPlainObject } from "../config/values";
 import { componentOptions } from "./clusterDefaults";
-import type { Dependencies } from "./dependencies";
+import { type Dependencies, dependenciesOf } from "./dependencies";
 import { guardSection } from "./gate/changeGuard";
 import type { HybridCluster } from "./hybridCluster";
 
@@ -77,11 +77,11 @@ export const joinCluster = <
     let args: Args;
     let own: pulumi.ComponentResourceOptions;
     if ("cluster" in inputs) {
-      const { cluster, dependsOn = [] } = inputs;
+      const { cluster } = inputs;
       const expanded = expand(inputs);
       args = {
         ...expanded,
-        dependsOn: [...cluster.platform, ...(expanded.dependsOn ?? []), ...dependsOn],
+        dependsOn: [...cluster.platform, ...(expanded.dependsOn ?? []), ...dependenciesOf(inputs)],
       };
       own = componentOptions(
         { provider: cluster.kubernetes, ...opts },

@@ -16,6 +16,7 @@ import { changeCommand } from "../../config/fix";
 import { forCode } from "../../config/pulumi/wording";
 import { allSecretKeys } from "../../config/secrets";
 import { exampleInput } from "../support/examples";
+import { recordRequests } from "../support/recordProgram";
 import { prodNodes, settingsInput } from "../support/settings";
 
 const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, `clear ${key}`]));
@@ -84,6 +85,18 @@ it("applies helmValues without a stack", async () => {
       .match(/"own":\d/g)
       ?.toSorted(),
   ).toEqual(['"own":1', '"own":2']);
+});
+
+it("waits for 'after' also with a cluster", async () => {
+  const run = await setMocks();
+  const requests = recordRequests();
+  const after = [new hcloud.Provider("first")];
+  new Vault("vault", { cluster: clusterOf(), after });
+  await run.resources();
+  const namespace = requests.find(
+    ({ name, type }) => name === "vault" && type.endsWith(":Namespace"),
+  );
+  expect(namespace?.dependsOn).toContain("pulumi:providers:hcloud::first");
 });
 
 it("gives a route its listener, also with a copy of the settings", async () => {
