@@ -119,7 +119,7 @@ export class GaleraDns extends pulumi.ComponentResource {
     const { powerDns: powerDnsVersion } = dns.versions;
     const zones = createZones(
       name,
-      { plans, addressOf, powerDnsVersion, placement, dependsOn: [operator, ...api] },
+      { plans, addressOf, powerDnsVersion, placement, settings, dependsOn: [operator, ...api] },
       this,
     );
     installChart(

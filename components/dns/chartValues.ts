@@ -59,7 +59,8 @@ export const annotationPrefix = "external-dns.kubernetes.io/";
 
 /**
  * Values of the external-dns chart, which creates a DNS record for each HTTPRoute and deletes it with the
- * route. ExternalDNS changes only records with its ownership record, never those of the stack file.
+ * route. ExternalDNS changes only records with its ownership record. `synchronize.py` knows the names of these, and
+ * removes them from the records of the stack file.
  *
  * @param apiKeyHash restarts the pod when the API key changes
  */

@@ -6,7 +6,7 @@ type Spec = k8s.types.input.networking.v1.NetworkPolicySpec;
 type Rule = k8s.types.input.networking.v1.NetworkPolicyIngressRule;
 type Peer = k8s.types.input.networking.v1.NetworkPolicyPeer;
 
-/** Label of the pods that enable DNSSEC through the API. */
+/** Label of the Jobs that sign zones and write records through the API. */
 export const signingLabel = { "hybrid.cluster/zone-signing": "true" } as const;
 
 const tcp = (...ports: readonly number[]): NonNullable<Rule["ports"]> =>

@@ -32,14 +32,15 @@ export function signingJobName(zone: string): string {
   return `sign-${createHash("sha256").update(zone).digest("hex").slice(0, 32)}`;
 }
 
-/**
- * Job that signs a zone, because powerdns-operator has no field for DNSSEC. It uses the PowerDNS image,
- * which contains Python.
- */
-export function signingJobSpec(
-  zone: string,
+export const zonesUrl = `${apiUrl}/api/v1/servers/localhost/zones/`;
+
+/** Job that calls the PowerDNS API. It uses the PowerDNS image, which contains Python. */
+export function apiJobSpec(
   powerDnsVersion: string,
-  { core }: ClusterPlacement = hybridPlacement,
+  { core }: ClusterPlacement,
+  container: Omit<k8s.types.input.core.v1.Container, "env"> & {
+    readonly env: k8s.types.input.core.v1.EnvVar[];
+  },
 ): k8s.types.input.batch.v1.JobSpec {
   return {
     // Retries with a growing delay while the API starts.
@@ -53,11 +54,10 @@ export function signingJobSpec(
         securityContext: nonRootPod(953),
         containers: [
           {
-            name: "sign",
+            ...container,
             image: powerDnsImage(powerDnsVersion),
-            command: ["python3", "-c", signingProgram],
             env: [
-              { name: "ZONE_URL", value: `${apiUrl}/api/v1/servers/localhost/zones/${zone}.` },
+              ...container.env,
               { name: apiKeySecret.key, valueFrom: { secretKeyRef: apiKeySecret } },
             ],
             resources: resourcesOf(jobs.zoneSigning),
@@ -67,4 +67,17 @@ export function signingJobSpec(
       },
     },
   };
+}
+
+/** Job that signs a zone, because powerdns-operator has no field for DNSSEC. */
+export function signingJobSpec(
+  zone: string,
+  powerDnsVersion: string,
+  placement: ClusterPlacement = hybridPlacement,
+): k8s.types.input.batch.v1.JobSpec {
+  return apiJobSpec(powerDnsVersion, placement, {
+    name: "sign",
+    command: ["python3", "-c", signingProgram],
+    env: [{ name: "ZONE_URL", value: `${zonesUrl}${zone}.` }],
+  });
 }

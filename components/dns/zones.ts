@@ -1,6 +1,11 @@
+import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { dnsNamespace } from "./names";
+import { resourceHook } from "../hooks";
+import { ClusterProvider } from "../kubernetes/clusterProvider";
+import { configHashKey } from "../platform/storageSecrets";
+import { synchronizeZones, type ZoneSettings } from "./synchronize";
 import { operatorObject } from "../platform/operatorObject";
 import {
   clusterZoneSpec,
@@ -22,15 +27,61 @@ export interface ZonesArgs {
   readonly placement?: ClusterPlacement;
   /** powerdns-operator and the PowerDNS API. */
   readonly dependsOn: readonly pulumi.Resource[];
+  /** The source of the plans. Without them or a `ClusterProvider`, a name cannot change its type, zone or writer. */
+  readonly settings?: ZoneSettings;
+}
+
+/**
+ * Runs `synchronizeZones` after each change of the zones. An empty ConfigMap records its last success. It follows
+ * another one that records the last attempt, so the hook also runs when a failed edit is undone.
+ */
+function createSynchronization(
+  name: string,
+  { plans, addressOf }: ZonesArgs,
+  hook: pulumi.ResourceHook,
+  opts: pulumi.CustomResourceOptions,
+): pulumi.Resource {
+  const digest = pulumi
+    .output(plans.flatMap(({ glue }) => glue.map(({ node }) => addressOf(node))))
+    .apply((addresses) =>
+      createHash("sha256")
+        .update(JSON.stringify([plans, addresses]))
+        .digest("hex")
+        .slice(0, 16),
+    );
+  const record = (object: string, annotations: object, hooks = {}) =>
+    new k8s.core.v1.ConfigMap(
+      `${name}-${object}`,
+      {
+        metadata: {
+          name: object,
+          namespace: dnsNamespace,
+          annotations: { [configHashKey]: digest, ...annotations },
+        },
+      },
+      { ...opts, hooks },
+    );
+  const attempt = {
+    "hybrid.cluster/attempt": record("zones-attempt", {}).metadata.resourceVersion,
+  };
+  return record("zones", attempt, { beforeCreate: [hook], beforeUpdate: [hook] });
 }
 
 /** Creates the zones with their static records, and a signing job for each zone with DNSSEC. */
 export function createZones(
   name: string,
-  { plans, addressOf, powerDnsVersion, dependsOn, placement }: ZonesArgs,
+  args: ZonesArgs,
   parent: pulumi.Resource,
 ): readonly pulumi.Resource[] {
-  return plans.flatMap((plan) => {
+  const { plans, addressOf, powerDnsVersion, dependsOn, placement, settings } = args;
+  const provider = ClusterProvider.of({ parent });
+  const hook =
+    provider &&
+    settings &&
+    resourceHook(`${name}-zones`, () => provider.connect((api) => synchronizeZones(api, settings)));
+  // The hook waits instead: a record that conflicts with an obsolete one succeeds only after it.
+  const awaited = (condition: string): string | undefined => (hook ? undefined : condition);
+  const objects: pulumi.Resource[] = plans.flatMap((plan) => {
     const zone = operatorObject(
       `${name}-${plan.name}`,
       {
@@ -38,7 +89,7 @@ export function createZones(
         kind: "ClusterZone",
         name: plan.name,
         spec: clusterZoneSpec(plan),
-        awaited: "condition=Available",
+        awaited: awaited("condition=Available"),
       },
       // Deleting the object deletes the zone with all its records, including those of ExternalDNS.
       { parent, dependsOn: [...dependsOn], protect: true, retainOnDelete: true },
@@ -58,20 +109,27 @@ export function createZones(
           name: recordObjectName(recordSet.name, recordSet.type),
           spec: recordSetSpec(plan.name, recordSet),
           // powerdns-operator 0.6.0 removes the conditions of a record once it has synchronized it.
-          awaited: "jsonpath={.status.syncStatus}=Succeeded",
+          awaited: awaited("jsonpath={.status.syncStatus}=Succeeded"),
         },
         { parent, dependsOn: [...dependsOn, zone] },
       ),
     );
-    if (!plan.dnssec) return [zone, ...records];
-    const signing = new k8s.batch.v1.Job(
-      `${name}-${plan.name}-signing`,
-      {
-        metadata: { name: signingJobName(plan.name), namespace: dnsNamespace },
-        spec: signingJobSpec(plan.name, powerDnsVersion, placement),
-      },
-      { parent, dependsOn: [...dependsOn, zone] },
-    );
-    return [zone, ...records, signing];
+    return [zone, ...records];
   });
+  if (hook)
+    objects.push(createSynchronization(name, args, hook, { parent, dependsOn: [...objects] }));
+  const signing = plans
+    .filter(({ dnssec }) => dnssec)
+    .map(
+      (plan) =>
+        new k8s.batch.v1.Job(
+          `${name}-${plan.name}-signing`,
+          {
+            metadata: { name: signingJobName(plan.name), namespace: dnsNamespace },
+            spec: signingJobSpec(plan.name, powerDnsVersion, placement),
+          },
+          { parent, dependsOn: [...dependsOn, ...objects] },
+        ),
+    );
+  return [...objects, ...signing];
 }

@@ -3,7 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Authority } from "../../config/clusterIssuer";
 import type { TenantListener } from "../../config/features/plan";
 import { terminatesTls, tlsAtProxyKey } from "../../config/planning/gatewayListeners";
+import { type Json, textAt } from "../../config/json";
 import { annotationPrefix } from "../dns/chartValues";
+import { routeRecord, synchronizeZones, type ZoneSettings } from "../dns/synchronize";
+import { resourceHook } from "../hooks";
+import { ClusterProvider } from "../kubernetes/clusterProvider";
 import {
   clusterIssuerName,
   gatewayName,
@@ -23,8 +27,32 @@ interface GatewayObjectsArgs {
   readonly gateway?: ProxySettings | undefined;
   /** Targets of the records that ExternalDNS creates; empty without ExternalDNS. */
   readonly dnsTargets: readonly pulumi.Input<string>[];
+  /** Set if the cluster serves zones. */
+  readonly zones?: ZoneSettings | undefined;
   /** Dependencies of the Gateway, but not of its namespace. */
   readonly dependsOn: readonly pulumi.Resource[];
+}
+
+const targetKey = `${annotationPrefix}target`;
+
+/** ExternalDNS creates before it deletes, so PowerDNS refuses its change between an address and a CNAME for good. */
+function retargetHooks(name: string, zones: ZoneSettings | undefined, parent: pulumi.Resource) {
+  const provider = ClusterProvider.of({ parent });
+  if (!provider || !zones) return {};
+  const recordOf = (inputs?: Json) =>
+    routeRecord(textAt(inputs, "metadata", "annotations", targetKey).split(",").filter(Boolean));
+  const hook = resourceHook(`${name}-retarget`, async ({ oldInputs, newInputs }) => {
+    const [former, next] = [recordOf(oldInputs), recordOf(newInputs)];
+    if (former.type === next.type) return;
+    await provider.connect((api) =>
+      synchronizeZones(api, zones, { retarget: [former, next] }).catch(async (error: unknown) => {
+        // The Gateway keeps its former targets.
+        await synchronizeZones(api, zones, { retarget: [next, former] }).catch(() => undefined);
+        throw error;
+      }),
+    );
+  });
+  return { hooks: { beforeUpdate: [hook] } };
 }
 
 /** Creates the shared Gateway, its namespace and the redirect to HTTPS. */
@@ -37,6 +65,7 @@ export function createGatewayObjects(
     environment,
     gateway,
     dnsTargets,
+    zones,
     dependsOn,
   }: GatewayObjectsArgs,
   parent: pulumi.Resource,
@@ -62,15 +91,13 @@ export function createGatewayObjects(
           ...(!terminatesTls(gateway) && { [tlsAtProxyKey]: "true" }),
           // ExternalDNS would otherwise use the Gateway's status, which can lack addresses.
           ...(dnsTargets.length > 0 && {
-            [`${annotationPrefix}target`]: pulumi
-              .all([...dnsTargets])
-              .apply((addresses) => addresses.join(",")),
+            [targetKey]: pulumi.all([...dnsTargets]).apply((addresses) => addresses.join(",")),
           }),
         },
       },
       spec: hostnames.then((names) => gatewaySpec(names, gateway, ofTenants, hasTenants)),
     },
-    { parent, dependsOn: [...dependsOn, namespace] },
+    { parent, dependsOn: [...dependsOn, namespace], ...retargetHooks(name, zones, parent) },
   );
   // Behind a proxy that terminates TLS, all requests arrive as HTTP.
   if (!terminatesTls(gateway)) return;

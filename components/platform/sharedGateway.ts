@@ -56,6 +56,7 @@ export function sharedGateway(
       environment: authorityOf(settings.certificates),
       gateway: settings.gateway,
       dnsTargets: managedZones(settings.dns).length > 0 ? targets : [],
+      zones: settings.dns.zones.length > 0 ? settings : undefined,
       // The dependencies prevent failed challenges: cert-manager retries them after up to 30 minutes.
       dependsOn: [...network.podNetwork, ...dependenciesOf(dependencies)],
     },

@@ -25,6 +25,7 @@ export const dnsRecords: Check = (settings) => {
       ...homeCertificateNames(dns, homeHostnames(apps)),
     ],
     hasOwnAuthority: settings.certificates?.acme !== undefined,
+    hasCnames: dns.target !== undefined && !isAddress(dns.target),
     addresses: recordTargets(settings).map((one) => (isAddress(one ?? "") ? one : undefined)),
   });
 };

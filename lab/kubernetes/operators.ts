@@ -6,6 +6,7 @@ import { type Controller, type ControllerOptions, runControllers } from "./contr
 import { definitions } from "./definitions/schema";
 import { featureOperators } from "./featureOperators";
 import { galeraObjects, galeraUpdate, generationKey } from "./galera";
+import { powerDnsOperator } from "./powerDns";
 import { ownConditions, writeStatus } from "./statusConditions";
 import { talosCoreDns } from "./talosCoreDns";
 import { volumes } from "./volumes";
@@ -22,7 +23,6 @@ const mariaDbApi = "k8s.mariadb.com/v1alpha1";
 
 const certManager = "cert-manager.io/v1";
 const externalSecrets = "external-secrets.io";
-const powerDns = "dns.cav.enablers.ob/v1alpha2";
 
 /** The condition that the operator of each kind sets, and that the program waits for. */
 const conditions = [
@@ -37,8 +37,6 @@ const conditions = [
   [mariaDbApi, "Grant", "Ready"],
   [mariaDbApi, "SqlJob", "Complete"],
   [mariaDbApi, "PhysicalBackup", "Complete"],
-  [powerDns, "ClusterZone", "Available"],
-  [powerDns, "ClusterRRset", "Available"],
 ] as const;
 
 async function reportSuccess(client: ApiClient): Promise<void> {
@@ -49,7 +47,6 @@ async function reportSuccess(client: ApiClient): Promise<void> {
         ...(kind.endsWith("Secret") && {
           syncedResourceVersion: `${numberAt(object, "metadata", "generation")}-simulated`,
         }),
-        ...(kind === "ClusterRRset" && { syncStatus: "Succeeded" }),
       });
     }
   }
@@ -109,6 +106,7 @@ export const operators: readonly Controller[] = [
       for (const cluster of present) await runGalera(client, cluster);
     },
   },
+  powerDnsOperator,
   ...featureOperators(),
 ];
 

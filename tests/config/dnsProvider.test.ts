@@ -66,6 +66,16 @@ describe("dns.provider", () => {
     ["a proxy without a target", { gateway: { proxy: {} } }, "dns.target: is missing"],
     ["a target that is a route", { dns: { target: "ai.example.org" } }, "would point to itself"],
     [
+      "a static record beside the CNAME of a route",
+      {
+        dns: {
+          target: "edge.example.com",
+          zones: [{ name: "example.org", records: [{ name: "ai", type: "TXT", values: ["a"] }] }],
+        },
+      },
+      "expected no TXT record for ai.example.org",
+    ],
+    [
       "a CNAME at an apex",
       { dns: { provider: rfc2136, target: "edge.example.com" }, apps: [app("example.net")] },
       "the apex of a zone",

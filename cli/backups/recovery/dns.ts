@@ -4,6 +4,8 @@ import {
   dumpSuffix,
   galeraPrimary,
 } from "../../../components/dns/names";
+import { synchronizeZones } from "../../../components/dns/synchronize";
+import { messageOf } from "../../../config/messageOf";
 import { readSealed, timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";
 import type { Store } from "../loss/store";
@@ -49,8 +51,11 @@ export const dnsStore: Store = {
       "--",
     ];
     await kubectl(context, [...inPrimary, "sh", "-c", client], dump);
-    // The dump has the records of its time. powerdns-operator writes today's when their objects change.
-    const touch = `hybrid.cluster/touched=${new Date().toISOString()}`;
-    await kubectl(context, ["annotate", "clusterrrset", "--all", "--overwrite", touch]);
+    // The dump has the records of its time. A record that stays failed must not hold up the other data.
+    const { cluster, settings, interruption: signal } = context;
+    await synchronizeZones(cluster, settings, { signal }).catch((error: unknown) => {
+      signal.throwIfAborted();
+      log(`warning: ${messageOf(error)}`);
+    });
   },
 };

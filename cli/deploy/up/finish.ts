@@ -13,6 +13,7 @@ import { writeCredentials } from "../../stack/cluster/credentials";
 import { backUpAfterRun } from "./backup";
 import { repeatRequests, resolvingNames } from "./certificateRequests";
 import type { UpContext } from "./context";
+import { completeRecords } from "./dnsRecords";
 import { takeFirstBaseBackups } from "./firstBaseBackups";
 import type { Prepared } from "./prepare";
 import { resultScreen, vaultSetupFile } from "./result";
@@ -72,6 +73,7 @@ export async function finish(
     });
     await markFolder(context);
     writeVaultSetup(context, textAt(outputs, "vaultSetup"));
+    const hasRecords = await completeRecords(context, plan);
     const hasBaseBackups = await takeFirstBaseBackups(context, plan);
     const status = await progress
       .phase("reading the cluster", async () =>
@@ -102,7 +104,9 @@ export async function finish(
     });
     progress.say(isFirst ? `\n${screen}` : screen);
     const isDown = typeof status === "string" || hasFailedDeployment(status.report);
-    return backup.hasFailed || !hasBaseBackups || isDown ? exitCodes.failure : exitCodes.success;
+    return backup.hasFailed || !hasBaseBackups || !hasRecords || isDown
+      ? exitCodes.failure
+      : exitCodes.success;
   } catch (error) {
     if (backup.remote === undefined) progress.say(backup.tasks?.join("\n") ?? "");
     if (!interruption.aborted) throw error;

@@ -16,6 +16,8 @@ export interface GatewayNames {
   readonly certificates?: readonly string[];
   /** Whether the owner's authority issues them, whose CAA identity is unknown. Default: false. */
   readonly hasOwnAuthority?: boolean;
+  /** Whether `dns.target` is a name, so that each route has a CNAME. Default: false. */
+  readonly hasCnames?: boolean;
 }
 
 type Context = ParsedZones & Required<GatewayNames>;
@@ -53,6 +55,18 @@ function addressConflicts(record: ParsedRecord, context: Context): readonly Prob
   const mayBeProxy = type !== "CNAME" && context.proxied.includes(name);
   const isWarning = mayBeProxy || !context.routes.includes(name);
   return [{ path, message, ...removalFix(path), ...(isWarning && { isWarning }) }];
+}
+
+/** PowerDNS refuses such a CNAME, and with it every other change of ExternalDNS in the zone. */
+function cnameConflicts(
+  { name, type, path }: ParsedRecord,
+  zone: ParsedZone,
+  context: Context,
+): Problem[] {
+  const isCname = context.hasCnames && context.routes.includes(name) && name !== zone.name;
+  if (!isCname || recordsAt(name, context.zones).some(routesTraffic)) return [];
+  const message = `expected no ${type} record for ${name}, got one; its route has a CNAME, because hybrid:dns.target is a name`;
+  return [{ path, message, ...removalFix(path) }];
 }
 
 /** cert-manager adds a TXT value for each DNS-01 challenge, and the authority must find it. */
@@ -128,6 +142,7 @@ export function gatewayConflicts(parsed: ParsedZones, gateway: GatewayNames): re
     proxied: [],
     certificates: hostnames,
     hasOwnAuthority: false,
+    hasCnames: false,
     ...gateway,
   };
   const caa = context.hasOwnAuthority
@@ -137,6 +152,7 @@ export function gatewayConflicts(parsed: ParsedZones, gateway: GatewayNames): re
     ...parsed.zones.flatMap((zone) =>
       zone.records.flatMap((record) => [
         ...addressConflicts(record, context),
+        ...cnameConflicts(record, zone, context),
         ...challengeConflicts(record, zone, context),
       ]),
     ),

@@ -1,0 +1,47 @@
+import {
+  hasFailed,
+  recordsPath,
+  synchronizeZones,
+  zonesPath,
+} from "../../../components/dns/synchronize";
+import { gatewayName, gatewayNamespace } from "../../../components/platform/gateway";
+import { messageOf } from "../../../config/messageOf";
+import type { Plan } from "../guard/plan";
+import type { UpContext } from "./context";
+
+const gatewayPath = `/apis/gateway.networking.k8s.io/v1/namespaces/${gatewayNamespace}/gateways/${gatewayName}`;
+
+/** Retries the zones and records that have failed, which no plan shows. @returns whether none has failed again */
+export async function completeRecords(
+  context: UpContext,
+  plan: Pick<Plan, "resources">,
+): Promise<boolean> {
+  const { settings, progress, interruption: signal } = context;
+  if (settings.dns.zones.length === 0) return true;
+  const { cluster } = await context.administrator();
+  // The status reports a cluster that does not respond.
+  const lists = [zonesPath, recordsPath].map((path) =>
+    cluster.impatient.list(path).catch(() => []),
+  );
+  const failed = (await Promise.all(lists)).flat().filter(hasFailed);
+  try {
+    // A route can now have the name of a deleted record. ExternalDNS would notice only after its interval.
+    if (
+      plan.resources.some(
+        ({ type, action }) => type.endsWith(":ClusterRRset") && action === "delete",
+      )
+    ) {
+      const annotations = { "hybrid.cluster/touched": new Date().toISOString() };
+      await cluster.patch(gatewayPath, { metadata: { annotations } });
+    }
+    if (failed.length > 0)
+      await progress.phase("retrying failed DNS records", () =>
+        synchronizeZones(cluster, settings, { signal }),
+      );
+    return true;
+  } catch (error) {
+    signal.throwIfAborted();
+    progress.say(messageOf(error));
+    return false;
+  }
+}
