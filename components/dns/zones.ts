@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { type Json, objectsAt, textAt } from "../../config/json";
 import { dnsNamespace } from "./names";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
@@ -61,10 +62,19 @@ function createSynchronization(
       },
       { ...opts, hooks },
     );
-  const attempt = {
-    "hybrid.cluster/attempt": record("zones-attempt", {}).metadata.resourceVersion,
-  };
-  return record("zones", attempt, { beforeCreate: [hook], beforeUpdate: [hook] });
+  const time = record("zones-attempt", {}).metadata.apply((metadata) =>
+    textAt(
+      objectsAt(metadata as unknown as Json, "managedFields").find(
+        ({ operation }) => operation === "Apply",
+      ),
+      "time",
+    ),
+  );
+  return record(
+    "zones",
+    { "hybrid.cluster/attempt": time },
+    { beforeCreate: [hook], beforeUpdate: [hook] },
+  );
 }
 
 /** Creates the zones with their static records, and a signing job for each zone with DNSSEC. */
