@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { accountName } from "../../components/backup/claims/access";
+import { dnsNamespace } from "../../components/dns/names";
 import { vaultNamespace } from "../../components/vault/names";
 import { objectsJob } from "../../config/backups/objects";
 import { backupNamespace } from "../../config/backups/server";
@@ -23,6 +24,12 @@ export const realPodsFile = (directory: string): string => path.join(directory, 
 /** The same for the tasks of `isWithVault`. */
 export const realVaultFile = (directory: string): string => path.join(directory, "real-vault");
 
+/** The same for the pod that writes DNS records, which `drills/dns/zoneEdits/writers.ts` runs. */
+export const realZonesFile = (directory: string): string => path.join(directory, "real-zones");
+
+export const isZonesPod = (pod: JsonObject): boolean =>
+  isIn(pod, dnsNamespace) && textAt(pod, "metadata", "labels", "job-name") === "zones";
+
 const isIn = (pod: JsonObject, namespace: string): boolean =>
   textAt(pod, "metadata", "namespace") === namespace;
 
@@ -40,5 +47,10 @@ export const isWithVault = (pod: JsonObject): boolean =>
 export function realTasksOf(directory: string): (pod: JsonObject) => boolean {
   const hasRestic = existsSync(realPodsFile(directory));
   const hasVault = existsSync(realVaultFile(directory));
-  return (pod) => isTask(pod) && ((hasRestic && isRealPod(pod)) || (hasVault && isWithVault(pod)));
+  const hasZones = existsSync(realZonesFile(directory));
+  return (pod) =>
+    isTask(pod) &&
+    ((hasRestic && isRealPod(pod)) ||
+      (hasVault && isWithVault(pod)) ||
+      (hasZones && isZonesPod(pod)));
 }

@@ -84,7 +84,7 @@ const expectedCounts = {
   "random:index/randomPassword:RandomPassword": 5,
   "kubernetes:core/v1:Namespace": 10,
   "kubernetes:core/v1:Secret": 11,
-  "kubernetes:core/v1:ConfigMap": 6,
+  "kubernetes:core/v1:ConfigMap": 8,
   "kubernetes:core/v1:ServiceAccount": 4,
   "kubernetes:core/v1:Service": 5,
   "kubernetes:core/v1:PersistentVolumeClaim": 1,

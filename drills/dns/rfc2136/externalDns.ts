@@ -1,12 +1,13 @@
+import type { externalDnsValues } from "../../../components/dns/chartValues";
 import { providerDnsValues } from "../../../components/dns/provider";
 import type { Settings } from "../../../config/schema";
 import { attempt, type Finished } from "../../grounds/daemons/command";
 import { programOf } from "../../grounds/daemons/prerequisites";
 
-type Values = ReturnType<typeof providerDnsValues>;
+type Values = ReturnType<typeof providerDnsValues | typeof externalDnsValues>;
 
 /** The arguments that the chart derives from the values. */
-function argumentsOf(values: Values): readonly string[] {
+export function argumentsOf(values: Values): readonly string[] {
   const flags: Readonly<Record<string, boolean | string | readonly string[]>> = {
     interval: values.interval,
     events: values.triggerLoopOnEvent,
@@ -16,7 +17,7 @@ function argumentsOf(values: Values): readonly string[] {
     "txt-owner-id": values.txtOwnerId,
     "txt-prefix": values.txtPrefix,
     "domain-filter": values.domainFilters,
-    "exclude-domains": values.excludeDomains ?? [],
+    "exclude-domains": ("excludeDomains" in values && values.excludeDomains) || [],
     "annotation-prefix": values.annotationPrefix,
     provider: values.provider.name,
     ...values.extraArgs,

@@ -66,6 +66,8 @@ describe("the scripts of pods and commands", () => {
       (file) => /^(cli|features)\/.*\.ts$/.test(file) && isProduct(file),
     );
     scripts.push(...sources.flatMap(scriptsOfSource));
+    // A hook creates its Job.
+    scripts.push(scriptFileOf("components/dns/synchronize.py"));
     scripts.push({ origin: "completion", dialect: "bash", text: completions.get("bash") ?? "" });
   });
 
