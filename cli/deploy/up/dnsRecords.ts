@@ -18,8 +18,9 @@ export async function completeRecords(
 ): Promise<boolean> {
   const { settings, progress, interruption: signal } = context;
   if (settings.dns.zones.length === 0) return true;
-  const { cluster } = await context.administrator();
   // The status reports a cluster that does not respond.
+  const { cluster } = (await context.administrator().catch(() => undefined)) ?? {};
+  if (cluster === undefined) return true;
   const lists = [zonesPath, recordsPath].map((path) =>
     cluster.impatient.list(path).catch(() => []),
   );

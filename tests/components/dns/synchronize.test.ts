@@ -1,7 +1,5 @@
-import * as files from "../../../cli/backups/loss/files";
 import type { DataContext } from "../../../cli/backups/loss/loss";
 import { dnsStore } from "../../../cli/backups/recovery/dns";
-import * as exec from "../../../cli/stack/cluster/execWithInput";
 import { synchronizeZones } from "../../../components/dns/synchronize";
 import { recordObjectName } from "../../../components/dns/zoneObjects";
 import type { Call } from "../../../components/kubernetes/connection";
@@ -9,6 +7,11 @@ import { type Json, objectsAt, valueAt } from "../../../config/json";
 import { settings } from "../../support/settings";
 
 /* The drill `zone-edits` runs the Job and the operator. */
+
+jest.mock("../../../cli/backups/loss/files", () => ({ readSealed: () => Promise.resolve("") }));
+jest.mock("../../../cli/stack/cluster/execWithInput", () => ({
+  execWithInput: () => Promise.resolve({ code: 0 }),
+}));
 
 const stack = settings({
   dns: {
@@ -82,10 +85,6 @@ it("lets the Job delete no record of the owner's objects, and gives it nothing t
 });
 
 it("retries failed objects after a restore, which prints a refusal and continues", async () => {
-  jest.spyOn(files, "readSealed").mockResolvedValue("");
-  jest
-    .spyOn(exec, "execWithInput")
-    .mockResolvedValue({ code: 0, stdout: "", stderr: "", output: "" });
   const cluster = failedCluster("a.example.org: PowerDNS answered 422");
   const context = { cluster, settings: stack, interruption: new AbortController().signal };
   const lines: string[] = [];
