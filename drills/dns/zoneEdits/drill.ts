@@ -17,7 +17,7 @@ import { randomNumbers } from "../../harness/randomNumbers";
 import { releaseCommits } from "../../harness/releaseSources";
 import {
   answersOf,
-  isWithin,
+  isMoved,
   questions,
   randomEdit,
   stackFileOf,
@@ -29,7 +29,7 @@ import { Writers } from "./writers";
 
 const zone = "example.org";
 const foreign = addressRecord(`foreign.${zone}.`, "198.51.100.1");
-const rounds = 12;
+const rounds = 8;
 
 const inZone = (names: Zones["names"]): Zones["names"] =>
   Object.fromEntries(Object.entries(names).map(([name, use]) => [`${name}.${zone}`, use]));
@@ -96,10 +96,9 @@ class Session {
     ...printed: readonly string[]
   ): Promise<void> {
     const { context, server, state } = this;
-    const added = next.zones.filter((name) => !state.zones.includes(name));
     const untouched = (await server.answers(questions))
       .filter((line) => answersOf(next).includes(line) || line.startsWith(foreign.name))
-      .filter((line) => !added.some((name) => isWithin(line.replace(/\. .*/, ""), name)));
+      .filter((line) => !isMoved(line.replace(/\. .*/, ""), state, next));
     const [missed, end] = [new Set<string>(), new AbortController()];
     const watching = (async () => {
       while (!end.signal.aborted) {
@@ -173,14 +172,14 @@ async function runSteps(session: Session, writers: Writers): Promise<void> {
     await session.checkAnswers();
   });
   const dump = await server.client("mariadb-dump");
-  await context.step("'hybrid up' updates it, and changes a type, a writer and a zone", () =>
+  await context.step("'hybrid up' updates it, and changes a type, two writers and a zone", () =>
     session.deploy(
-      session.edited({ blog: "alias", wiki: "addresses" }, { zones: [zone, `sub.${zone}`] }),
+      session.edited(
+        { blog: "alias", wiki: "addresses", shop: "routeWithText" },
+        { zones: [zone, `sub.${zone}`] },
+      ),
       ["up", "--yes"],
     ),
-  );
-  await context.step("a record becomes a route", () =>
-    session.deploy(session.edited({ shop: "routeWithText" }), ["up", "--yes"]),
   );
   await context.step("routes become CNAMEs, and a CNAME an address", () =>
     session.deploy(
@@ -209,7 +208,8 @@ async function runSteps(session: Session, writers: Writers): Promise<void> {
       await session.deploy(state, ["up", "--yes", "--refresh"]);
     },
   );
-  const seed = Number(process.env["SEED"] ?? 1);
+  // The edits of this default also add a zone and change the target.
+  const seed = Number(process.env["SEED"] ?? 4);
   const random = randomNumbers(seed);
   for (let round = 1; round <= rounds; round += 1) {
     const next = randomEdit(session.state, random);

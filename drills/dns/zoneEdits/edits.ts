@@ -43,12 +43,24 @@ export const questions = [...names, fixedRoute, "foreign.example.org"].flatMap((
   ["A", "AAAA", "CNAME", "MX", "TXT"].map((type) => `${name} ${type}`),
 );
 
-export const isWithin = (name: string, zone: string): boolean => `.${name}`.endsWith(`.${zone}`);
+const isWithin = (name: string, zone: string): boolean => `.${name}`.endsWith(`.${zone}`);
 
 const entriesOf = ({ names: used }: Zones) =>
   Object.entries(used).flatMap(([name, use]) =>
     Object.entries<readonly string[]>(uses[use]).map(([type, values]) => ({ name, type, values })),
   );
+
+const routesOf = (state: Zones): readonly string[] =>
+  entriesOf(state).flatMap(({ name, type }) => (type === "route" ? name : []));
+
+/** Whether an edit gives a name to a new zone, or from one application to another. */
+export function isMoved(name: string, before: Zones, after: Zones): boolean {
+  const [former, next] = [before, after].map((state) => routesOf(state).indexOf(name));
+  const added = after.zones.filter((zone) => !before.zones.includes(zone));
+  return (
+    (former !== next && former !== -1 && next !== -1) || added.some((zone) => isWithin(name, zone))
+  );
+}
 
 /** The answers that the stack file states, as `LocalPowerDns.answers` prints them. */
 export function answersOf(state: Zones): readonly string[] {
@@ -81,15 +93,13 @@ export function stackFileOf(base: string, state: Zones): string {
         ttlSeconds: ttl,
       }));
   // Named by position, so an edit also moves host names between applications.
-  const apps = entries
-    .filter(({ type }) => type === "route")
-    .map(({ name }, index) => ({
-      name: `web${index}`,
-      image: "ghcr.io/me/web:2.4.0",
-      site: "home",
-      port: 8_080,
-      hostname: name,
-    }));
+  const apps = routesOf(state).map((name, index) => ({
+    name: `web${index}`,
+    image: "ghcr.io/me/web:2.4.0",
+    site: "home",
+    port: 8_080,
+    hostname: name,
+  }));
   const file = parseDocument(base);
   const dns = {
     zones: zones.map((name) => ({ name, records: recordsOf(name) })),
