@@ -7,6 +7,7 @@ import { topologyOf } from "../../config/planning/topology";
 import { livenessCommand } from "./galera/liveness";
 import { galeraProviderOptions } from "../../config/planning/galeraOptions";
 import { serverConfiguration, serverSettings } from "./galera/serverConfiguration";
+import { startCommand } from "./galera/start";
 import { passwordKey, passwordSecret } from "./names";
 import { noEvictionTolerations, onNodes } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
@@ -49,6 +50,7 @@ export function mariaDbSpec(
   const nodeNames = quorum.map(({ name }) => name);
   const spec = {
     image: `docker.io/library/mariadb:${versions.mariaDb}`,
+    command: startCommand(),
     replicas: 3,
     rootPasswordSecretKeyRef: { name: passwordSecret("root"), key: passwordKey },
     storage: {
@@ -102,6 +104,8 @@ export function mariaDbSpec(
         enabled: true,
         // With a higher value, the operator restarts healthy Galera nodes.
         minClusterSize: 1,
+        // A recovery stops all pods, also one that answers reads. Galera nodes that return need less time to rejoin.
+        clusterHealthyTimeout: "3m",
         // Must be longer than a full state transfer over the home uplink. Shorter timeouts have lost
         // data.
         clusterBootstrapTimeout: "45m",
