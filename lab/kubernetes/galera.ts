@@ -1,4 +1,5 @@
-import { type JsonObject, numberAt, objectAt, textAt, valueAt } from "../../config/json";
+import { readyConditionOf } from "../../components/kubernetes/readiness";
+import { type JsonObject, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
 import { type ApiObject, isReady } from "./apiObject";
 import { modelledLabel } from "./models/render";
 
@@ -88,21 +89,58 @@ export function galeraObjects(cluster: ApiObject): readonly ApiObject[] {
   ];
 }
 
-/** The state of an update. Like the operator, the lab restarts an outdated pod only while all pods are ready. */
-export function galeraUpdate(
-  statefulSet: ApiObject,
+const holds = (cluster: ApiObject, wanted: string, value = "True"): boolean =>
+  objectsAt(cluster, "status", "conditions").some(
+    ({ type, status }) => type === wanted && status === value,
+  );
+
+/** Whether no pod has been ready for `clusterHealthyTimeout`. */
+function isDown(cluster: ApiObject, pods: readonly ApiObject[], now: number): boolean {
+  const timeout = textAt(cluster, "spec", "galera", "recovery", "clusterHealthyTimeout") || "30s";
+  const milliseconds = Number.parseInt(timeout, 10) * (timeout.endsWith("m") ? 60_000 : 1_000);
+  const isLongDown = (pod: ApiObject): boolean =>
+    !isReady(pod) &&
+    now - Date.parse(textAt(readyConditionOf(pod), "lastTransitionTime")) >= milliseconds;
+  return pods.length > 0 && pods.every(isLongDown);
+}
+
+/**
+ * What mariadb-operator does next, as the drill `mariadb-operator` shows it. It deletes no pod while one is not ready. Then it
+ * updates one at a time, or restarts all at once to end a recovery.
+ *
+ * @param statefulSet undefined until it has the spec of the cluster
+ */
+export function galeraStep(
+  cluster: ApiObject,
+  statefulSet: ApiObject | undefined,
   pods: readonly ApiObject[],
-): { readonly isComplete: boolean; readonly nextRestart?: ApiObject | undefined } {
+  now = Date.now(),
+): {
+  readonly conditions: Readonly<Record<string, boolean>>;
+  readonly restarts: readonly ApiObject[];
+} {
   const ready = pods.filter((pod) => isReady(pod) && !("deletionTimestamp" in pod.metadata));
-  const isObserved =
+  const canAct =
+    statefulSet !== undefined &&
+    valueAt(cluster, "spec", "suspend") !== true &&
     numberAt(statefulSet, "status", "observedGeneration") ===
-    numberAt(statefulSet, "metadata", "generation");
-  if (!isObserved || ready.length < numberAt(statefulSet, "spec", "replicas")) {
-    return { isComplete: false };
+      numberAt(statefulSet, "metadata", "generation") &&
+    ready.length >= numberAt(statefulSet, "spec", "replicas");
+  if (!canAct && !holds(cluster, "GaleraConfigured")) {
+    return { conditions: { Ready: false }, restarts: [] };
   }
+  const isRecovering = holds(cluster, "GaleraReady", "False") || isDown(cluster, pods, now);
   const revision = textAt(statefulSet, "status", "updateRevision");
-  const nextRestart = ready.find(
+  const outdated = ready.filter(
     (pod) => textAt(pod, "metadata", "labels", "controller-revision-hash") !== revision,
   );
-  return { isComplete: nextRestart === undefined, nextRestart };
+  const due = isRecovering ? ready : outdated.slice(-1);
+  return {
+    conditions: {
+      Ready: canAct && due.length === 0,
+      GaleraReady: canAct || !isRecovering,
+      GaleraConfigured: true,
+    },
+    restarts: canAct ? due : [],
+  };
 }

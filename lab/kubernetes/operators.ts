@@ -1,11 +1,11 @@
-import { numberAt, textAt } from "../../config/json";
+import { numberAt, textAt, valueAt } from "../../config/json";
 import type { Store } from "../../simulation/store";
 import type { ApiClient } from "./apiClient";
 import { annotationOf, type ApiObject, referenceTo } from "./apiObject";
 import { type Controller, type ControllerOptions, runControllers } from "./controllers";
 import { definitions } from "./definitions/schema";
 import { featureOperators } from "./featureOperators";
-import { galeraObjects, galeraUpdate, generationKey } from "./galera";
+import { galeraObjects, galeraStep, generationKey } from "./galera";
 import { powerDnsOperator } from "./powerDns";
 import { ownConditions, writeStatus } from "./statusConditions";
 import { talosCoreDns } from "./talosCoreDns";
@@ -59,17 +59,16 @@ async function runGalera(client: ApiClient, cluster: ApiObject): Promise<void> {
   const existing = statefulSets.find(({ metadata }) => metadata.name === name);
   const generation = String(numberAt(cluster, "metadata", "generation"));
   const isCurrent = existing !== undefined && annotationOf(existing, generationKey) === generation;
-  if (!isCurrent) {
+  if (!isCurrent && valueAt(cluster, "spec", "suspend") !== true) {
     const options = { manager: "mariadb-operator", takesOver: true };
     for (const object of galeraObjects(cluster)) await client.apply(object, options);
   }
   const labelSelector = `app.kubernetes.io/name=mariadb,app.kubernetes.io/instance=${name}`;
   const pods = await client.list("v1", "Pod", { namespace, labelSelector });
-  const update = isCurrent ? galeraUpdate(existing, pods) : undefined;
-  if (update?.nextRestart) await client.delete(referenceTo(update.nextRestart));
-  const isReady = update?.isComplete === true;
-  const status = { conditions: ownConditions(cluster, [condition("Ready", isReady)]) };
-  await writeStatus(client, cluster, status);
+  const step = galeraStep(cluster, isCurrent ? existing : undefined, pods);
+  for (const pod of step.restarts) await client.delete(referenceTo(pod));
+  const reported = Object.entries(step.conditions).map(([type, isTrue]) => condition(type, isTrue));
+  await writeStatus(client, cluster, { conditions: ownConditions(cluster, reported) });
 }
 
 const talosAccounts = definitions("talos.dev/v1alpha1", "Namespaced", "ServiceAccount");
