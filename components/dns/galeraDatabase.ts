@@ -3,6 +3,8 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/schema";
 import { placementOf } from "../../config/planning/placement";
+import { resourceHook } from "../hooks";
+import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { installChart } from "../platform/charts";
 import { createRecipient } from "../platform/sealBackup";
 import { dnsBackupSpec } from "./backupJob";
@@ -16,6 +18,7 @@ import {
   schemaJob,
   users,
 } from "./databaseObjects";
+import { rollOutGalera, rolloutMinutes } from "./galera/rollout";
 import { mariaDbSpec } from "./mariaDb";
 import { mariaDbOperatorValues } from "./chartValues";
 import {
@@ -110,8 +113,14 @@ export function createGaleraDatabase(
       ),
   );
   const spec = mariaDbSpec(settings);
-  // The three Galera nodes join one after the other. Each may need a full state transfer.
-  const customTimeouts = { create: "60m", update: "60m" };
+  const customTimeouts = { create: `${rolloutMinutes}m`, update: `${rolloutMinutes}m` };
+  const provider = ClusterProvider.of(child);
+  const digest = spec.podMetadata.annotations[configHashKey];
+  const rollOut = provider && [
+    resourceHook(`${name}-galera-rollout`, () =>
+      provider.connect((api) => rollOutGalera(api, digest)),
+    ),
+  ];
   const cluster = operatorObject(
     `${name}-galera`,
     {
@@ -120,13 +129,16 @@ export function createGaleraDatabase(
       name: galeraName,
       namespace: dnsNamespace,
       spec,
-      awaited: "condition=Ready",
+      // It stays true after the first start. `Ready` would wait for the pod that the hook must delete.
+      awaited: "condition=GaleraConfigured",
     },
     {
       ...child,
       dependsOn: [operator, namespace, ...passwords],
       protect: true,
       customTimeouts,
+      // A setting that is changed back does not change the patch below.
+      ...(rollOut && { hooks: { afterUpdate: rollOut } }),
     },
   );
   const rollout = new k8s.apps.v1.StatefulSetPatch(
@@ -142,7 +154,14 @@ export function createGaleraDatabase(
       },
     },
     // The operator owns the StatefulSet and deletes it with the `MariaDB` object.
-    { ...child, dependsOn: [cluster], retainOnDelete: true, customTimeouts },
+    {
+      ...child,
+      dependsOn: [cluster],
+      retainOnDelete: true,
+      customTimeouts,
+      // Continues a rollout that failed or was interrupted.
+      ...(rollOut && { hooks: { beforeUpdate: rollOut } }),
+    },
   );
   const createObject = (
     { kind, name: objectName, spec, awaited }: DatabaseObject,

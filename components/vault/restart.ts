@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, numberAt, objectsAt, textAt } from "../../config/json";
+import { objectsAt, textAt } from "../../config/json";
 import type { Connection } from "../kubernetes/connection";
 import { isReady } from "../kubernetes/readiness";
+import { statefulSetPods } from "../kubernetes/statefulSets";
 import type { Flavor } from "./flavors";
 import { vaultNamespace } from "./names";
 import { serverLabels } from "./values";
@@ -39,32 +40,13 @@ async function vaultPods(
   api: Connection,
   flavor: Flavor,
 ): Promise<readonly VaultPod[] | undefined> {
-  const list = async (group: string, kind: string, labels: object): Promise<readonly Json[]> => {
-    const path = `${group}/namespaces/${vaultNamespace}/${kind}`;
-    const labelSelector = Object.entries(labels)
-      .map((label) => label.join("="))
-      .join(",");
-    return objectsAt(await api.ask({ method: "GET", path, query: { labelSelector } }), "items");
-  };
-  const named = (objects: readonly Json[], name: string): Json | undefined =>
-    objects.find((object) => textAt(object, "metadata", "name") === name);
   const { release } = flavor.chart;
-  const set = named(await list("/apis/apps/v1", "statefulsets", {}), release);
-  if (numberAt(set, "status", "observedGeneration") < numberAt(set, "metadata", "generation")) {
-    return undefined;
-  }
-  const pods = (await list("/api/v1", "pods", serverLabels(flavor))).filter(
-    (pod) => textAt(pod, "metadata", "deletionTimestamp") === "",
-  );
-  const revision = textAt(set, "status", "updateRevision");
-  return Array.from({ length: numberAt(set, "spec", "replicas") }, (_, index) => {
-    const name = `${release}-${index}`;
-    const pod = named(pods, name);
-    const label = (key: string): string => textAt(pod, "metadata", "labels", key);
+  const found = await statefulSetPods(api, vaultNamespace, release, serverLabels(flavor));
+  return found?.members.map(({ name, pod, isOutdated }) => {
     return {
       name,
-      isOutdated: pod !== undefined && label("controller-revision-hash") !== revision,
-      isActive: label(`${flavor.name}-active`) === "true",
+      isOutdated,
+      isActive: textAt(pod, "metadata", "labels", `${flavor.name}-active`) === "true",
       isUnsealed: objectsAt(pod, "status", "containerStatuses").some(
         (container) => container["name"] === flavor.name && container["ready"] === true,
       ),

@@ -100,6 +100,30 @@ async function oneAtATime(context: DrillContext, client: ApiClient): Promise<voi
   context.check("two pods of each were always ready", leastReady >= 2, true);
 }
 
+/** The lab's registry lacks a tag that ends in `.404`. */
+async function wrongVersion(context: DrillContext, client: ApiClient): Promise<void> {
+  const { lab, stackFile } = context.stage;
+  const upTo = (version: string): Promise<Finished> => {
+    const changed = parseDocument(stackFile);
+    changed.setIn(["config", "hybrid:dns", "versions", "mariaDb"], version);
+    lab.configure(changed.toString());
+    return lab.upAgain();
+  };
+  const ready = async () =>
+    (await client.list("v1", "Pod", { labelSelector: "app.kubernetes.io/name=mariadb" }))
+      .filter(isReady)
+      .map(({ metadata }) => textAt(metadata, "uid"));
+  const wrong = await upTo(defaultVersions.mariaDb.replace(/\d+$/, "404"));
+  const fails = wrong.code !== 0 && wrong.output.includes("correct dns.versions.mariaDb");
+  context.check("'pulumi up' fails with the fix", fails ? "" : wrong.output, "");
+  const running = await ready();
+  context.check("ready pods", running.length, 2);
+  const { code, output } = await upTo(defaultVersions.mariaDb);
+  context.check("with the former version, it succeeds", code === 0 ? "" : output, "");
+  const isOld = (await ready()).map((uid) => running.includes(uid));
+  context.check("it ends after the third pod is replaced", isOld, [true, true, false]);
+}
+
 export const charts: Declaration = {
   name: "charts",
   description: "charts are upgraded: CRDs first, Galera and Vault one pod at a time",
@@ -116,6 +140,7 @@ export const charts: Declaration = {
       await setInstalled(lab, catalog.cilium, catalog.cilium.version);
     });
     await context.step("a chart has a new CRD", () => definitionsFirst(context, cluster.client()));
+    await context.step("a wrong version of MariaDB", () => wrongVersion(context, cluster.client()));
     await context.step("Galera and Vault change", () => oneAtATime(context, cluster.client()));
   },
 };

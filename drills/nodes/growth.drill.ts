@@ -41,25 +41,6 @@ async function checkVault(context: DrillContext, growth: Growth, nodes: string):
   context.check("the nodes of Vault", (await growth.vaultNodes()).toSorted().join(" "), nodes);
 }
 
-/** The step for the second terminal: the run waits for a Galera pod that still names its old node. */
-async function replacePendingGalera(context: DrillContext, growth: Growth): Promise<void> {
-  const reference = {
-    apiVersion: "apps/v1",
-    kind: "StatefulSet",
-    namespace: "dns",
-    name: "galera",
-  };
-  const revision = async (): Promise<string> =>
-    textAt(await growth.cluster.client().get(reference), "status", "updateRevision");
-  const old = await revision();
-  await context.eventually(
-    "Galera has a new template",
-    true,
-    async () => (await revision()) !== old,
-  );
-  await growth.run("shrink#pending-galera");
-}
-
 const hybrid = (): Config => withApps(example("hybrid"), app("notes", "vps"), app("wiki", "home"));
 
 export const grow: Declaration = {
@@ -145,7 +126,7 @@ export const shrink: Declaration = {
       await growth.run("shrink#remove-member", { ...values, MEMBER });
     });
     await context.step("a third VPS takes its place", async () => {
-      await Promise.all([growth.update(), replacePendingGalera(context, growth)]);
+      await growth.update();
       await checkVault(context, growth, "vps-0 vps-1 vps-2");
       await checkData();
       context.check(

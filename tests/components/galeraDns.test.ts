@@ -106,7 +106,7 @@ describe("custom resources", () => {
   });
 
   it.each([
-    ["MariaDB", "condition=Ready"],
+    ["MariaDB", "condition=GaleraConfigured"],
     ["Database", "condition=Ready"],
     ["SqlJob", "condition=Complete"],
     ["ClusterZone", "condition=Available"],
