@@ -74,6 +74,14 @@ export const galeraNodeLost = {
   look: galera("status"),
   decide: galera("continue-alone"),
 };
+/** The steps that need mariadb-operator. */
+export const galeraOperator = {
+  suspend: stepOf("mariadb-operator#suspend"),
+  positions: stepOf("mariadb-operator#positions"),
+  bootstrap: stepOf("mariadb-operator#bootstrap"),
+  resume: stepOf("mariadb-operator#resume"),
+  deleteVolume: stepOf("mariadb-operator#delete-volume"),
+};
 export const galeraDump = { download: galera("download"), load: galera("load") };
 /** All disks are lost: what mariadb-operator does with a backup of release 0.3.0. */
 export const galeraRestore = {
