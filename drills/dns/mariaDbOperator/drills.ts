@@ -147,8 +147,8 @@ async function serves(context: Context, members: readonly Member[]): Promise<voi
   }
 }
 
-async function isWhole(context: Context): Promise<void> {
-  await serves(context, await membersOf(context));
+async function isWhole(context: Context, members?: readonly Member[]): Promise<void> {
+  await serves(context, members ?? (await membersOf(context)));
   await context.eventually("the operator reports Ready", "True", () =>
     conditionOf(context, "Ready"),
   );
@@ -305,8 +305,7 @@ const allDown: Drill<RealNodeStage> = {
     await context.step("home returns without its volume", async () => {
       await type(context, galeraOperator.deleteVolume, { LOST: home.pod });
       await home.node.start();
-      await serves(context, [older, newer, home]);
-      await isWhole(context);
+      await isWhole(context, [older, newer, home]);
     });
   },
 };
@@ -326,7 +325,7 @@ async function loseMajority(context: Context, timeout: string) {
     0,
     async () => (await galeraPods(context)).filter(isReady).length,
   );
-  return { left, lost: [lost, home] };
+  return { left, lost: [lost, home] as const };
 }
 
 const twoLost: Drill<RealNodeStage> = {
@@ -348,11 +347,10 @@ const twoLost: Drill<RealNodeStage> = {
       await type(context, galeraOperator.resume, values);
       await serves(context, [left]);
       for (const { pod } of lost) await type(context, galeraOperator.deleteVolume, { LOST: pod });
-      for (const [index, { node }] of lost.entries()) {
-        await node.start();
-        await serves(context, [left, ...lost.slice(0, index + 1)]);
-      }
-      await isWhole(context);
+      await lost[0].node.start();
+      await serves(context, [left, lost[0]]);
+      await lost[1].node.start();
+      await isWhole(context, [left, ...lost]);
     });
     context.check("queries without an answer", unanswered, 0);
   },
