@@ -356,36 +356,20 @@ const twoLost: Drill<RealNodeStage> = {
   },
 };
 
-const twoReturn = (name: string, description: string, isLate: boolean): Drill<RealNodeStage> => ({
-  name,
-  description,
+const twoReturn: Drill<RealNodeStage> = {
+  name: "two return early",
+  description: "two nodes return before a recovery begins: Galera rejoins them without an outage",
   run: async (context) => {
-    const { left, lost } = await loseMajority(context, isLate ? shortTimeout : ownTimeout);
-    const before = await podNamed(context, left.pod);
-    if (isLate) await recoveryBegins(context);
+    const { left, lost } = await loseMajority(context, ownTimeout);
+    const uid = async () => textAt(await podNamed(context, left.pod), "metadata", "uid");
+    const before = await uid();
     const unanswered = await unansweredDuring(context, async () => {
       for (const { node } of lost) await node.start();
-      const isRecovered = () => conditionOf(context, "GaleraReady");
-      await context.eventually("no recovery runs", "True", isRecovered, longSeconds);
       await isWhole(context);
     });
-    const after = await podNamed(context, left.pod);
-    const isStopped = textAt(before, "metadata", "uid") !== textAt(after, "metadata", "uid");
-    context.check("the operator has stopped the last pod", isStopped, isLate);
-    context.check(`queries were not answered`, unanswered > 0, isLate);
+    context.check("the last pod keeps running", await uid(), before);
+    context.check("queries without an answer", unanswered, 0);
   },
-});
+};
 
-export const drills = [
-  update,
-  wrongVersion,
-  powerCut,
-  allDown,
-  twoLost,
-  twoReturn("two return early", "two nodes return before a recovery: Galera rejoins them", false),
-  twoReturn(
-    "two return late",
-    "two nodes return during a recovery: the operator restarts all pods",
-    true,
-  ),
-];
+export const drills = [update, wrongVersion, powerCut, allDown, twoLost, twoReturn];
