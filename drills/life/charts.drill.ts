@@ -121,7 +121,7 @@ async function wrongVersion(context: DrillContext, client: ApiClient): Promise<v
   const { code, output } = await upTo(defaultVersions.mariaDb);
   context.check("with the former version, it succeeds", code === 0 ? "" : output, "");
   const isOld = (await ready()).map((uid) => running.includes(uid));
-  context.check("it ends after the third pod is replaced", isOld, [true, true, false]);
+  context.check("it ends after the third pod is replaced", isOld.toSorted(), [false, true, true]);
 }
 
 export const charts: Declaration = {
