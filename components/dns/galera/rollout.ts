@@ -54,7 +54,7 @@ export async function rollOutGalera(api: Pick<Connection, "ask">, digest: string
     return pending.map(({ name }) => name).join(", ");
   };
   const start = Date.now();
-  for (let reported = ""; ; await sleep(1_000)) {
+  for (let reported = ""; ;) {
     // The API server may be down for a while.
     const pending = await advance().catch(messageOf);
     if (pending === "") return;
@@ -71,5 +71,6 @@ export async function rollOutGalera(api: Pick<Connection, "ask">, digest: string
     }
     if (pending !== reported) report(`Galera: waiting for ${pending}`);
     reported = pending;
+    await sleep(1_000);
   }
 }

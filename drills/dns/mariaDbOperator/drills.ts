@@ -79,7 +79,8 @@ async function answers({ address }: RealNode): Promise<boolean> {
 async function unansweredDuring({ stage }: Context, work: () => Promise<unknown>): Promise<number> {
   const state = { isDone: false, count: 0 };
   const ask = async (): Promise<void> => {
-    for (; !state.isDone; await seconds(1)) {
+    while (!state.isDone) {
+      await seconds(1);
       const servers = stage.nodes.slice(0, 2).filter(({ isRunning }) => isRunning);
       if ((await Promise.all(servers.map(answers))).includes(true)) continue;
       state.count += 1;

@@ -106,7 +106,7 @@ async function chartObjects(stage: RealNodeStage, program: Program): Promise<Jso
   const args = ["template", operator.release, given().chart, ...flags];
   const text = await run(programOf("helm"), args, JSON.stringify(objectAt(release, "values")));
   const caBundle = Buffer.from(stage.authority.certificatePem).toString("base64");
-  return parseAllDocuments(text).flatMap((document) => {
+  return parseAllDocuments(text).flatMap<JsonObject>((document) => {
     const object = document.toJS() as JsonObject | null;
     if (object === null) return [];
     const kind = textAt(object, "kind");
