@@ -36,6 +36,12 @@ const ready = unless("Ready");
 const applied: Reader = (object) =>
   valueAt(object, "status", "applied") === false ? valueAt(object, "status") : undefined;
 
+/** A record that PowerDNS has refused has no condition. */
+const synced: Reader = (object) =>
+  ["Failed", "Pending"].includes(textAt(object, "status", "syncStatus"))
+    ? (conditionOf(object, "Available") ?? {})
+    : undefined;
+
 /** A failed Job is `Complete` too, and a running or scheduled one is not. */
 const succeeded: Reader = (object) =>
   [conditionOf(object, "Complete")].find((one) => textAt(one, "reason").endsWith("Failed"));
@@ -45,8 +51,8 @@ export const readers: Readonly<Record<string, Readonly<Record<string, Reader>>>>
   "external-secrets.io/v1": { clustersecretstores: ready, externalsecrets: ready },
   "external-secrets.io/v1alpha1": { pushsecrets: ready },
   "dns.cav.enablers.ob/v1alpha2": {
-    clusterzones: unless("Available"),
-    clusterrrsets: unless("Available"),
+    clusterzones: synced,
+    clusterrrsets: synced,
   },
   "k8s.mariadb.com/v1alpha1": {
     mariadbs: ready,

@@ -51,11 +51,11 @@ it("reports a failed store in place of its secrets", async () => {
 
 it("reports failed records in one line, and advises a deployment", async () => {
   const { screen } = await judged((api) => {
-    const failed = conditions("Available", "False", { message: "Internal Server Error" });
-    for (const name of ["a", "b"]) api.set(records, name, { kind: "ClusterRRset" }, failed);
+    for (const [name, syncStatus] of Object.entries({ a: "Failed", b: "Pending", c: "Succeeded" }))
+      api.set(records, name, { kind: "ClusterRRset", status: { syncStatus } });
   });
   expect(screen).toMatch(
-    /ClusterRRset a, ClusterRRset b: .*\n {4}Internal Server Error\n {4}Next: hybrid up --stack main/,
+    /ClusterRRset a, ClusterRRset b: .*\n {4}Next: hybrid up --stack main/,
   );
 });
 
