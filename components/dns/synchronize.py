@@ -1,9 +1,9 @@
-# Writes the static records that differ in PowerDNS. Its arguments are the parts of one JSON document: see `Task` in
+# Writes the static records that differ in PowerDNS. Its arguments are the parts of one packed JSON document: see `Task` in
 # synchronize.ts. It deletes only records of ExternalDNS and of obsolete objects. Each name changes in one transaction.
 
-import json, os, re, sys, time, urllib.error, urllib.request
+import base64, gzip, json, os, re, sys, time, urllib.error, urllib.request
 
-task = json.loads("".join(sys.argv[1:]))
+task = json.loads(gzip.decompress(base64.b64decode("".join(sys.argv[1:]))))
 
 
 def call(method, zone, body=None):
@@ -44,6 +44,8 @@ def patches(zone):
     for name, kind in routes | obsolete:
         kinds = {other for one, other in wanted if one == name}
         is_taken = kind in kinds or (kinds and "CNAME" in kinds | {kind})
+        if name in task["routes"] and not kinds & {"A", "AAAA", "CNAME"} and (name, kind) in routes:
+            is_taken = False
         if is_taken or zone_of(name) != zone:
             stale = [(name, kind)] + [mark(name, kind)] * ((name, kind) in routes)
             result.setdefault(name, {}).update({key: (0, []) for key in stale if key in live and key not in wanted})

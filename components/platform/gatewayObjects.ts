@@ -6,7 +6,7 @@ import { terminatesTls, tlsAtProxyKey } from "../../config/planning/gatewayListe
 import { type Json, textAt } from "../../config/json";
 import { annotationPrefix } from "../dns/chartValues";
 import { routeRecord, synchronizeZones, type ZoneSettings } from "../dns/synchronize";
-import { resourceHook } from "../hooks";
+import { report, resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import {
   clusterIssuerName,
@@ -47,7 +47,9 @@ function retargetHooks(name: string, zones: ZoneSettings | undefined, parent: pu
     await provider.connect((api) =>
       synchronizeZones(api, zones, { retarget: [former, next] }).catch(async (error: unknown) => {
         // The Gateway keeps its former targets.
-        await synchronizeZones(api, zones, { retarget: [next, former] }).catch(() => undefined);
+        await synchronizeZones(api, zones, { retarget: [next, former] }).catch(() => {
+          report("dns.target: some routes may have the new target. Fix: complete this change");
+        });
         throw error;
       }),
     );

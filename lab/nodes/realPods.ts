@@ -28,7 +28,7 @@ export const realVaultFile = (directory: string): string => path.join(directory,
 export const realZonesFile = (directory: string): string => path.join(directory, "real-zones");
 
 export const isZonesPod = (pod: JsonObject): boolean =>
-  isIn(pod, dnsNamespace) && textAt(pod, "metadata", "labels", "job-name") === "zones";
+  isIn(pod, dnsNamespace) && textAt(pod, "metadata", "labels", "job-name").startsWith("zones-");
 
 const isIn = (pod: JsonObject, namespace: string): boolean =>
   textAt(pod, "metadata", "namespace") === namespace;

@@ -37,10 +37,10 @@ const applied: Reader = (object) =>
   valueAt(object, "status", "applied") === false ? valueAt(object, "status") : undefined;
 
 /** A record that PowerDNS has refused has no condition. */
-const synced: Reader = (object) =>
-  ["Failed", "Pending"].includes(textAt(object, "status", "syncStatus"))
-    ? (conditionOf(object, "Available") ?? {})
-    : undefined;
+const synced: Reader = (object, context) =>
+  valueAt(object, "status") === undefined || textAt(object, "status", "syncStatus") === "Succeeded"
+    ? undefined
+    : (unless("Available")(object, context) ?? {});
 
 /** A failed Job is `Complete` too, and a running or scheduled one is not. */
 const succeeded: Reader = (object) =>

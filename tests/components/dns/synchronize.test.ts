@@ -1,3 +1,4 @@
+import { gunzipSync } from "node:zlib";
 import type { DataContext } from "../../../cli/backups/loss/loss";
 import { dnsStore } from "../../../cli/backups/recovery/dns";
 import { synchronizeZones } from "../../../components/dns/synchronize";
@@ -45,13 +46,20 @@ function failedCluster(refusal = "") {
       record("CNAME", "Succeeded"),
       record("MX", "Succeeded", "own"),
     ],
-    jobs: [{ metadata: { name: "zones" }, status: refusal ? { failed: 1 } : { succeeded: 1 } }],
+    // That of another deployment.
+    jobs: [{ metadata: { name: "zones-0" }, status: { succeeded: 1 } }] as Json[],
+    httproutes: ["pulumi-kubernetes-1", "helm"].map((manager) => ({
+      metadata: { managedFields: [{ manager }] },
+      spec: { hostnames: [`${manager}.example.org`] },
+    })),
     pods: [{ status: { containerStatuses: [{ state: { terminated: { message: refusal } } }] } }],
   };
   const objects = [...lists.clusterzones, ...lists.clusterrrsets];
   const calls: Call[] = [];
   const ask = (call: Call): Promise<Json> => {
     calls.push(call);
+    const status = refusal ? { failed: 1 } : { succeeded: 1 };
+    if (call.method === "POST") lists.jobs.push({ ...(call.body as object), status });
     const reset = objects.find(({ metadata }) => call.path.endsWith(`/${metadata.name}/status`));
     if (reset) reset.status.syncStatus = "Succeeded";
     return Promise.resolve({ items: valueAt(lists, call.path.replace(/.*\//, "")) ?? [] });
@@ -68,7 +76,7 @@ it("retries failed objects, and deletes only its Job", async () => {
   await synchronizeZones(cluster, stack);
   expect(cluster.failed()).toEqual([]);
   const deleted = cluster.calls.filter(({ method }) => method === "DELETE").map(({ path }) => path);
-  expect(new Set(deleted)).toEqual(new Set(["/apis/batch/v1/namespaces/dns/jobs/zones"]));
+  expect(deleted).toEqual([expect.stringMatching(/\/dns\/jobs\/zones-\w{8}$/)]);
 });
 
 it("lets the Job delete no record of the owner's objects, and gives it nothing that Kubernetes expands", async () => {
@@ -78,7 +86,8 @@ it("lets the Job delete no record of the owner's objects, and gives it nothing t
   const [container] = objectsAt(job, "spec", "template", "spec", "containers");
   const text = (valueAt(container, "command") as readonly string[]).slice(3).join("");
   expect(text).not.toContain("$");
-  expect(JSON.parse(text)).toMatchObject({
+  expect(JSON.parse(gunzipSync(Buffer.from(text, "base64")).toString())).toMatchObject({
+    routes: ["helm.example.org."],
     records: [{ zone: "example.org.", type: "TXT", records: ['"$(a)"'] }],
     obsolete: [{ zone: "example.org.", type: "CNAME" }],
   });
