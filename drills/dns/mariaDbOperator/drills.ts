@@ -349,9 +349,12 @@ const twoLost: Drill<RealNodeStage> = {
       await serves(context, [left]);
       for (const { pod } of lost) await type(context, galeraOperator.deleteVolume, { LOST: pod });
       await lost[0].node.start();
-      await serves(context, [left, lost[0]]);
+      // Without their volumes, the two pods can swap their nodes.
+      const readyCount = async () => (await galeraPods(context)).filter(isReady).length;
+      await context.eventually("ready pods with one new node", 2, readyCount, longSeconds);
       await lost[1].node.start();
-      await isWhole(context, [left, ...lost]);
+      await context.eventually("ready pods with both", 3, readyCount, longSeconds);
+      await isWhole(context);
     });
     context.check("queries without an answer", unanswered, 0);
   },
