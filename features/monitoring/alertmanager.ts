@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { CoreSettings } from "../../config/schema";
 import { smtpOf, smtpPasswordKey } from "../../config/smtp";
-import { heartbeatName, testName } from "./alerts";
+import { coreAlerts, heartbeatName, testName } from "./alerts";
 import { type Monitoring, urlSecrets } from "./schema";
 
 /** The Secret with the configuration. It contains the URLs of the receivers. */
@@ -42,6 +42,19 @@ function emailConfigs(
   ];
 }
 
+/** ntfy refuses a message above 4 KiB. Its own template prints the URL of each alert, which contains the rule. */
+const ntfyMessage = [
+  '{{range .alerts}}{{.status}}: {{printf "%.300s" (or .annotations.summary .labels.alertname)}}\n{{end}}',
+  "{{with .truncatedAlerts}}and {{.}} more\n{{end}}",
+  '{{with .commonAnnotations.description}}{{printf "%.300s" .}}{{end}}',
+].join("");
+
+/** ntfy also refuses a request above 32 KiB, and the rules of backups name each application. */
+function ntfyAlertCount(core: CoreSettings): number {
+  const longest = Math.max(...coreAlerts(core).map(({ expr }) => encodeURIComponent(expr).length));
+  return Math.max(1, Math.min(10, Math.floor(30_000 / (longest + 1_500))));
+}
+
 const named = (...names: readonly string[]): string => `alertname=~"${names.join("|")}"`;
 
 /** One cause sends one message. */
@@ -69,8 +82,12 @@ export function alertmanagerConfiguration(
   const webhooks = (name: keyof typeof urlSecrets, settings: object): readonly object[] => {
     if (enabled[name] !== true) return [];
     const url = urlIn(secrets, urlSecrets[name]);
-    if (name === "ntfy" && !url.searchParams.has("template")) {
-      url.searchParams.set("template", "alertmanager");
+    const { searchParams: query } = url;
+    if (name === "ntfy" && (query.get("template") ?? "alertmanager") === "alertmanager") {
+      query.set("template", "yes");
+      query.set("message", ntfyMessage);
+      const title = `[${core.cluster.name}] {{.status}}: {{.commonLabels.alertname}}`;
+      if (!query.has("title")) query.set("title", title);
     }
     return [{ url: url.href, ...settings }];
   };
@@ -97,8 +114,10 @@ export function alertmanagerConfiguration(
       {
         name: "owner",
         email_configs: emailConfigs([email].flat(), core, secrets[smtpPasswordKey]),
-        // A message of ntfy has at most 4 KiB.
-        webhook_configs: [...webhooks("ntfy", { max_alerts: 5 }), ...webhooks("webhook", {})],
+        webhook_configs: [
+          ...webhooks("ntfy", { max_alerts: ntfyAlertCount(core) }),
+          ...webhooks("webhook", {}),
+        ],
       },
       { name: "heartbeat", webhook_configs: webhooks("heartbeat", { send_resolved: false }) },
       { name: "nobody" },

@@ -17,3 +17,8 @@ $(BIN)/kube-state-metrics: tools/prometheus-operator/go.mod tools/prometheus-ope
 		$(call go_build,tools/prometheus-operator,-ldflags "-s -w" k8s.io/kube-state-metrics/v2)
 .tools/definitions/prometheus-operator.yaml: $(BIN)/prometheus-operator
 	@mkdir -p $(@D) && cat "$$(go -C tools/prometheus-operator list -m -f '{{.Dir}}' $(OPERATOR))"/example/prometheus-operator-crd/*.yaml >$@
+
+TOOLS_ntfy := .tools/ntfy/bin/ntfy
+
+$(TOOLS_ntfy):
+	@$(STEP) ntfy "installing ntfy" "$(AGAIN)" tools/condaForge.sh "$(CURDIR)/.tools/ntfy" "$(CURDIR)/.tools/ntfy" ntfy

@@ -1,6 +1,6 @@
 import { programDrill } from "../../drills/harness/declaration";
 
-export default programDrill({
+const monitoring = programDrill({
   name: "monitoring",
   description:
     "real Prometheus, Alertmanager and collectors on two real nodes: home is lost, and the message arrives",
@@ -8,3 +8,13 @@ export default programDrill({
   programs: ["features/monitoring/drill/main.ts"],
   aliases: ["alerts"],
 });
+
+const worstDay = programDrill({
+  name: "worst-day",
+  description:
+    "every alert fires for thirty applications, and real ntfy, e-mail and a webhook get each",
+  tools: ["ntfy"],
+  programs: ["features/monitoring/drill/worstDay.ts"],
+});
+
+export default [monitoring, worstDay];

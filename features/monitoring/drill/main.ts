@@ -28,7 +28,7 @@ import { Receivers } from "./receivers";
 type Context = DrillContext<RealNodeStage>;
 
 const outside = new Receivers();
-const ntfyPath = "/ntfy?template=alertmanager";
+const ntfyPath = "/ntfy";
 
 const readyPods = async ({ stage }: Context, inNamespace: string): Promise<readonly string[]> =>
   (await stage.pods(inNamespace))

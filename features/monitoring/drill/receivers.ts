@@ -28,7 +28,7 @@ export class Receivers {
   public readonly refused = new Set<string>();
 
   public at(path: string): readonly Received[] {
-    return this.received.filter((one) => one.path === path);
+    return this.received.filter((one) => one.path === path || one.path.startsWith(`${path}?`));
   }
 
   /** The alerts with a status that have reached the webhook. */
@@ -80,10 +80,10 @@ export class Receivers {
     });
   }
 
-  /** The servers end with the process. */
-  public async listen(authority: Authority): Promise<void> {
-    const signed = await authority.sign({ subject: `CN=${hostname}`, names: [hostname] });
-    const tls = { cert: signed.certificatePem, key: signed.privateKeyPem };
+  /** The servers end with the process. Without an authority, the web site has no certificate. */
+  public async listen(authority?: Authority): Promise<void> {
+    const signed = await authority?.sign({ subject: `CN=${hostname}`, names: [hostname] });
+    const tls = { cert: signed?.certificatePem, key: signed?.privateKeyPem };
     const servers = [
       createServer(this.#record).listen(ports.http, drillAddress),
       createTlsServer(tls, this.#record).listen(443, drillAddress),

@@ -185,14 +185,34 @@ describe("the URL of ntfy", () => {
   const configured = (url: string): string =>
     alertmanagerConfiguration(alerts, complete, { monitoringNtfyUrl: url });
 
-  it("gets the template, and keeps its token", () => {
-    const [owner] = objectsAt(
-      parse(configured("https://ntfy.sh/a?auth=b\r\n")) as JsonObject,
-      "receivers",
+  const webhookOf = (url: string, core = complete) => {
+    const text = alertmanagerConfiguration(alerts, core, { monitoringNtfyUrl: url });
+    return objectsAt(objectsAt(parse(text) as JsonObject, "receivers")[0], "webhook_configs")[0];
+  };
+
+  it.each(["", "&template=alertmanager"])(
+    "gets a short template, and keeps its token: %s",
+    (own) => {
+      expect(webhookOf(`https://ntfy.sh/a?auth=b${own}\r\n`)?.["url"]).toMatch(
+        /^https:\/\/ntfy.sh\/a\?auth=b&template=yes&message=.*summary.*&title=/,
+      );
+    },
+  );
+
+  it("keeps a template of the owner", () => {
+    const url = "https://ntfy.sh/a?template=own";
+    expect(webhookOf(url)?.["url"]).toBe(url);
+  });
+
+  it("gets fewer alerts in a request if the rules name many applications", () => {
+    const apps = Array.from({ length: 200 }, (_, index) => ({
+      ...complete.apps[0],
+      name: `application-${index}`,
+    }));
+    const counts = [complete, { ...complete, apps } as typeof complete].map(
+      (core) => webhookOf("https://ntfy.sh/a", core)?.["max_alerts"],
     );
-    expect(objectsAt(owner, "webhook_configs").map((one) => one["url"])).toEqual([
-      "https://ntfy.sh/a?auth=b&template=alertmanager",
-    ]);
+    expect(counts).toEqual([10, 2]);
   });
 
   it("is not shown if it is no URL", () => {
