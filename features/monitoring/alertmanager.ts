@@ -49,7 +49,7 @@ const ntfyMessage = [
   '{{with .commonAnnotations.description}}{{printf "%.300s" .}}{{end}}',
 ].join("");
 
-/** ntfy also refuses a request above 32 KiB, and the rules of backups name each application. */
+/** ntfy also limits the request, in some releases to 32 KiB, and the rules of backups name each application. */
 function ntfyAlertCount(core: CoreSettings): number {
   const longest = Math.max(...coreAlerts(core).map(({ expr }) => encodeURIComponent(expr).length));
   return Math.max(1, Math.min(10, Math.floor(30_000 / (longest + 1_500))));
