@@ -5,17 +5,23 @@ const securities = { starttls: "starttls", tls: "force_tls", none: "off" };
 /**
  * "Save" on its page /admin writes all settings to config.json, one on each line, and that file overrides the variables.
  * This removes the key of each variable. The variables of the previous start count too, so a removed one does not stay.
+ * Vaultwarden does not start with a key that needs mail and no way to send it, so those go with the relay.
  */
 const preferVariables = String.raw`file=${"$"}{CONFIG_FILE:-${"$"}{DATA_FOLDER:-/data}/config.json}
 names=/data/.variable-names
 touch $names
 if [ -s "$file" ] && [ -w "$file" ]; then
   cp -p "$file" "$file.new"
-  awk 'FILENAME == ARGV[1] { earlier[$0]; next }
+  mail=$(env | grep -iE '^(SMTP_HOST(_FILE)?=.|USE_SENDMAIL=[ty1])' || true)
+  grep -qx SMTP_HOST $names || ! grep -q '"smtp_host": *"[^"]' "$file" || mail=stored
+  grep -qx USE_SENDMAIL $names || ! grep -q '"use_sendmail": *true' "$file" || mail=stored
+  awk -v mail="${"$"}{mail:+1}" 'FILENAME == ARGV[1] { earlier[$0]; next }
     /^ *"[a-z0-9_]+": *("([^"\\]|\\.)*"|[a-z0-9.-]+),?$/ {
       split($0, parts, "\"")
       name = toupper(parts[2])
-      if (name in ENVIRON || name in earlier) { print "config.json: removed " parts[2] >"/dev/stderr"; next }
+      needsMail = name ~ /^(_ENABLE_EMAIL_2FA|EMAIL_2FA_(ENFORCE_ON_VERIFIED_INVITE|AUTO_FALLBACK))$/ && /true/ ||
+        name ~ /^SMTP_(FROM|USERNAME|PASSWORD)$/
+      if (name in ENVIRON || name in earlier || needsMail && !mail) { print "config.json: removed " parts[2] >"/dev/stderr"; next }
     }
     { text = text $0 "\n" }
     END { sub(/,[ \n]*[}][ \n]*$/, "\n}\n", text); printf "%s", text }' $names "$file" >"$file.new"

@@ -77,6 +77,43 @@ describe("Vaultwarden's config.json", () => {
     }
   });
 
+  // Its `validate_config` refuses each of these without `smtp_host` or `use_sendmail`.
+  const needsMail = {
+    smtp_from: "vault@example.org",
+    _enable_email_2fa: true,
+    email_2fa_enforce_on_verified_invite: true,
+    email_2fa_auto_fallback: true,
+  };
+  const ownRelay = { smtp_host: "mail.example.org", smtp_username: "a", smtp_password: "b" };
+
+  it("loses the keys that need mail together with the relay", () => {
+    start(resolved("vaultwarden", {}, { smtp }));
+    save({ ...own, ...ownRelay, ...needsMail });
+    start(resolved("vaultwarden"));
+    expect(stored()).toEqual(own);
+  });
+
+  it("loses them if an earlier start has removed only the relay, and keeps one that is off", () => {
+    save({ ...needsMail, email_2fa_auto_fallback: false, smtp_password: "b" });
+    start(resolved("vaultwarden"));
+    expect(stored()).toEqual({ email_2fa_auto_fallback: false });
+  });
+
+  it.each<[string, object, object, object]>([
+    ["the relay", {}, { smtp }, {}],
+    ["a relay in 'env'", { env: { SMTP_HOST: "mail.example.org" } }, {}, {}],
+    ["sendmail in 'env'", { env: { USE_SENDMAIL: "true" } }, {}, {}],
+    ["a saved relay", {}, {}, ownRelay],
+    ["a saved sendmail", {}, {}, { use_sendmail: true }],
+  ])("keeps the second factor by mail with %s", (_, keys, sections, saved) => {
+    const kept = { ...saved, _enable_email_2fa: true, email_2fa_auto_fallback: true };
+    save(kept);
+    const app = resolved("vaultwarden", keys, sections);
+    start(app);
+    start(app);
+    expect(stored()).toEqual(kept);
+  });
+
   it("stays valid with several keys on a line", () => {
     writeFileSync(file(), '{\n"domain": "https://a.example.org", "sso_only": true\n}');
     start(resolved("vaultwarden"));
