@@ -49,9 +49,9 @@ const withoutKnown = (text: string, forms: readonly string[]): string =>
     .reduce((rest, form) => rest.replaceAll(form, maskedSecret), withoutControls(text))
     .replaceAll(/(:\/\/[^\s/:@]*:)[^\s@]+@/g, `$1${maskedSecret}@`);
 
-/** A status message without known secrets. */
+/** A status message without known secrets. A long one loses its middle, because its end names the fault. */
 export const safeMessage = (text: string, forms: readonly string[]): string =>
-  printable(withoutKnown(text, forms));
+  printable(withoutKnown(text, forms).replace(/^(.{150}).{2,}(.{249})$/, "$1…$2"));
 
 /** Masks the rest of a line from the first value that is assigned to a name such as `token`. */
 function withoutAssigned(line: string): string {

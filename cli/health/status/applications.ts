@@ -18,7 +18,7 @@ import {
   nameOf,
   newestBy,
 } from "../../stack/cluster/objects";
-import { recreate, type StatusContext, up } from "./context";
+import { hourSeconds, lastWarning, recreate, type StatusContext, up } from "./context";
 import { hostnamesIn, routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { imageCause } from "./imageCause";
 import { databaseProblems, networkProblems, storageProblems } from "./needs";
@@ -115,7 +115,10 @@ function findSleeping(context: StatusContext, app: App, all: readonly Workload[]
   const found = { workloads, problems: [], image, atRest: "idle" } as const;
   const ready = conditionOf(service, "Ready");
   const isExplained = healthOf(context, workloads).problems.length > 0;
-  if (textAt(ready, "status") !== "False" || isExplained) return found;
+  const isStuck =
+    textAt(ready, "status") === "Unknown" &&
+    context.cluster.secondsSince(textAt(ready, "lastTransitionTime")) > hourSeconds;
+  if ((textAt(ready, "status") !== "False" && !isStuck) || isExplained) return found;
   const detail =
     textAt(conditionOf(service, "ConfigurationsReady"), "message") || textAt(ready, "message");
   // An earlier revision keeps serving.
@@ -142,12 +145,15 @@ function runProblem(context: StatusContext, app: App): Problem | undefined {
     const next = `during its next run: hybrid app logs ${app.name}`;
     return { ...common, cause, detail: textAt(failure, "message"), next };
   }
-  const cause = firstCause(
-    cluster
-      .in(app.name, "pods")
-      .filter((pod) => textAt(controllerOf(pod), "name") === nameOf(last))
-      .flatMap((pod) => podCause(context, pod) ?? []),
-  );
+  const pods = cluster
+    .in(app.name, "pods")
+    .filter((pod) => textAt(controllerOf(pod), "name") === nameOf(last));
+  const detail = textAt(lastWarning(cluster, last, ["FailedCreate"]), "message");
+  if (pods.length === 0 && detail !== "") {
+    const next = `kubectl -n ${app.name} describe job ${nameOf(last)}`;
+    return { ...common, cause: "Kubernetes refuses the pod of its run", detail, next };
+  }
+  const cause = firstCause(pods.flatMap((pod) => podCause(context, pod) ?? []));
   return cause === undefined || cause.kind === "starting" ? undefined : { ...cause, ...common };
 }
 

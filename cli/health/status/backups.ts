@@ -24,7 +24,7 @@ import {
   qualifiedName,
 } from "../../stack/cluster/objects";
 import { claimKey, type RunningBackup } from "../runningBackups";
-import type { StatusContext } from "./context";
+import { daySeconds, type StatusContext } from "./context";
 import { platformParts } from "./platformParts";
 import {
   type BackupStatus,
@@ -115,22 +115,28 @@ function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
 }
 
 /** The condition is also false while a base backup runs. */
-function ofDatabase(object: Json | undefined, owner: string): readonly Found[] {
+function ofDatabase(
+  { cluster }: StatusContext,
+  object: Json | undefined,
+  owner: string,
+): readonly Found[] {
   if (!objectsAt(object, "spec", "plugins").some(({ isWALArchiver }) => isWALArchiver)) return [];
   const base = conditionOf(object, "LastBackupSucceeded");
   const hasFailed =
     textAt(base, "reason") === "LastBackupFailed" ||
     hasCondition(object, "ContinuousArchiving", "False");
   const time = textAt(base, "status") === "True" && textAt(base, "lastTransitionTime");
-  const state = hasFailed ? "failed" : base === undefined ? "ok" : "continuous";
+  const first = cluster.secondsSince(createdAt(object ?? null)) > daySeconds ? "overdue" : "ok";
+  const state = hasFailed ? "failed" : base === undefined ? first : "continuous";
   return [{ owner, kind: "database", state, ...(time && { time }) }];
 }
 
-function ofDatabases({ cluster, settings }: StatusContext): readonly Found[] {
+function ofDatabases(context: StatusContext): readonly Found[] {
+  const { cluster, settings } = context;
   const clusters = cluster.in(databaseNamespace, "databases");
   if (clusters.length === 0) return [];
   return databasesOf(settings).flatMap(({ app, cluster: name }) =>
-    ofDatabase(findNamed(clusters, name), app),
+    ofDatabase(context, findNamed(clusters, name), app),
   );
 }
 

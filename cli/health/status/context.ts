@@ -1,7 +1,9 @@
 import type { App } from "../../../config/apps/app";
 import { type Json, type JsonObject, textAt } from "../../../config/json";
+import { ageText } from "../../base/terminal/amounts";
 import { namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";
+import type { Problem, State } from "./report";
 import type { Snapshot } from "./snapshot";
 
 export interface StatusContext extends Wanted {
@@ -24,6 +26,22 @@ export const deployOr = (wanted: Wanted, command: string): string =>
 
 /** The next step for an object of the program that the cluster lacks, or for a field that the program sets. */
 export const recreate = (wanted: Wanted): string => `${up(wanted)} --refresh`;
+
+/** How long a controller may take, and how long a maintenance or a copy of data. */
+export const [hourSeconds, daySeconds] = [3_600, 86_400];
+
+/** A wait becomes a failure. @param since empty if the cluster has no time for it */
+export function limited(
+  cluster: Snapshot,
+  wait: Problem,
+  since: string,
+  state: State,
+  limitSeconds: number = hourSeconds,
+): Problem {
+  const age = cluster.secondsSince(since);
+  if (since === "" || age <= limitSeconds) return wait;
+  return { ...wait, state, cause: `${wait.cause}; this began ${ageText(age)}`, isOverdue: true };
+}
 
 export const timeOf = (event: Json): string =>
   textAt(event, "series", "lastObservedTime") ||

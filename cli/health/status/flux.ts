@@ -1,5 +1,6 @@
 import { textAt, valueAt } from "../../../config/json";
 import { conditionOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { limited } from "./context";
 import type { ObjectStatus, Problem } from "./report";
 import type { Snapshot } from "./snapshot";
 
@@ -19,19 +20,25 @@ export const judgeFlux = (cluster: Snapshot): readonly ObjectStatus[] =>
   kinds.flatMap(([list, kind, failure]) =>
     cluster.lists[list].flatMap((object): readonly ObjectStatus[] => {
       const ready = conditionOf(object, "Ready");
-      if (textAt(ready, "status") !== "False" || valueAt(object, "spec", "suspend") === true)
-        return [];
-      const waits = ["DependencyNotReady", "Progressing"].includes(textAt(ready, "reason"));
+      const status = textAt(ready, "status");
+      if (["", "True"].includes(status) || valueAt(object, "spec", "suspend") === true) return [];
+      const isBusy = status === "Unknown";
+      const waits =
+        isBusy || ["DependencyNotReady", "Progressing"].includes(textAt(ready, "reason"));
+      const since = waits ? textAt(ready, "lastTransitionTime") : "";
+      const wait = isBusy ? "Flux has not finished it" : "it waits for another object";
       const namespace = namespaceOf(object);
       const group = textAt(object, "apiVersion").replace(/\/.*/, "");
-      const problem: Problem = {
+      const seen: Problem = {
         kind: "flux",
         state: waits ? "pending" : "down",
-        cause: waits ? "it waits for another object" : failure,
+        cause: waits ? wait : failure,
         detail: textAt(ready, "message"),
         namespace,
         next: `kubectl -n ${namespace} describe ${kind.toLowerCase()}.${group} ${nameOf(object)}`,
       };
+      const problem = limited(cluster, seen, since, "down");
+      if (isBusy && !problem.isOverdue) return [];
       const source = cluster.isOfTenant(namespace) ? "tenant" : "cluster";
       const name = `${kind} ${qualifiedName(object)}`;
       return [{ name, source, state: problem.state, problems: [problem] }];

@@ -1,16 +1,23 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
+import { type Json, numberAt, textAt } from "../../../config/json";
 import { gatewayNamespace } from "../../../config/planning/gatewayListeners";
 import { homeNamespace } from "../../../config/planning/homeAccess";
 import { gatewayRecord } from "../../../config/planning/hostnames";
 import { managedZones } from "../../../config/planning/zones/managedZones";
 import { isWithin } from "../../../config/planning/zones/names";
-import { pendingReason } from "../verify/checks/https";
+import { plural } from "../../base/terminal/amounts";
+import {
+  conditionOf,
+  createdAt,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
 import { textsAt } from "../verify/hostnames";
-import { recreate, type StatusContext } from "./context";
+import { daySeconds, hourSeconds, limited, recreate, type StatusContext } from "./context";
 import { wayInProblems } from "./needs";
 import { judgeNodes } from "./nodes";
-import type { Problem } from "./report";
+import type { ObjectStatus, Problem, Subject } from "./report";
 
 /* Routes, certificates and DNS records, as the cluster sees them. `hybrid verify` tests them from outside. */
 
@@ -49,39 +56,92 @@ function recordStep(context: StatusContext, name: string): string {
 const lacksRecord =
   /no such host|NXDOMAIN|not yet propagated|find the SOA record|determine authoritative/i;
 
-const hasExpired = ({ cluster }: StatusContext, certificate: Json): boolean =>
-  textAt(certificate, "status", "notAfter") !== "" &&
-  cluster.secondsSince(textAt(certificate, "status", "notAfter")) > 0;
+const namesOf = (certificate: Json): readonly string[] => textsAt(certificate, "spec", "dnsNames");
+
+/** In the words of cert-manager. */
+function messageOf({ cluster }: StatusContext, certificate: Json): string {
+  // A Challenge names a wildcard without its first label.
+  const domains = new Set(namesOf(certificate).map((one) => one.replace("*.", "")));
+  const reasons = cluster
+    .in(namespaceOf(certificate), "challenges")
+    .filter((one) => domains.has(textAt(one, "spec", "dnsName")))
+    .map((one) => textAt(one, "status", "reason"));
+  const types = isReady(certificate) ? ["Issuing"] : ["Issuing", "Ready"];
+  const messages = types.map((type) => textAt(conditionOf(certificate, type), "message"));
+  return [...reasons, ...messages].find(Boolean) ?? "cert-manager has not processed it";
+}
+
+/** A Certificate stays ready while its renewal fails. */
+function certificateProblem(
+  context: StatusContext,
+  certificate: Json,
+  name: string,
+  command: string,
+): Problem | undefined {
+  const { cluster } = context;
+  const [expired = 0, due = 0] = ["notAfter", "renewalTime"]
+    .map((key) => textAt(certificate, "status", key))
+    .map((time) => (time === "" ? 0 : cluster.secondsSince(time)));
+  const isLate = due > hourSeconds || numberAt(certificate, "status", "failedIssuanceAttempts") > 2;
+  if (isReady(certificate) && expired <= 0 && !isLate) return undefined;
+  const isPublic = namespaceOf(certificate) === gatewayNamespace;
+  const seen = {
+    kind: "certificate",
+    certificate: qualifiedName(certificate),
+    detail: messageOf(context, certificate),
+    next: `${isPublic ? "check its DNS record, and without a VPS the port forward of port 80: " : ""}${command}`,
+  } as const;
+  const subject = `the certificate of ${name}`;
+  if (expired > 0) return { ...seen, state: "down", cause: `${subject} has expired` };
+  if (isReady(certificate)) {
+    const cause = `${subject} is not renewed, and expires within ${plural(Math.ceil(-expired / daySeconds), "day")}`;
+    return { ...seen, state: "degraded", cause, isOverdue: true };
+  }
+  const wait: Problem = lacksRecord.test(seen.detail)
+    ? {
+        ...seen,
+        kind: "dns",
+        state: "pending",
+        cause: `${subject} waits for its DNS record`,
+        next: recordStep(context, name),
+      }
+    : { ...seen, state: "pending", cause: `${subject} is not issued` };
+  const since = textAt(conditionOf(certificate, "Ready"), "lastTransitionTime");
+  return limited(cluster, wait, since || createdAt(certificate), "down");
+}
 
 function certificateProblems(
   context: StatusContext,
   hostnames: readonly string[],
   isHomeOnly = false,
 ): readonly Problem[] {
-  const { cluster, stack } = context;
-  const namespace = isHomeOnly ? homeNamespace : gatewayNamespace;
-  const certificates = cluster.in(namespace, "certificates");
-  const unready = certificates.filter((one) => !isReady(one));
-  if (unready.length === 0) return [];
-  return hostnames.flatMap((name): readonly Problem[] => {
-    const challenges = cluster.in(namespace, "challenges");
-    const detail = pendingReason({ name, isHomeOnly }, certificates, challenges);
-    if (detail === undefined) return [];
-    const next = `hybrid verify --stack ${stack} --only https`;
-    const isExpired = unready
-      .filter((one) => hasExpired(context, one))
-      .flatMap((one) => textsAt(one, "spec", "dnsNames"))
-      .some((one) => [name, name.replace(/^[^.]+/, "*")].includes(one));
-    if (isExpired) {
-      const cause = `the certificate of ${name} has expired`;
-      return [{ kind: "certificate", state: "down", cause, detail, next }];
-    }
-    if (lacksRecord.test(detail)) {
-      const cause = "its DNS record is pending, and the certificate waits for it";
-      return [{ kind: "dns", state: "pending", cause, next: recordStep(context, name) }];
-    }
-    const cause = `the certificate of ${name} is pending`;
-    return [{ kind: "certificate", state: "pending", cause, detail, next }];
+  const all = context.cluster.in(isHomeOnly ? homeNamespace : gatewayNamespace, "certificates");
+  const command = `hybrid verify --stack ${context.stack} --only https`;
+  return hostnames.flatMap((name) => {
+    const [own] = [name, name.replace(/^[^.]+/, "*")].flatMap((wanted) =>
+      all.filter((one) => namesOf(one).includes(wanted)),
+    );
+    return (own === undefined ? undefined : certificateProblem(context, own, name, command)) ?? [];
+  });
+}
+
+/** The Certificates whose fault no row reports. One that is not ready and has no listener is judged with the operators. */
+export function otherCertificates(
+  context: StatusContext,
+  rows: readonly Subject[],
+): readonly ObjectStatus[] {
+  const { cluster } = context;
+  const reported = new Set(rows.flatMap(({ problems }) => problems.map((one) => one.certificate)));
+  return cluster.lists.certificates.flatMap((one): readonly ObjectStatus[] => {
+    const [namespace, key] = [namespaceOf(one), qualifiedName(one)];
+    const hasListener = [gatewayNamespace, homeNamespace].includes(namespace);
+    if (reported.has(key) || (!hasListener && !isReady(one))) return [];
+    const command = `kubectl -n ${namespace} describe certificate ${nameOf(one)}`;
+    const problem = certificateProblem(context, one, namesOf(one)[0] ?? key, command);
+    const source = cluster.isOfTenant(namespace) ? "tenant" : "cluster";
+    return problem
+      ? [{ name: `Certificate ${key}`, source, state: problem.state, problems: [problem] }]
+      : [];
   });
 }
 
@@ -94,7 +154,9 @@ export function visitProblems(
 ): readonly Problem[] {
   const pending = certificateProblems(context, hostnames, isHomeOnly);
   const awaits = (namespace: string): boolean =>
-    certificateProblems(context, hostnamesIn(context, namespace)).length > 0;
+    certificateProblems(context, hostnamesIn(context, namespace)).some(
+      ({ state }) => state !== "degraded",
+    );
   return [...namespaces.flatMap((one) => wayInProblems(context, one, awaits(one))), ...pending];
 }
 

@@ -4,6 +4,7 @@ import { groupBy } from "../../base/groupBy";
 import { judgeEntry, judgeNamespace } from "./applications";
 import type { StatusContext } from "./context";
 import { judgeFlux } from "./flux";
+import { otherCertificates } from "./hostnames";
 import { judgeNodes } from "./nodes";
 import { notesOf } from "./notes";
 import { judgePlatform } from "./platform";
@@ -34,16 +35,17 @@ export function judge(context: StatusContext): Report {
         others.get(name) ?? [],
       ),
     );
+  const applications = [
+    ...entries.map((entry) => judgeEntry(context, entry, workloads.get(entry.app.name) ?? [])),
+    ...withoutEntry,
+  ];
   return {
     cluster: settings.cluster.name,
     nodes: judgeNodes(context),
     platform,
-    applications: [
-      ...entries.map((entry) => judgeEntry(context, entry, workloads.get(entry.app.name) ?? [])),
-      ...withoutEntry,
-    ],
+    applications,
     flux: judgeFlux(cluster),
-    objects: [],
+    objects: otherCertificates(context, [...platform, ...applications]),
     disks: cluster.disks,
     notes: notesOf(context).filter(({ name }) => !isOfTenant(name)),
     unread: Object.entries(cluster.unread).map(([list, reason]) => `${list}: ${reason}`),

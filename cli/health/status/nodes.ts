@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
+import { type Json, objectsAt, textAt } from "../../../config/json";
 import { isOwnMachine } from "../../../config/planning/topology";
 import type { NodeSettings } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
@@ -13,7 +13,7 @@ import {
   nameOf,
   nodeAddressOf,
 } from "../../stack/cluster/objects";
-import { deployOr, type StatusContext } from "./context";
+import { daySeconds, deployOr, limited, type StatusContext } from "./context";
 import { type NodeStatus, type Problem, worstOf } from "./report";
 import { roomOnNode } from "./room";
 
@@ -66,7 +66,12 @@ function problemsOf(
   if (!isCordoned(node)) return short;
   const cause = "it is cordoned, and takes no new pods";
   const next = `after the maintenance: kubectl uncordon ${nameOf(node)}`;
-  return [...short, { kind: "node", state: "pending", cause, next }];
+  const taint = objectsAt(node, "spec", "taints").find(
+    ({ key }) => key === "node.kubernetes.io/unschedulable",
+  );
+  const wait: Problem = { kind: "node", state: "pending", cause, next };
+  const since = textAt(taint, "timeAdded");
+  return [...short, limited(context.cluster, wait, since, "degraded", daySeconds)];
 }
 
 function nodeStatus(
@@ -104,7 +109,9 @@ export function judgeNodes(context: StatusContext): readonly NodeStatus[] {
       const site = labelOf(node, siteLabelKey);
       const status = nodeStatus(context, { name: nameOf(node), role: "", site }, node);
       if (isReady(node)) return status;
-      const problem: Problem = { kind: "node", state: "pending", cause, next };
+      const since = textAt(conditionOf(node, "Ready"), "lastTransitionTime") || createdAt(node);
+      const wait: Problem = { kind: "node", state: "pending", cause, next };
+      const problem = limited(context.cluster, wait, since, "down", daySeconds);
       return { ...status, state: problem.state, problems: [problem] };
     });
   return [

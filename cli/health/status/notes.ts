@@ -1,9 +1,8 @@
-import { containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { isExternal } from "../../../config/apps/external";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { inventoryOf } from "../../../config/backups/inventory";
-import { type Json, numberAt } from "../../../config/json";
+import type { Json } from "../../../config/json";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,
@@ -18,9 +17,9 @@ import {
   namespaceOf,
   qualifiedName,
 } from "../../stack/cluster/objects";
-import type { StatusContext } from "./context";
+import { daySeconds, type StatusContext } from "./context";
 import { shareOf, withPartitions } from "./disks";
-import { lastFault } from "./podCause";
+import { lastFault, manyRestarts, restartsOf } from "./podCause";
 import type { Note } from "./report";
 import { roomInVolume, roomOnMachine, roomOnNode } from "./room";
 
@@ -28,8 +27,6 @@ import { roomInVolume, roomOnMachine, roomOnNode } from "./room";
 
 /** The kubelet evicts pods at 90 %. */
 const fullShare = 0.85;
-const manyRestarts = 5;
-const daySeconds = 86_400;
 
 function contextOf(context: StatusContext, namespace: string): StatusContext {
   const entry = resolvedAppsOf(context.settings).find(({ app }) => app.name === namespace);
@@ -55,10 +52,7 @@ const diskNotes = (context: StatusContext): readonly Note[] =>
 
 const restartNotes = (context: StatusContext): readonly Note[] =>
   context.cluster.lists.pods.filter(isReady).flatMap((pod): readonly Note[] => {
-    const count = Math.max(
-      0,
-      ...containerStatuses(pod).map((one) => numberAt(one, "restartCount")),
-    );
+    const count = restartsOf(pod);
     const fault = count >= manyRestarts && lastFault(contextOf(context, namespaceOf(pod)), pod);
     if (!fault || fault.seconds > daySeconds) return [];
     const text = `it has restarted ${count} times, last ${ageText(fault.seconds)}: ${fault.cause}`;

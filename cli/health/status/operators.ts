@@ -101,7 +101,7 @@ export function withOperators(
   );
   return {
     ...report,
-    objects,
+    objects: [...report.objects, ...objects],
     notes: [...report.notes, ...(forbidden.length > 0 ? [note] : [])],
     unread: [...report.unread, ...failed],
   };

@@ -112,13 +112,19 @@ function roomCause(context: StatusContext, pod: Json, detail: string): Cause | u
   return { kind: "room", cause: "no room: no node has enough left for it", detail, next };
 }
 
+export const schedulerMessage = (pod: Json): string =>
+  textAt(conditionOf(pod, "PodScheduled"), "message").replace(
+    /\.? (no new claims|preemption:).*/s,
+    "",
+  );
+
 /** @returns undefined while the scheduler has not refused the pod, and its claims have no fault */
 export function unscheduledCause(context: StatusContext, pod: Json): Cause | undefined {
   const { cluster } = context;
   const ofClaim = claimCause(context, pod);
   const scheduled = conditionOf(pod, "PodScheduled");
   if (ofClaim !== undefined || textAt(scheduled, "reason") !== "Unschedulable") return ofClaim;
-  const detail = textAt(scheduled, "message").replace(/\.? (no new claims|preemption:).*/s, "");
+  const detail = schedulerMessage(pod);
   const candidates = candidatesOf(cluster, pod);
   const working = candidates.filter(isReady);
   if (candidates.length > 0 && working.length === 0)
@@ -146,12 +152,7 @@ export function unscheduledCause(context: StatusContext, pod: Json): Cause | und
     const cause = "its volume has not been created";
     return { kind: "volume", cause, detail, next: `kubectl -n ${namespaceOf(pod)} describe pvc` };
   }
-  const other: Cause = {
-    kind: "node",
-    cause: "it matches no node",
-    detail,
-    next: describePod(pod),
-  };
+  const other: Cause = { kind: "node", cause: "it matches no node", next: describePod(pod) };
   return (working.length > 0 ? roomCause(context, pod, detail) : undefined) ?? other;
 }
 

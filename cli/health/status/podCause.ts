@@ -29,6 +29,7 @@ import {
   firstCause,
   isOnLostNode,
   lostNodeCause,
+  schedulerMessage,
   unscheduledCause,
 } from "./placementCause";
 import { roomInVolume } from "./room";
@@ -40,6 +41,11 @@ const downloadSeconds = 600;
 const recentSeconds = 600;
 /** Kubernetes sets no limit for a step, such as a download. */
 const stepSeconds = 7_200;
+
+export const manyRestarts = 5;
+
+export const restartsOf = (pod: Json): number =>
+  Math.max(0, ...containerStatuses(pod).map((one) => numberAt(one, "restartCount")));
 
 /** A container of a pod, with its status and its spec. */
 interface Container {
@@ -86,13 +92,14 @@ function logOf(
   context: StatusContext,
   container: Container,
   previous: boolean,
-): Pick<Cause, "log" | "next" | "entry"> {
+): Pick<Cause, "log" | "next" | "entry"> & { readonly logCommand: string } {
   const { pod, name } = container;
   const next = context.appName
     ? `hybrid app logs ${context.appName}${isMain(context, container) ? "" : ` -c ${name}`}`
     : `kubectl -n ${namespaceOf(pod)} logs ${nameOf(pod)} -c ${name}${previous ? " --previous" : ""}`;
   return {
     next,
+    logCommand: next,
     ...(context.entry && { entry: entryOr(context, "") }),
     ...(!hasUnknownSecrets(pod) && { log: { pod: nameOf(pod), container: name, previous } }),
   };
@@ -116,7 +123,7 @@ function secretCause(context: StatusContext, pod: Json, message: string): Cause 
     return {
       kind: "secret",
       cause: `missing secret: Vault has not delivered ${what} ${mount}/${service}`,
-      ...(isMounted && { detail: message }),
+      detail: message,
       next: `${isMounted ? "write its keys to Vault" : write} (docs/secrets.md)`,
     };
   }
@@ -125,7 +132,7 @@ function secretCause(context: StatusContext, pod: Json, message: string): Cause 
   return {
     kind: "secret",
     cause: `missing secret: ${name === undefined ? "Vault does not deliver its files" : `the Secret ${name} ${fault}`}`,
-    ...(isMounted && { detail: message }),
+    detail: message,
     next: entry ? `${sources}. If none of them creates it: ${recreate(context)}` : sources,
   };
 }
@@ -144,6 +151,7 @@ function waitingCause(context: StatusContext, container: Container): Cause | und
     return {
       kind: "refused",
       cause: `the image ${textAt(spec, "image")} ${fault}`,
+      detail,
       next: context.entry
         ? `set 'user: 1000', or if it must start as root 'podSecurity: baseline', in ${entryOr(context, "")}`
         : "set runAsUser in its manifest",
@@ -176,32 +184,30 @@ function probeCause(
   previous: boolean,
 ): Cause {
   const log = logOf(context, container, previous);
-  const [, port] = /:(\d+): connect: connection refused/.exec(detail) ?? [];
   // The event of a failed probe quotes its output.
-  if (port === undefined) return { kind: "unready", cause, ...(log.log && { detail }), ...log };
+  const failed: Cause = { kind: "unready", cause, ...(log.log && { detail }), ...log };
+  const [, port] =
+    /probe failed: (?:Get "\S+": )?dial tcp \S+:(\d+): connect: connection refused/.exec(detail) ??
+    [];
+  if (port === undefined) return failed;
   const keys = `set 'port' to the one on which it listens at 0.0.0.0, or raise 'startSeconds', in ${entryOr(context, "")}`;
   return {
-    kind: "unready",
+    ...failed,
     cause: `${subjectOf(context, container)} does not listen on port ${port}`,
-    ...log,
     ...(context.entry && isMain(context, container) && { next: keys }),
   };
 }
 
-function fullVolumeCause(context: StatusContext, pod: Json): Cause | undefined {
+function withFullVolume(context: StatusContext, pod: Json, cause: Cause): Cause {
   const full = context.cluster.disks.find(
     (one) =>
       one.namespace === namespaceOf(pod) &&
       claimNamesOf(pod).includes(one.name) &&
       shareOf(one) > 0.99,
   );
-  return (
-    full && {
-      kind: "volume",
-      cause: `its volume ${full.name} is full`,
-      next: roomInVolume(context, full.name),
-    }
-  );
+  if (full === undefined) return cause;
+  const text = `${cause.cause}, and its volume ${full.name} is full`;
+  return { ...cause, kind: "volume", cause: text, next: roomInVolume(context, full.name) };
 }
 
 /** Talos stops containers in order before a reboot, and a power cut leaves the reason `Unknown`. */
@@ -224,13 +230,14 @@ function endCause(context: StatusContext, container: Container): Cause | undefin
   const end = ended ?? valueAt(status, "lastState", "terminated");
   const [reason, code] = [textAt(end, "reason"), numberAt(end, "exitCode")];
   if (end === undefined || hasEndedWithNode(context, container, end)) return undefined;
-  if (reason === "OOMKilled") return memoryCause(context, container);
   const subject = subjectOf(context, container);
   const log = logOf(context, container, ended === undefined);
+  const { logCommand } = log;
+  if (reason === "OOMKilled") return { ...memoryCause(context, container), logCommand };
   if (reason === "StartError") {
     const next = correctOr(context, log.next);
     const detail = textAt(end, "message");
-    return { kind: "crash", cause: `${subject} cannot run its command`, detail, next };
+    return { kind: "crash", cause: `${subject} cannot run its command`, detail, logCommand, next };
   }
   const probe = textAt(lastWarning(context.cluster, pod, ["Unhealthy"]), "message");
   // A program can answer the kubelet's signal with any exit code.
@@ -255,12 +262,17 @@ function runningCause(context: StatusContext, container: Container): Cause | und
   const { pod, status, spec } = container;
   const age = runningSeconds(context, container);
   if (age === undefined) return undefined;
+  const log = logOf(context, container, false);
   if (namespaceOf(pod) === vaultNamespace && settings.vault.unseal.by === "shamir") {
     const next = "unseal it: docs/runbooks/vault.md#vault-is-sealed";
-    return { kind: "secret", cause: "Vault is not ready, and is probably sealed", next };
+    return {
+      kind: "secret",
+      cause: "Vault is not ready, and is probably sealed",
+      logCommand: log.logCommand,
+      next,
+    };
   }
   const subject = subjectOf(context, container);
-  const log = logOf(context, container, false);
   const probed = textAt(lastWarning(cluster, pod, ["Unhealthy"]), "message");
   const isStep =
     textAt(spec, "restartPolicy") === "" &&
@@ -294,7 +306,7 @@ function containerCause(context: StatusContext, container: Container): Cause | u
     (isLongAgo ? undefined : endCause(context, container)) ??
     runningCause(context, container);
   return cause && ["crash", "unready"].includes(cause.kind)
-    ? { ...cause, ...fullVolumeCause(context, pod) }
+    ? withFullVolume(context, pod, cause)
     : cause;
 }
 
@@ -311,7 +323,7 @@ function preparationCause(context: StatusContext, pod: Json): Cause {
     .filter((other) => claimNamesOf(other).some((name) => claimNamesOf(pod).includes(name)))
     .find((other) => isOnLostNode(cluster, other));
   if (holder !== undefined && detail.includes("Multi-Attach"))
-    return lostNodeCause(context, holder, [nodeNameOf(holder)]);
+    return { ...lostNodeCause(context, holder, [nodeNameOf(holder)]), detail };
   const ofSecret = secretCause(context, pod, detail);
   if (age < (detail === "" ? downloadSeconds : settlingSeconds))
     return startingCause("its pod starts", detail);
@@ -369,8 +381,9 @@ function pendingCause(context: StatusContext, pod: Json): Cause {
   const age = context.cluster.secondsSince(createdAt(pod));
   const patience = cause === undefined ? downloadSeconds : patienceSeconds(context, pod, cause);
   if (patience > 0 && age < patience)
-    return startingCause("its pod waits for a node", cause?.detail);
-  return cause ?? { kind: "node", cause: "its pod gets no node", next: describePod(pod) };
+    return startingCause("its pod waits for a node", cause?.detail ?? schedulerMessage(pod));
+  const other: Cause = { kind: "node", cause: "its pod gets no node", next: describePod(pod) };
+  return { detail: schedulerMessage(pod), ...(cause ?? other) };
 }
 
 /** Why a pod does not serve; undefined if it does, or ends as it should. */

@@ -11,7 +11,7 @@ import {
   subjectsOf,
 } from "./report";
 
-/** Each quoted problem takes up to two requests: the Secrets of its namespace, and its log. */
+/** Of logs. Each takes up to two requests: the Secrets of its namespace, and the log. */
 export const maximumQuotes = 10;
 const quotedLines = 5;
 /** A log comes from the node, which may just have failed. */
@@ -20,14 +20,14 @@ const logMilliseconds = 5_000;
 const isQuoting = ({ namespace, detail, log }: Problem): boolean =>
   namespace !== undefined && (Boolean(detail) || log !== undefined);
 
-/** The problems that get their quotes: failures before the others. */
-function chosenProblems(report: Report): readonly Problem[] {
+/** The problems that have something to quote: failures before the others. */
+function quotingProblems(report: Report): readonly Problem[] {
   const all = subjectsOf(report)
     .filter(isOfOwner)
     .flatMap(({ problems }) => problems)
     .filter(isQuoting);
   const rank = ({ state }: Problem): number => Number(outcomeOf(state) !== "failure");
-  return all.toSorted((one, other) => rank(one) - rank(other)).slice(0, maximumQuotes);
+  return all.toSorted((one, other) => rank(one) - rank(other));
 }
 
 type Quote = Pick<Problem, "detail" | "lastLines">;
@@ -36,13 +36,14 @@ async function quoteOf(
   api: ClusterReader,
   { kind, namespace = "", detail = "", log }: Problem,
   secrets: readonly string[] | undefined,
+  readsLog: boolean,
 ): Promise<Quote> {
   // The output of a CI job is kept and shared, so it gets neither a log nor the output of a probe.
   const mayQuote = secrets !== undefined && !process.env["CI"];
   const isOutput = log !== undefined || kind === "starting";
   const safe = isOutput ? safeLogLine : safeMessage;
   const quote = { detail: isOutput && !mayQuote ? "" : safe(detail, secrets ?? []) };
-  if (log === undefined || !mayQuote) return quote;
+  if (log === undefined || !mayQuote || !readsLog) return quote;
   const pod = { metadata: { name: log.pod, namespace } };
   const query = { container: log.container, previous: String(log.previous) };
   const lines = await Promise.race([
@@ -52,17 +53,19 @@ async function quoteOf(
   return { ...quote, lastLines: lines.map((one) => safeLogLine(one, secrets)) };
 }
 
-/** What a log can ask for, with the keys of an entry that mend it, and a better cause. */
-const hints: readonly (readonly [RegExp, string, string?])[] = [
+/** Words of a log, with the keys of an entry that may mend it. */
+const hints: readonly (readonly [RegExp, string])[] = [
   // The kubelet measures no volume of a pod whose containers have all ended.
-  [
-    /no space left|ENOSPC|disk is full/i,
-    "raise the size in 'volumes' of",
-    "it crashes, because a volume is full",
-  ],
+  [/no space left|ENOSPC|disk is full/i, "a volume is full: raise the size in 'volumes' of"],
   [/read-only file system|EROFS/i, "add that directory to 'scratch' or 'volumes' of"],
+  [/exec format error/, "name an image for linux/amd64 in"],
+  [/to create extension/, "add that extension to 'database.extensions' of"],
   [
-    /permission denied|EACCES|operation not permitted/i,
+    /(set(groups|gid|uid)|chown|failed switching to).*operation not permitted/i,
+    "it must start as root: set 'podSecurity: baseline' and 'user: 0' in",
+  ],
+  [
+    /EACCES|\/.*permission denied|permission denied.*\//i,
     "add that directory to 'scratch' or 'volumes', or set 'user' to the image's id, in",
   ],
   [
@@ -71,23 +74,21 @@ const hints: readonly (readonly [RegExp, string, string?])[] = [
   ],
 ];
 
-function readFromLog(problem: Problem, lines: readonly string[]): Problem {
-  const { kind, entry } = problem;
-  const [, hint, cause = problem.cause] =
-    hints.find(([pattern]) => lines.some((line) => pattern.test(line))) ?? [];
-  return kind === "crash" && entry && hint
-    ? { ...problem, cause, next: `${hint} ${entry}` }
-    : problem;
+function guessOf({ kind, entry }: Problem, lines: readonly string[]): string | undefined {
+  const [, hint] = hints.find(([pattern]) => lines.some((line) => pattern.test(line))) ?? [];
+  return kind === "crash" && entry && hint ? `${hint} ${entry}` : undefined;
 }
 
 /** Adds the last lines of logs. Afterwards no text of the report has a known secret, or can control a terminal. */
 export async function withQuotes(api: ClusterReader, report: Report): Promise<Report> {
-  const chosen = chosenProblems(report);
+  const all = quotingProblems(report);
+  const logged = all.filter(({ log }) => log).slice(0, maximumQuotes);
+  const chosen = all.filter((one) => Boolean(one.detail) || logged.includes(one));
   const namespaces = [...new Set(chosen.map(({ namespace = "" }) => namespace))];
   const secrets = new Map(namespaces.map((name) => [name, secretsIn(api, name)]));
   const quoted = chosen.map(async (problem) => {
     const forms = await secrets.get(problem.namespace ?? "");
-    return [problem, await quoteOf(api, problem, forms)] as const;
+    return [problem, await quoteOf(api, problem, forms, logged.includes(problem))] as const;
   });
   const quotes = new Map(await Promise.all(quoted));
   const safeProblem = (problem: Problem): Problem => {
@@ -95,13 +96,17 @@ export async function withQuotes(api: ClusterReader, report: Report): Promise<Re
       detail: isQuoting(problem) ? "" : safeMessage(problem.detail ?? "", []),
     };
     const { detail, lastLines: lines = [] } = quotes.get(problem) ?? unquoted;
-    const { kind, state, cause, next } = readFromLog(problem, lines);
+    const { kind, state, cause, next, logCommand, isOverdue } = problem;
+    const guess = guessOf(problem, lines);
     return {
       kind,
       state,
       cause,
       ...(detail && { detail }),
       ...(lines.length > 0 && { lastLines: lines }),
+      ...(guess && { guess }),
+      ...(logCommand && { logCommand }),
+      ...(isOverdue && { isOverdue }),
       next,
     };
   };

@@ -60,7 +60,14 @@ export interface Problem {
   readonly namespace?: string;
   /** The log that explains it. */
   readonly log?: { readonly pod: string; readonly container: string; readonly previous: boolean };
+  readonly logCommand?: string;
   readonly lastLines?: readonly string[];
+  /** Advice that rests on words in `lastLines`. */
+  readonly guess?: string;
+  /** It fails only because it has lasted, which is no failure of a deployment. */
+  readonly isOverdue?: true;
+  /** The Certificate that it reports, as `<namespace>/<name>`. */
+  readonly certificate?: string;
   /** The entry of `hybrid:apps` whose keys can mend what the log says. */
   readonly entry?: string;
 }
@@ -160,7 +167,9 @@ export const hasFailedDeployment = (report: Report): boolean =>
     (subject) =>
       (!("source" in subject) || subject.source === "stack") &&
       subject.problems.some(
-        ({ kind, state }) =>
-          outcomeOf(state) === "failure" && !["secret", "job", "backup"].includes(kind),
+        ({ kind, state, isOverdue }) =>
+          outcomeOf(state) === "failure" &&
+          !isOverdue &&
+          !["secret", "job", "backup"].includes(kind),
       ),
   );

@@ -1,8 +1,8 @@
 import { recordName } from "../../../config/backups/restoreRun";
 import { valueAt } from "../../../config/json";
 import { steps } from "../../backups/loss/record";
-import { findNamed } from "../../stack/cluster/objects";
-import { recreate, type StatusContext, up } from "./context";
+import { createdAt, findNamed } from "../../stack/cluster/objects";
+import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
 import type { ProblemKind, Report, Subject } from "./report";
 
 /** A restore defers objects, and refuses pods, backups and Flux. */
@@ -23,14 +23,15 @@ export function withRestore(context: StatusContext, report: Report): Report {
         : problem.next.replaceAll(recreate(context), next).replaceAll(up(context), next),
     })),
   });
-  const problem = { kind: "restore", state: "pending", cause: "it has not ended", next } as const;
+  const wait = { kind: "restore", state: "pending", cause: "it has not ended", next } as const;
+  const problem = limited(context.cluster, wait, createdAt(record ?? null), "degraded", daySeconds);
   const counts = { version: "", urls: [], readyPods: 0, wantedPods: 0 };
   return {
     ...report,
     nodes: report.nodes.map(advised),
     platform: [
       ...report.platform.map(advised),
-      { name: "restore", source: "stack", state: "pending", problems: [problem], ...counts },
+      { name: "restore", source: "stack", state: problem.state, problems: [problem], ...counts },
     ],
     applications: report.applications.map(advised),
     // A test refuses to run meanwhile.

@@ -61,8 +61,14 @@ function runningSection({ platform, applications }: Report): readonly string[] {
   return titledTable("\nRunning backups", rows);
 }
 
-const problemText = ({ cause, detail, lastLines = [] }: Problem): string =>
-  [cause, ...(detail ? [detail] : []), ...lastLines.map((line) => `| ${line}`)].join("\n    ");
+const problemText = ({ cause, detail, lastLines = [], guess, logCommand, next }: Problem): string =>
+  [
+    cause,
+    ...(detail ? [detail] : []),
+    ...lastLines.map((line) => `| ${line}`),
+    ...(guess ? [`Guess: ${guess}`] : []),
+    ...(logCommand && !next.includes(logCommand) ? [`Log: ${logCommand}`] : []),
+  ].join("\n    ");
 
 /** Subjects with the same problem share its lines, as many do while a node is lost. Problems share their next step. */
 function problemSection(report: Report, title: string, isFailure: boolean): readonly string[] {

@@ -1,7 +1,7 @@
 import { containersOf } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { databaseLabel } from "../../../config/backups/claims";
-import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { sum } from "../../../config/planning/sum";
 import {
   conditionOf,
@@ -16,9 +16,16 @@ import {
   phaseOf,
 } from "../../stack/cluster/objects";
 import { selects } from "../pods/podFit";
-import { lastWarning, type StatusContext } from "./context";
+import { daySeconds, lastWarning, limited, type StatusContext } from "./context";
 import { type Cause, describePod, firstCause, isOnLostNode } from "./placementCause";
-import { podCause, recentRestart, settlingSeconds, startingCause } from "./podCause";
+import {
+  manyRestarts,
+  podCause,
+  recentRestart,
+  restartsOf,
+  settlingSeconds,
+  startingCause,
+} from "./podCause";
 import { type Problem, type ServiceStatus, type State, worstOf } from "./report";
 import type { Snapshot } from "./snapshot";
 
@@ -130,7 +137,12 @@ function shortageCause(context: StatusContext, workload: Workload): Cause {
   const isSeen =
     kind === "Cluster" ||
     numberAt(object, "status", "observedGeneration") === numberAt(object, "metadata", "generation");
-  if (ofJob || !isSeen || age < settlingSeconds || !pods.every(isActive))
+  const isChanging =
+    !isSeen &&
+    objectsAt(object, "metadata", "managedFields").some(
+      (one) => cluster.secondsSince(textAt(one, "time")) < endingSeconds,
+    );
+  if (ofJob || isChanging || age < settlingSeconds || !pods.every(isActive))
     return startingCause("its pod is being created or replaced");
   const detail = phaseOf(object);
   return { kind: "unready", cause: `${kind} ${name} lacks a pod`, detail, next };
@@ -152,17 +164,21 @@ function workloadProblem(context: StatusContext, workload: Workload): Problem | 
     (isShort ? (lost?.[0] ?? shortageCause(context, workload)) : undefined);
   if (cause !== undefined) {
     const failed = serving.length === 0 ? "down" : "degraded";
-    return { ...cause, namespace, state: cause.kind === "starting" ? "starting" : failed };
+    if (cause.kind !== "starting") return { ...cause, namespace, state: failed };
+    // Each new pod is young, so only the workload shows that none of them has become ready.
+    const own = conditionOf(workload.object, workload.kind === "Cluster" ? "Ready" : "Available");
+    const since = textAt(own, "status") === "False" ? textAt(own, "lastTransitionTime") : "";
+    return limited(cluster, { ...cause, namespace, state: "starting" }, since, failed, daySeconds);
   }
-  const [restart] = serving.flatMap((pod) => recentRestart(context, pod) ?? []);
-  return (
-    restart && {
-      ...restart,
-      cause: `${restart.cause}. It runs again`,
-      namespace,
-      state: "starting",
-    }
-  );
+  return serving.flatMap((pod): readonly Problem[] => {
+    const restart = recentRestart(context, pod);
+    if (restart === undefined) return [];
+    const count = restartsOf(pod);
+    const again = { ...restart, namespace, cause: `${restart.cause}. It runs again` };
+    if (count < manyRestarts) return [{ ...again, state: "starting" }];
+    const text = `${again.cause}, after ${count} restarts`;
+    return [{ ...again, cause: text, state: "degraded", isOverdue: true }];
+  })[0];
 }
 
 export type Health = Pick<ServiceStatus, "readyPods" | "wantedPods" | "state" | "problems">;

@@ -80,7 +80,7 @@ const text = stackFile({
 const typed = (...args: readonly string[]): Promise<RunResult> =>
   hybrid(args, { cwd: project, variables: { KUBECONFIG: "", CI: "" } });
 
-/** For each application, its state and the cause of each problem. */
+/** For each application, its state and the cause of each problem, with the start of its guess. */
 async function findings(...names: readonly string[]): Promise<Record<string, string>> {
   const { stdout, stderr } = await typed("status", "--json");
   if (stdout === "") throw new Error(stderr);
@@ -89,7 +89,10 @@ async function findings(...names: readonly string[]): Promise<Record<string, str
       .filter(({ name }) => names.includes(name))
       .map(({ name, state, problems }) => [
         name,
-        [state, ...problems.map(({ cause }) => cause)].join(": "),
+        [
+          state,
+          ...problems.flatMap(({ cause, guess }) => [cause, guess?.split(":")[0] ?? []].flat()),
+        ].join(": "),
       ]),
   );
 }
@@ -183,7 +186,7 @@ const causes: Drill<RealNodeStage> = {
     await context.stage.nodes[1]?.kill();
     await becomes(context, "with home away", {
       works: "ready",
-      full: "down: it crashes, because a volume is full",
+      full: "down: it crashes with exit code 1: a volume is full",
       photos: "down: its volume is on home-0, which does not respond",
       deaf: "down: it does not listen on port 9999",
     });

@@ -282,6 +282,13 @@ describe("hybrid status", () => {
       [archiver, conditions("LastBackupSucceeded", "False", { reason: "LastBackupFailed" })],
     ],
     ["backup FAILED", [], succeeded(hours), [archiver, conditions("ContinuousArchiving", "False")]],
+    ["no backup yet", [], succeeded(hours), [archiver]],
+    [
+      "backup OVERDUE",
+      [],
+      succeeded(hours),
+      [archiver, { metadata: { creationTimestamp: ago(25 * hours) } }],
+    ],
   ])("case %#: shows '%s'", async (text, ofJob, ofCronJob, ofDatabase) => {
     const { seen, screen } = await statusOf((api) => {
       api.set("jobs", "wiki/backup-1", ...ofJob);

@@ -119,7 +119,11 @@ const volumeOn = (node: string): Change => {
 };
 const ordering = (reason: string, status: JsonObject = {}): Change =>
   all(
-    setting("certificates", "gateway/tls", { spec: { dnsNames: [entry.hostname] }, status }),
+    setting("certificates", "gateway/tls", {
+      metadata: { creationTimestamp: ago(600) },
+      spec: { dnsNames: [entry.hostname] },
+      status,
+    }),
     setting("challenges", "gateway/one", { spec: { dnsName: entry.hostname }, status: { reason } }),
   );
 const selfCheck =
@@ -361,14 +365,14 @@ describe("an application", () => {
     [
       "pending",
       ordering(`${selfCheck}: lookup wiki.example.net on 10.96.0.10:53: no such host`),
-      "DNS record is pending",
+      "waits for its DNS record",
       "create the record wiki.example.net. A ",
       waits,
     ],
     [
       "pending",
       ordering(`${selfCheck}: connection refused`),
-      "certificate of wiki.example.net is pending",
+      "certificate of wiki.example.net is not issued",
       "--only https",
       waits,
     ],
@@ -633,7 +637,8 @@ describe("the cause and its key", () => {
     ],
     [
       all(failing(crashed(1)), filled(999, 1)),
-      "its volume data is full",
+      "it crashes with exit code 1, and its volume data is full",
+      "Log: hybrid app logs wiki\n",
       "raise /data in 'volumes' of hybrid:apps[0]",
     ],
     [
@@ -646,7 +651,8 @@ describe("the cause and its key", () => {
         ),
         warning(wiki, "Killing", "Container wiki failed startup probe, will be restarted"),
       ),
-      "it does not listen on port 80",
+      "it does not listen on port 80\n    Startup probe failed: dial tcp 10.244.0.5:80",
+      "Log: hybrid app logs wiki\n",
       "set 'port'",
     ],
     [
