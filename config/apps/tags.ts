@@ -7,31 +7,45 @@ export interface Release {
   readonly variant: string;
   /** Such as `rc2`. */
   readonly prerelease: string | undefined;
-  /** The build of the same release, such as `r1` or `ls204`, or its commit. */
+  /** The build of the same release, such as `-r1` or `-ls204`, or its commit. */
   readonly build: string | undefined;
+  /** What orders the builds of one release, such as `-ls204` or the version of Alpine. */
+  readonly revision?: string;
 }
 
-const commit = /^((git|sha|commit|main|master)-[0-9a-f]{7,}|(?=\d*[a-f])[0-9a-f]{7,})$/;
+export const isCommit = (tag: string): boolean =>
+  /^((git|sha|commit|main|master)-[0-9a-f]{7,}|(?=\d*[a-f])[0-9a-f]{7,})$/.test(tag);
+
+/** The prefix, such as `v` or `amd64-`; a date or the numbers; the prerelease; the suffix. */
 const parts =
-  /^(\D*)(\d+(?:\.\d+)*)(?:[-._]?((?:alpha|beta|rc|pre|dev)(?:[-.]?\d+)?|(?<=\d)[ab]\d+)(?=-|$))?(.*?)(?:-((?:r|ls)\d+|[0-9a-f]{7,40}))?$/;
+  /^((?:(?!pg|v\d)[a-z]\w*-(?=v?\d+\.))?\D*)(20\d\d-\d\d-\d\d(?:T\d\d-\d\d-\d\dZ)?|\d+(?:[.u]\d+)*)(?:[-._]?((?:alpha|beta|rc|pre|dev)(?:[-.]?\d+)?|(?<=\d)[ab]\d+|[ab]\.\d+)(?=-|$))?(.*)$/;
+/** The parts of a suffix that an update may change. Others, such as `-pg16` and `-php8.3`, are the owner's choice. */
+const builds = /(?:^[-_]\d+|-(?:r|ls|b|CU)\d+|_v[\d.]+|-[0-9a-f]{7,40})(?=-|$)/g;
+/** In `stable-alpine3.21`, the number is not the version of the program. */
+const platform = /(^|-)(alpine|ubuntu|ubi|cuda|php|java|jdk|jre)-?$/;
+const alpine = /(?<=alpine)-?\d[\d.]*/;
 
 /** Undefined for a tag without an order, such as `stable` or a commit. */
 export function releaseOf(tag: string): Release | undefined {
-  const [, prefix, numbers, prerelease, suffix, build] = parts.exec(tag) ?? [];
-  if (numbers === undefined || commit.test(tag)) return undefined;
-  const kindOfBuild = build === undefined ? "" : (/^(r|ls)/.exec(build)?.[0] ?? "commit");
+  const [, prefix = "", numbers, prerelease, suffix = ""] = parts.exec(tag) ?? [];
+  if (numbers === undefined || isCommit(tag) || platform.test(prefix)) return undefined;
+  const build = suffix.match(builds)?.join("");
+  // LinuxServer counts all builds of an image, whatever stands before that number.
+  const counter = /-ls\d+$/.exec(suffix)?.[0];
+  const ordered = counter ?? build?.replace(/-(?!20\d{6}\b)[0-9a-f]{7,40}/, "") ?? "";
+  const kindOfBuild = counter === undefined ? build && "build" : "ls";
   return {
     tag,
-    numbers: numbers.split(".").map(Number),
-    variant: [prefix, suffix, kindOfBuild].join(" "),
+    numbers: numbers.split(/\D/).filter(Boolean).map(Number),
+    variant: [prefix, suffix.replaceAll(builds, "").replace(alpine, "#"), kindOfBuild].join(" "),
     prerelease,
     build,
+    revision: ordered + (alpine.exec(suffix)?.[0] ?? ""),
   };
 }
 
-const compareTexts = (one: string, other: string): number =>
+export const compareTexts = (one: string, other: string): number =>
   one.localeCompare(other, "en", { numeric: true });
-const buildNumber = ({ build = "" }: Release): number => Number(/^(?:r|ls)(\d+)/.exec(build)?.[1]);
 
 /** Negative if `one` is older. `1.27` stands for each `1.27.x`, so it equals them. */
 export function compareReleases(one: Release, other: Release): number {
@@ -39,7 +53,10 @@ export function compareReleases(one: Release, other: Release): number {
     const difference = number - (other.numbers[index] ?? number);
     if (difference !== 0) return difference;
   }
-  if (one.prerelease === other.prerelease) return buildNumber(one) - buildNumber(other) || 0;
+  if (one.prerelease === other.prerelease)
+    return one.revision && other.revision && one.variant === other.variant
+      ? compareTexts(one.revision, other.revision)
+      : 0;
   if (one.prerelease === undefined) return 1;
   return other.prerelease === undefined ? -1 : compareTexts(one.prerelease, other.prerelease);
 }

@@ -61,7 +61,7 @@ const databaseImages: readonly DatabaseImage[] = [
   { ...mongo, name: /mongo(db(-community-server|-enterprise-server|-atlas-local|-sharded)?)?$/ },
   { family: "redis", name: /(?<!bitnami\w*)\/(redis|valkey|keydb)$/ },
   { family: "redis", name: /\/(redis|valkey|keydb)(-stack(-server)?)?$/, isForeign: true },
-  { name: /meilisearch$/, series: 2 },
+  { name: /(meilisearch|\/rabbitmq)$/, series: 2 },
   { name: otherServers },
 ];
 

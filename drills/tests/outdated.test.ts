@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { createPrivateKey, randomUUID, sign, X509Certificate } from "node:crypto";
+import { createHash, createPrivateKey, randomUUID, sign, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -44,6 +44,29 @@ const tokens = createServer(({ url = "", headers: { authorization } }, response)
   response.writeHead(isOwner || authorization === undefined ? 200 : 401);
   response.end(JSON.stringify({ token: token(repository, actions) }));
 });
+
+/** Stores an image of `me/private` as `latest`. @returns the digest of its index */
+function push(created: string): string {
+  const write = (name: string, text: string): void => {
+    const target = file(`docker/registry/v2/${name}`);
+    mkdirSync(path.dirname(target), { recursive: true });
+    writeFileSync(target, text);
+  };
+  const store = (kind: string, type: string, document: object) => {
+    const mediaType = `application/vnd.oci.image.${type}.v1+json`;
+    const text = JSON.stringify({ schemaVersion: 2, mediaType, ...document });
+    const hex = createHash("sha256").update(text).digest("hex");
+    write(`blobs/sha256/${hex.slice(0, 2)}/${hex}/data`, text);
+    write(`repositories/me/private/${kind}/sha256/${hex}/link`, `sha256:${hex}`);
+    return { mediaType, digest: `sha256:${hex}`, size: text.length };
+  };
+  const config = store("_layers", "config", { created });
+  const manifest = store("_manifests/revisions", "manifest", { config, layers: [] });
+  const manifests = [{ ...manifest, platform: { os: "linux", architecture: "amd64" } }];
+  const { digest } = store("_manifests/revisions", "index", { manifests });
+  write("repositories/me/private/_manifests/tags/latest/current/link", digest);
+  return digest;
+}
 
 let registry: ChildProcess | undefined;
 let host = "";
@@ -92,9 +115,13 @@ afterAll(() => {
 (isInstalled ? describe : describe.skip)("a real registry with a token login", () => {
   beforeAll(start);
 
-  async function resultOf(name: string, password?: string) {
+  async function resultOf(name: string, password?: string, tag = "1.0.0") {
     const pullSecret = { registry: host, username: login.username, config: "key" };
-    const app = { name: "app", image: `${host}/me/${name}:1.0.0`, ...(password && { pullSecret }) };
+    const app = {
+      name: "app",
+      image: `${host}/me/${name}:${tag}`,
+      ...(password && { pullSecret }),
+    };
     const logins = () => Promise.resolve({ ...login, password: password ?? "" });
     const pins = resolveApps({ apps: [app as AppSettings] }).flatMap(pinsOf);
     return (await lookUp(pins, realRegistries(logins, new AbortController().signal)))[0];
@@ -108,6 +135,15 @@ afterAll(() => {
     expect(await resultOf("private", login.password)).toMatchObject({ newer: "1.0.1" });
     expect((await resultOf("private"))?.reason).toContain("a private image needs 'pullSecret'");
     expect((await resultOf("private", "wrong"))?.reason).toContain("the login in 'pullSecret'");
+  });
+
+  it("follows a private moving tag to a later build, and not to an earlier one", async () => {
+    const tag = `latest@${push("2026-02-01T00:00:00Z")}`;
+    expect(await resultOf("private", login.password, tag)).toMatchObject({ state: "current" });
+    const next = `${host}/me/private:latest@${push("2026-03-01T00:00:00Z")}`;
+    expect(await resultOf("private", login.password, tag)).toMatchObject({ next });
+    push("2026-01-01T00:00:00Z");
+    expect((await resultOf("private", login.password, tag))?.reason).toContain("an older image");
   });
 
   it("has no tags for a misspelt image", async () => {

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -5,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { lookUp, realRegistries } from "../../cli/deploy/versions/lookUp";
-import { newerTags } from "../../cli/deploy/versions/newer";
+import { newestOf, releasesIn, successorsOf } from "../../cli/deploy/versions/newer";
 import { pinsOf } from "../../cli/deploy/versions/pins";
 import { contact } from "../../cli/deploy/versions/tagList";
 import { repositoryOf } from "../../config/apps/imageName";
@@ -29,7 +30,8 @@ it.each([
   ["10.11.11", "10.11 10.12 12 12.0 12.0.20260901-123456", undefined, "12.0"],
 ])("after %s, among %s, finds %s and the major versions '%s'", (current, tags, newer, majors) => {
   const release = releaseOf(current);
-  expect(release && newerTags(release, tags.split(" "))).toEqual({
+  const found = release && newestOf(release, successorsOf(release, releasesIn(tags.split(" "))));
+  expect({ newer: found?.newer?.tag, majors: found?.majors.map(({ tag }) => tag) }).toEqual({
     newer,
     majors: majors.split(" ").filter(Boolean),
   });
@@ -54,6 +56,7 @@ it("offers a version of a ready-made application once all of its images have it"
     {
       contact: () => Promise.resolve(),
       tags: (image) => Promise.resolve(tags[repositoryOf(image)] ?? []),
+      build: () => Promise.resolve({ digest: "", time: 0, version: "" }),
     },
   );
   expect(results).toMatchObject([
@@ -68,9 +71,36 @@ describe("with a registry", () => {
   const requests: string[] = [];
   let tokenCount = 0;
   let isSilent = false;
+  const digestOf = (text: string): string =>
+    `sha256:${createHash("sha256").update(text).digest("hex")}`;
+  const documents = new Map<string, string>();
+  /** Stores an image with an index, whose first entry has no manifest. */
+  function push(created: string, ...names: readonly string[]): string {
+    const store = (kind: string, document: object): string => {
+      const text = JSON.stringify(document);
+      documents.set(`${kind}/${digestOf(text)}`, text);
+      return digestOf(text);
+    };
+    const digest = store("manifests", { config: { digest: store("blobs", { created }) } });
+    const index = {
+      manifests: [
+        { digest: digestOf(""), platform: { architecture: "arm64" } },
+        { digest, platform: { architecture: "amd64" } },
+      ],
+    };
+    for (const name of names) documents.set(`manifests/${name}`, JSON.stringify(index));
+    return store("manifests", index);
+  }
+  const former = push("2026-01-01T00:00:00Z", "1.0.0", "old");
+  const latest = push("2026-06-01T00:00:00.123456789Z", "1.2.0", "2.0.1", "3.0.0", "latest");
   /** Its pages have two tags, and a token is valid for one request. */
   const server = createServer(({ url = "", headers }, response) => {
     if (isSilent) return;
+    const [, resource] = /^\/v2\/\w+\/((?:manifests|blobs)\/.*)/.exec(url) ?? [];
+    if (resource !== undefined) {
+      response.writeHead(documents.has(resource) ? 200 : 404).end(documents.get(resource));
+      return;
+    }
     requests.push(`${url} ${headers.authorization}`);
     const { pathname, searchParams } = new URL(url, `http://${headers.host}`);
     const name = pathname.split("/")[2];
@@ -140,14 +170,47 @@ describe("with a registry", () => {
 New major versions: read their release notes first
   blog  1.0.0 → 2.0.1, then 3.0.0  hybrid:apps[0].image
 
-Not compared, because the tag is no version
-  wiki  stable
+Not compared
+  wiki  its tag is no version
 
 Up to date: shop
 
 To update: hybrid app update (docs/updates.md)`,
     });
     expect(requests.filter((line) => line.startsWith("/token"))).toHaveLength(4);
+  });
+
+  it("compares a moving tag by its digest", async () => {
+    const images = {
+      moved: `${host()}/web:latest@${former}`,
+      same: `${host()}/web:latest@${latest}`,
+      back: `${host()}/web:old@${latest}`,
+      db: `${host()}/postgres:latest@${former}`,
+    };
+    expect(await outdated(images)).toEqual({
+      code: 0,
+      text: `New digests, which can be major versions: read their release notes first
+  moved  latest  hybrid:apps[0].image
+  db     latest  hybrid:apps[3].image
+
+Limits of the update
+  db  a database server gets no new digest. Fix: write its version as the tag, without a digest
+
+Not compared
+  back  its tag has moved to an older image
+
+Up to date: same
+
+To update: hybrid app update <app> (docs/updates.md)`,
+    });
+    expect(JSON.parse((await outdated(images, ["moved", "--json"])).text)).toMatchObject([
+      { state: "outdated", next: `${host()}/web:latest@${latest}` },
+    ]);
+  });
+
+  it("does not call a moving tag up to date that the registry lacks", async () => {
+    const { code, text } = await outdated({ a: `${host()}/web:gone@${former}` });
+    expect([code, text]).toEqual([3, expect.stringMatching(/^Not checked\n.*status 404/)]);
   });
 
   it.each([
@@ -175,7 +238,11 @@ To update: hybrid app update (docs/updates.md)`,
 
   it("gives up on a registry that never answers, and asks it for no tags", async () => {
     isSilent = true;
-    const registries = { contact: (name: string) => contact(name, 0.05, signal), tags: jest.fn() };
+    const registries = {
+      contact: (name: string) => contact(name, 0.05, signal),
+      tags: jest.fn(),
+      build: jest.fn(),
+    };
     await expect(lookUp(pins({ name: "a", image: `${host()}/web:1` }), registries)).rejects.toThrow(
       `${host()}: no answer in time`,
     );

@@ -1,3 +1,5 @@
+import { imageVersion } from "../../../config/apps/version";
+import { tagOf } from "../../../config/versions";
 import { titledTable } from "../../base/terminal/table";
 import type { PinResult } from "../../deploy/versions/lookUp";
 
@@ -6,11 +8,19 @@ const nameOf = ({ app, container }: PinResult): string =>
 
 const keyOf = ({ path }: PinResult): string => `hybrid:${path}`;
 
-/** The next major version, and the later ones. */
-function majorsText({ version, majors: [next, ...later] = [] }: PinResult): string {
+/** The step of the next update, and the later versions. */
+function wayText(
+  { path, version, next }: PinResult,
+  versions: readonly string[],
+  isNext: boolean,
+): string {
+  const written = path.endsWith(".version") ? imageVersion : tagOf;
+  const [first, ...later] = new Set([...(isNext && next ? [written(next)] : []), ...versions]);
   const listed = later.length > 2 ? [later[0], "…", later.at(-1)] : later;
-  return `${version} → ${next}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`;
+  return `${version} → ${first}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`;
 }
+
+const hasMoved = ({ majors = [] }: PinResult): boolean => majors.some((one) => one.includes("@"));
 
 /** The results by what the owner can do about them. */
 export function outdatedReport(results: readonly PinResult[]): string {
@@ -18,33 +28,35 @@ export function outdatedReport(results: readonly PinResult[]): string {
   const inState = (wanted: PinResult["state"]): readonly PinResult[] =>
     results.filter(({ state }) => state === wanted);
   const [current, outdated] = [inState("current"), inState("outdated")];
-  const hasDigest = outdated.some(({ image }) => image.includes("@"));
+  const steps = outdated.filter(({ next }) => next !== undefined);
+  const name = steps.some(({ newer }) => newer !== undefined) ? "" : " <app>";
+  const withReason = (some: readonly PinResult[]) =>
+    some.flatMap((one) => (one.reason === undefined ? [] : [[nameOf(one), one.reason]]));
   return [
     ...titledTable(
       "Newer versions",
       outdated
         .filter(({ newer }) => newer !== undefined)
-        .map((one) => [nameOf(one), `${one.version} → ${one.newer}`, keyOf(one)]),
+        .map((one) => [nameOf(one), wayText(one, [one.newer ?? ""], true), keyOf(one)]),
     ),
     ...titledTable(
       "New major versions: read their release notes first",
       outdated
-        .filter(({ majors = [] }) => majors.length > 0)
-        .map((one) => [nameOf(one), majorsText(one), keyOf(one)]),
-    ),
-    ...titledTable(
-      "Not compared, because the tag is no version",
-      inState("unordered").map((one) => [nameOf(one), one.version]),
-    ),
-    ...titledTable(
-      "Not checked",
-      inState("unknown").map((one) => [nameOf(one), one.reason ?? ""]),
-    ),
-    ...(current.length === 0 ? [] : [`Up to date: ${current.map(nameOf).join(", ")}`]),
-    ...(outdated.length === 0
-      ? []
-      : [
-          `To update${hasDigest ? " those without a digest" : ""}: hybrid app update (docs/updates.md)`,
+        .filter((one) => one.majors?.length && !hasMoved(one))
+        .map((one) => [
+          nameOf(one),
+          wayText(one, one.majors ?? [], one.newer === undefined),
+          keyOf(one),
         ]),
+    ),
+    ...titledTable(
+      "New digests, which can be major versions: read their release notes first",
+      outdated.filter(hasMoved).map((one) => [nameOf(one), tagOf(one.image), keyOf(one)]),
+    ),
+    ...titledTable("Limits of the update", withReason(outdated)),
+    ...titledTable("Not compared", withReason(inState("unordered"))),
+    ...titledTable("Not checked", withReason(inState("unknown"))),
+    ...(current.length === 0 ? [] : [`Up to date: ${current.map(nameOf).join(", ")}`]),
+    ...(steps.length === 0 ? [] : [`To update: hybrid app update${name} (docs/updates.md)`]),
   ].join("\n\n");
 }

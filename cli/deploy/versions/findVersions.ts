@@ -12,7 +12,6 @@ export interface FoundVersions {
   readonly app: ResolvedApp;
   readonly pin: Pin;
   readonly result: PinResult;
-  readonly tags: readonly string[];
 }
 
 const withoutState =
@@ -30,7 +29,8 @@ export async function findVersions(
 ): Promise<readonly FoundVersions[]> {
   const { settings, state, interruption, terminal, progress } = context;
   const deployed = withKeptVersions(settings.apps, state.resourcesNow);
-  if (deployed.problems.some(({ isWarning }) => !isWarning)) terminal.warn(withoutState);
+  const isBlind = deployed.problems.some(({ isWarning }) => !isWarning);
+  if (isBlind) terminal.warn(withoutState);
   const apps = resolvedAppsOf({ ...settings, apps: [...deployed.apps] });
   const names = apps.map(({ app }) => app.name);
   const unknown = wanted.find((name) => !names.includes(name));
@@ -44,11 +44,12 @@ export async function findVersions(
     .filter(({ app }) => wanted.length === 0 || wanted.includes(app.name))
     .flatMap((app) => pinsOf(app).map((pin) => ({ app, pin })));
   const pins = subjects.map(({ pin }) => pin);
-  const tags = new Map<Pin, readonly string[]>();
+  let count = 0;
   const results = await progress
     .phase("asking the registries", () =>
-      lookUp(pins, realRegistries(registryLogins(context), interruption), (pin, found) => {
-        progress.status(`${tags.set(pin, found).size} of ${pins.length} images`);
+      lookUp(pins, realRegistries(registryLogins(context), interruption), () => {
+        count += 1;
+        progress.status(`${count} of ${pins.length} images`);
       }),
     )
     .finally(() => {
@@ -56,6 +57,12 @@ export async function findVersions(
     });
   return subjects.flatMap((subject, index) => {
     const result = results[index];
-    return result ? { ...subject, result, tags: tags.get(subject.pin) ?? [] } : [];
+    const { app, pin } = subject;
+    const isGuess = isBlind && pin.path.endsWith(".version") && app.entry.version === undefined;
+    if (isGuess && result?.state === "current") {
+      const reason = "its deployed version is unknown";
+      return { app, pin, result: { ...result, state: "unordered" as const, reason } };
+    }
+    return result ? { app, pin, result } : [];
   });
 }

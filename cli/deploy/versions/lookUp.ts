@@ -1,5 +1,4 @@
 import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
-import { releaseOf } from "../../../config/apps/tags";
 import { imageVersion } from "../../../config/apps/version";
 import { messageOf } from "../../../config/messageOf";
 import { tagOf } from "../../../config/versions";
@@ -7,47 +6,50 @@ import { RegistryError } from "../../base/http/registryClient";
 import { printable } from "../../base/terminal/printable";
 import { UnavailableError } from "../../base/unavailableError";
 import { inParallel } from "../../stack/inParallel";
+import { type Choice, choose, isComparable } from "./choice";
 import { hasLogin, type Logins } from "./logins";
-import { newerTags } from "./newer";
 import type { Pin } from "./pins";
-import { contact, listTags } from "./tagList";
+import { type Build, contact, listTags, readBuild } from "./tagList";
 
-export interface PinResult extends Pick<Pin, "app" | "container" | "path" | "image"> {
-  /** `unordered`: its tag is no version. `unknown`: the registry gave no list. */
-  readonly state: "current" | "outdated" | "unordered" | "unknown";
+export interface PinResult extends Choice, Pick<Pin, "app" | "container" | "path" | "image"> {
   /** The versions are written as the key of `path` takes them. */
   readonly version: string;
-  readonly newer?: string;
-  readonly majors?: readonly string[];
-  /** Why the state is unknown. */
-  readonly reason?: string;
 }
 
 export interface Registries {
   /** Rejects if the registry gives no answer. */
   contact(registry: string): Promise<void>;
   tags(image: string, pin: Pin): Promise<readonly string[]>;
+  build(image: string, pin: Pin): Promise<Build>;
 }
 
 const contactSeconds = 4;
 
-export const realRegistries = (logins: Logins, interruption: AbortSignal): Registries => ({
-  contact: (registry) => contact(registry, contactSeconds, interruption),
-  async tags(image, { pullSecret }) {
-    const login = pullSecret && hasLogin(pullSecret, image) ? await logins(pullSecret) : undefined;
-    return listTags(imageNameOf(image), login, interruption).catch((error: unknown) => {
-      if (error instanceof RegistryError && error.status === 429)
-        throw new Error(`${error.message}, its limit of requests. Fix: try again later`, {
-          cause: error,
-        });
-      if (!(error instanceof RegistryError) || ![401, 403, 404].includes(error.status)) throw error;
-      const fix = login
-        ? `check the image's name, and the login in 'pullSecret'`
-        : "check the image's name; a private image needs 'pullSecret'";
-      throw new Error(`${error.message}. Fix: ${fix}`, { cause: error });
-    });
-  },
-});
+export function realRegistries(logins: Logins, interruption: AbortSignal): Registries {
+  const withLogin =
+    <T>(read: (...args: Parameters<typeof readBuild>) => Promise<T>) =>
+    async (image: string, { pullSecret }: Pin): Promise<T> => {
+      const login =
+        pullSecret && hasLogin(pullSecret, image) ? await logins(pullSecret) : undefined;
+      return read(imageNameOf(image), login, interruption).catch((error: unknown) => {
+        if (error instanceof RegistryError && error.status === 429)
+          throw new Error(`${error.message}, its limit of requests. Fix: try again later`, {
+            cause: error,
+          });
+        if (!(error instanceof RegistryError) || ![401, 403, 404].includes(error.status))
+          throw error;
+        const fix = login
+          ? `check the image's name, and the login in 'pullSecret'`
+          : "check the image's name; a private image needs 'pullSecret'";
+        throw new Error(`${error.message}. Fix: ${fix}`, { cause: error });
+      });
+    };
+  return {
+    contact: (registry) => contact(registry, contactSeconds, interruption),
+    tags: withLogin(listTags),
+    build: withLogin(readBuild),
+  };
+}
 
 /** `fetch` has the cause of a failed connection in a second error. */
 function reasonOf(error: unknown): string {
@@ -87,59 +89,64 @@ const parallelPins = 6;
 /**
  * Compares each pin with the tags of its registry.
  *
- * @param onResult gets the tags that all images of a pin have
  * @throws OfflineError
  */
 export async function lookUp(
   pins: readonly Pin[],
   registries: Registries,
-  onResult: (pin: Pin, tags: readonly string[]) => void = () => undefined,
+  onResult: () => void = () => undefined,
 ): Promise<readonly PinResult[]> {
-  const ordered = pins.filter(({ image }) => releaseOf(tagOf(image)) !== undefined);
-  const failures = await unreachable(ordered, registries);
-  const lists = new Map<string, Promise<ReadonlySet<string>>>();
-  const load = async (image: string, pin: Pin): Promise<ReadonlySet<string>> => {
-    const failure = failures.get(registryOf(image));
-    if (failure !== undefined) throw new Error(`${registryOf(image)}: ${failure}`);
-    try {
-      return new Set(await registries.tags(image, pin));
-    } catch (error) {
-      throw new Error(`${repositoryOf(image)}: ${reasonOf(error)}`, { cause: error });
-    }
+  const failures = await unreachable(
+    pins.filter(({ image }) => isComparable(image)),
+    registries,
+  );
+  const askOnce = <T>(
+    ask: (image: string, pin: Pin) => Promise<T>,
+    subjectOf: (image: string) => string,
+  ) => {
+    const answers = new Map<string, Promise<T>>();
+    return async (image: string, pin: Pin): Promise<T> => {
+      const failure = failures.get(registryOf(image));
+      if (failure !== undefined) throw new Error(`${registryOf(image)}: ${failure}`);
+      const key = JSON.stringify([subjectOf(image), pin.pullSecret]);
+      const answer = answers.get(key) ?? ask(image, pin);
+      answers.set(key, answer);
+      return answer.catch((error: unknown) => {
+        throw new Error(`${repositoryOf(image)}: ${reasonOf(error)}`, { cause: error });
+      });
+    };
   };
-  const tagsOf = (image: string, pin: Pin): Promise<ReadonlySet<string>> => {
-    const key = JSON.stringify([repositoryOf(image), pin.pullSecret]);
-    const list = lists.get(key) ?? load(image, pin);
-    lists.set(key, list);
-    return list;
-  };
-  const common = new Map<Pin, readonly string[]>();
+  const tagsOf = askOnce(async (...args) => new Set(await registries.tags(...args)), repositoryOf);
+  const buildOf = askOnce((...args) => registries.build(...args), String);
   const resultOf = async (pin: Pin): Promise<PinResult> => {
     const { app, container, path, image } = pin;
     const written = (tag: string): string =>
       path.endsWith(".version") ? imageVersion(`${repositoryOf(image)}:${tag}`) : tag;
     const version = tagOf(image) === "" ? imageVersion(image) : written(tagOf(image));
     const known = { app, ...(container !== undefined && { container }), path, image, version };
-    const current = releaseOf(tagOf(image));
-    if (current === undefined) return { ...known, state: "unordered" };
-    try {
+    const tags = async () => {
       const [own = [], ...others] = await Promise.all(imagesOf(pin).map((one) => tagsOf(one, pin)));
-      const tags = [...own].filter((tag) => others.every((other) => other.has(tag)));
-      common.set(pin, tags);
-      const { newer, majors } = newerTags(current, tags);
-      if (newer === undefined && majors.length === 0) return { ...known, state: "current" };
-      const found = {
-        ...(newer !== undefined && { newer: written(newer) }),
-        majors: majors.map(written),
+      return {
+        own: [...own],
+        common: [...own].filter((tag) => others.every((one) => one.has(tag))),
       };
-      return { ...known, state: "outdated", ...found };
+    };
+    try {
+      const choice = await choose(pin, { tags, build: (one) => buildOf(one, pin) });
+      const { newer, majors } = choice;
+      return {
+        ...known,
+        ...choice,
+        ...(newer !== undefined && { newer: written(newer) }),
+        ...(majors && { majors: majors.map(written) }),
+      };
     } catch (error) {
       return { ...known, state: "unknown", reason: messageOf(error) };
     }
   };
   return inParallel(pins, parallelPins, async (pin) => {
     const result = await resultOf(pin);
-    onResult(pin, common.get(pin) ?? []);
+    onResult();
     return result;
   });
 }

@@ -1,40 +1,113 @@
-import { compareReleases, type Release, releaseOf } from "../../../config/apps/tags";
+import { readyMadeEntries } from "../../../catalog/apps/entries";
+import type { ReadyMade } from "../../../catalog/apps/entry";
+import { repositoryOf } from "../../../config/apps/imageName";
+import { compareReleases, compareTexts, type Release, releaseOf } from "../../../config/apps/tags";
+import { isOlder, lineOf, majorOf, skippedStop } from "../../../config/apps/updatePath";
 
-export interface NewerTags {
-  /** The newest tag of the same major version, if it is newer. */
-  readonly newer: string | undefined;
-  /** The newest tag of each later major version, in ascending order. Some programs cannot skip one. */
-  readonly majors: readonly string[];
-}
+/* What a list of tags tells about the successors of a release. */
+
+export const releasesIn = (tags: readonly string[]): readonly Release[] =>
+  tags.flatMap((tag) => releaseOf(tag) ?? []);
 
 /** A larger step is a date or a build number among the versions, such as `20260101` beside `3`. */
 const largestStep = 500;
+const firstOf = ({ numbers: [first = 0] }: Release): number => first;
+const isDate = (release: Release): boolean => /^20\d{6}/.test(String(firstOf(release)));
 
-const majorOf = ({ numbers: [major = 0] }: Release): number => major;
-
-/** The releases after `current` that have its variant and its precision. Prereleases are left out. */
-export function newerTags(current: Release, tags: readonly string[]): NewerTags {
-  const later = tags
-    .flatMap((tag) => releaseOf(tag) ?? [])
+/** The releases after `current` that have its variant. Prereleases are left out. */
+export const successorsOf = (current: Release, all: readonly Release[]): readonly Release[] =>
+  all
     .filter(({ variant, prerelease }) => variant === current.variant && prerelease === undefined)
-    .filter((one) => compareReleases(one, current) > 0)
-    .filter((one) => majorOf(one) - majorOf(current) <= largestStep);
+    .filter((one) => isOlder(current, one))
+    .filter((one) => firstOf(one) - firstOf(current) <= (isDate(current) ? 1e6 : largestStep));
+
+/**
+ * The newest successor of the same major version, and that of each later one in ascending order. They have the
+ * precision of `current`.
+ *
+ * @param series how many numbers are the major version of a database server
+ */
+export function newestOf(current: Release, later: readonly Release[], series?: number) {
+  const major = (one: Release): string =>
+    String(series === undefined ? majorOf(one) : one.numbers.slice(0, series));
   const precision = current.numbers.length;
-  const newest = (major: number): string | undefined => {
-    const own = later.filter((one) => majorOf(one) === major);
+  const newest = (wanted: string): Release | undefined => {
     const withPrecision = (length: number): Release | undefined =>
-      own
-        .filter(({ numbers }) => numbers.length === length)
+      later
+        .filter((one) => major(one) === wanted && one.numbers.length === length)
         .toSorted(compareReleases)
         .at(-1);
     // A new major version may drop a number, as in 10.11.11 and 12.0.
-    const isShortened = major !== majorOf(current) && precision > 2;
-    return (withPrecision(precision) ?? (isShortened ? withPrecision(precision - 1) : undefined))
-      ?.tag;
+    const isShortened = wanted !== major(current) && precision > 2;
+    return withPrecision(precision) ?? (isShortened ? withPrecision(precision - 1) : undefined);
   };
-  const majors = [...new Set(later.map(majorOf))].filter((major) => major > majorOf(current));
+  const others = [...new Set(later.map(major))].filter((one) => one !== major(current));
   return {
-    newer: newest(majorOf(current)),
-    majors: majors.toSorted((one, other) => one - other).flatMap((major) => newest(major) ?? []),
+    newer: newest(major(current)),
+    majors: others.flatMap((one) => newest(one) ?? []).toSorted(compareReleases),
   };
+}
+
+const programOf = (repository: string): string => repository.replaceAll(/.*\/|-[ce]e$/g, "");
+
+/** The entry with the required stops of a program, also for an own `image`, a mirror or another edition. */
+export const entryWithStops = (image: string): ReadyMade | undefined =>
+  Object.values<ReadyMade>(readyMadeEntries).find(
+    ({ requiredStops, repositories }) =>
+      requiredStops && repositories.map(programOf).includes(programOf(repositoryOf(image))),
+  );
+
+/** The successors that skip no required stop. A stop is left only from its newest release. */
+export function upToStop(image: string, from: Release, all: readonly Release[]) {
+  const entry = entryWithStops(image);
+  const last = releaseOf(entry?.requiredStops?.at(-1) ?? "");
+  if (entry === undefined || last === undefined) return all;
+  const later = all.filter(({ numbers }) => numbers.length >= Math.min(2, from.numbers.length));
+  // Beyond the stops that the entry knows, each `x.y` can be one.
+  const unknown = later.map(lineOf).filter((line) => isOlder(lineOf(last), line));
+  const requiredStops = [...(entry.requiredStops ?? []), ...new Set(unknown.map(({ tag }) => tag))];
+  const isAtStop = requiredStops.some((stop) => `${stop}.`.startsWith(`${lineOf(from).tag}.`));
+  const ofLine = later.filter((one) => isAtStop && lineOf(one).tag === lineOf(from).tag);
+  return (ofLine.length > 0 ? ofLine : later).filter(
+    (one) => skippedStop({ ...entry, requiredStops }, from, one) === undefined,
+  );
+}
+
+const unstable = /(?<![a-z])(alpha|beta|rc|dev|nightly|snapshot|unstable|test|canary|preview)/i;
+const isUnstable = ({ tag, prerelease }: Release): boolean =>
+  prerelease !== undefined || unstable.test(tag);
+const prefixOf = ({ variant }: Release): string =>
+  variant.replace(/ .*/, "").replace(/^(release-|version-)?v?$/, "");
+const formOf = ({ tag }: Release): string => tag.replaceAll(/\d+/g, "0");
+
+/** Why a release without a successor is not known to be the newest. */
+export function doubtOf(current: Release, all: readonly Release[], hasDigest: boolean) {
+  const others = all
+    .filter((one) => ["", prefixOf(current)].includes(prefixOf(one)))
+    .filter((one) => (isUnstable(current) || !isUnstable(one)) && (isDate(current) || !isDate(one)))
+    .toSorted((one, other) => compareTexts(other.tag, one.tag));
+  const equal = others.filter((one) => compareReleases(one, current) === 0);
+  const own = equal.filter(
+    ({ variant, tag }) => variant === current.variant && tag !== current.tag,
+  );
+  const precision = current.numbers.length;
+  const later =
+    others.find((one) => isOlder(current, one)) ??
+    // Commits have no order, and `17-3.5` has a second version in its suffix.
+    own.find(({ numbers, build }) => numbers.length === precision && build !== current.build) ??
+    equal.find(
+      (one) =>
+        precision === 1 &&
+        formOf(one) === formOf(current) &&
+        compareTexts(one.tag, current.tag) > 0,
+    );
+  if (later) return `${later.tag} may be newer, but is no successor of ${current.tag}`;
+  const exact =
+    own.find(({ numbers }) => numbers.length > precision) ??
+    all.find(({ tag }) => current.tag.startsWith("pg") && tag.endsWith(`-${current.tag}`));
+  if (exact && !hasDigest)
+    return `the tag ${current.tag} moves. Fix: write a release, such as ${exact.tag}`;
+  return all.some(({ tag }) => tag === current.tag)
+    ? undefined
+    : `the registry does not list the tag ${current.tag}`;
 }

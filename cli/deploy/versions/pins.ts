@@ -1,5 +1,6 @@
 import type { App, ResolvedApp } from "../../../config/apps/app";
 import { isExternal } from "../../../config/apps/external";
+import { imageVersion } from "../../../config/apps/version";
 import { helpersOf } from "../../../config/planning/appContainers";
 import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { tagOf } from "../../../config/versions";
@@ -16,6 +17,10 @@ export interface Pin {
   readonly together: readonly string[];
   readonly pullSecret: App["pullSecret"];
 }
+
+/** The version of an image. A digest tells two images of one tag apart. */
+export const shownVersion = (image: string): string =>
+  /([^:/@]+@sha256:.{12})/.exec(tagOf(image) && image)?.[1] ?? imageVersion(image);
 
 /** The main image, and the images of the owner's containers. The other ones move with the releases of hybrid. */
 export function pinsOf({ path, entry, app }: ResolvedApp): readonly Pin[] {

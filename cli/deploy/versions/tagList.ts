@@ -1,4 +1,7 @@
 import { z } from "zod";
+import type { ImageName } from "../../../config/apps/imageName";
+import { objectsAt, textAt, type Json } from "../../../config/json";
+import { checksumOf } from "../../base/files/checksum";
 import {
   type RegistryAnswer,
   RegistryClient,
@@ -57,4 +60,43 @@ export async function listTags(
     next = nextPage(response);
   }
   return pages.flat().filter((tag) => validTag.test(tag));
+}
+
+export interface Build {
+  readonly digest: string;
+  /** In milliseconds. NaN if the image does not state it. */
+  readonly time: number;
+  /** Its label, or empty. */
+  readonly version: string;
+}
+
+const accept = ["oci.image.index.v1", "oci.image.manifest.v1"]
+  .concat("docker.distribution.manifest.list.v2", "docker.distribution.manifest.v2")
+  .map((type) => `application/vnd.${type}+json`)
+  .join(", ");
+
+/** The digest of an image, and the build of its image for amd64, or else of its first one. */
+export async function readBuild(
+  { registry, repository, version }: ImageName,
+  login: RegistryLogin | undefined,
+  interruption: AbortSignal,
+): Promise<Build> {
+  const client = new RegistryClient(registry, { accept, ...(login && { login }) });
+  const get = async (kind: string, name: string) => {
+    const resource = `${repository}/${kind}/${name.replaceAll(/[^\w.:-]/g, "")}`;
+    const { text } = await client.get(resource, within(pageSeconds, interruption));
+    return { text, json: JSON.parse(text) as Json };
+  };
+  const top = await get("manifests", version);
+  const all = objectsAt(top.json, "manifests");
+  const chosen = all.find((one) => textAt(one, "platform", "architecture") === "amd64") ?? all[0];
+  const manifest = chosen ? await get("manifests", textAt(chosen, "digest")) : top;
+  const blob = textAt(manifest.json, "config", "digest");
+  if (blob === "") throw new Error("its answer is no manifest");
+  const { json } = await get("blobs", blob);
+  return {
+    digest: `sha256:${checksumOf(top.text)}`,
+    time: Date.parse(textAt(json, "created")),
+    version: textAt(json, "config", "Labels", "org.opencontainers.image.version"),
+  };
 }

@@ -92,7 +92,13 @@ export const appUpdate: Declaration = {
   tools: backupTools,
   run: async (context) => {
     const server = createServer(({ url = "" }, response) => {
-      response.end(JSON.stringify({ tags: tags[url.split("/")[2] ?? ""] }));
+      const [, , name = "", kind = ""] = url.split("/");
+      const answers: Readonly<Record<string, object>> = {
+        tags: { tags: tags[name] },
+        manifests: { config: { digest: `sha256:${"0".repeat(64)}` } },
+        blobs: { created: "2026-01-01T00:00:00Z" },
+      };
+      response.end(JSON.stringify(answers[kind] ?? {}));
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
     const registry = `127.0.0.1:${(server.address() as AddressInfo).port}`;

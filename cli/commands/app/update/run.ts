@@ -11,7 +11,7 @@ import { titledTable } from "../../../base/terminal/table";
 import { run as deploy, type UpInvocation } from "../../../deploy/up/run";
 import { findVersions } from "../../../deploy/versions/findVersions";
 import { OfflineError } from "../../../deploy/versions/lookUp";
-import type { Pin } from "../../../deploy/versions/pins";
+import { type Pin, shownVersion } from "../../../deploy/versions/pins";
 import { extended } from "../../../stack/context";
 import { withValues } from "../../../stack/project/stackEdit";
 import { labStack } from "../../../stack/selectStack";
@@ -88,6 +88,7 @@ export async function run(invocation: UpInvocation): Promise<number> {
     const { app, container = app } = one.pin;
     return {
       pin: one.pin,
+      isCompared: one.result.state !== "unordered",
       ...nextVersion(one, args.includes(app), deployed.get(app)?.get(container)),
     };
   });
@@ -97,25 +98,28 @@ export async function run(invocation: UpInvocation): Promise<number> {
     .filter(({ pin }) => valueAt(apps[Number(keysOf(pin)[1])], "version") === undefined)
     .map(({ pin }) => pin.app);
   const undo = updates.length === 0 ? undefined : write(invocation, text, updates);
+  const reasons = (isCompared: boolean) =>
+    steps
+      .filter((step) => step.isCompared === isCompared)
+      .flatMap(({ pin, reason }) => (reason === undefined ? [] : [[nameOf(pin), reason]]));
   const paragraphs = [
     ...titledTable(
       `New in Pulumi.${stack}.yaml`,
       updates.map(({ pin, image }) => [
         nameOf(pin),
-        `${imageVersion(pin.image)} → ${imageVersion(image)}`,
+        `${shownVersion(pin.image)} → ${shownVersion(image)}`,
       ]),
     ),
-    ...titledTable(
-      "Not updated to the newest version",
-      steps.flatMap(({ pin, reason }) => (reason === undefined ? [] : [[nameOf(pin), reason]])),
-    ),
+    ...titledTable("Not updated to the newest version", reasons(true)),
+    ...titledTable("Not compared", reasons(false)),
     ...(released.length === 0
       ? []
       : [
           `With 'version', a new release of hybrid no longer updates ${released.join(", ")}. Run this command regularly, or remove the key once hybrid has that version.`,
         ]),
   ];
-  progress.say(paragraphs.join("\n\n") || "No application has a newer version.");
+  const subject = found.length === 0 ? "an image in the stack file" : "a newer version";
+  progress.say(paragraphs.join("\n\n") || `No application has ${subject}.`);
   const unchecked = found.some(({ result }) => result.state === "unknown");
   const code = undo
     ? await deploy(extended(invocation, invocation.open()), undo)
