@@ -27,9 +27,21 @@ export type StackInfo = z.infer<typeof stackSchema>;
 
 const configSchema = z.record(
   z.string(),
-  z.object({ value: z.string().optional(), secret: z.boolean().default(false) }),
+  z.object({
+    value: z.string().optional(),
+    objectValue: z.unknown().optional(),
+    secret: z.boolean().default(false),
+  }),
 );
 export type DecryptedConfig = z.infer<typeof configSchema>;
+
+const updateSchema = z.object({
+  kind: z.string(),
+  result: z.string().optional(),
+  /** Has `pulumi.flag.<name>` for each flag of the command. */
+  environment: z.record(z.string(), z.string()).nullish(),
+  config: configSchema,
+});
 
 const exportArguments = ["stack", "export"];
 
@@ -126,6 +138,12 @@ export class PulumiCli {
   public outputs(): Promise<Readonly<Record<string, unknown>>> {
     const args = ["stack", "output", "--json", "--show-secrets"];
     return this.#json(z.record(z.string(), z.unknown()), args);
+  }
+
+  /** The latest runs that have changed the state, the newest first. Their secrets are in clear. */
+  public history(): Promise<readonly z.infer<typeof updateSchema>[]> {
+    const args = ["stack", "history", "--json", "--show-secrets", "--page-size", "100"];
+    return this.#json(z.array(updateSchema), args);
   }
 
   /** @param text of the stack file */

@@ -24,6 +24,7 @@ import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { Progress } from "../../base/terminal/progress";
 import { shellWord } from "../../base/terminal/shell";
 import { readPlan } from "../../deploy/guard/readPlan";
+import { withEditedKeys } from "../../deploy/preview/editedKeys";
 import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
@@ -90,7 +91,9 @@ async function runPreview(
         })
         .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
     );
-    const events = readEvents(existsSync(log) ? readFileSync(log, "utf8") : "");
+    const read = readEvents(existsSync(log) ? readFileSync(log, "utf8") : "");
+    const isOfFile = isLive && !options.some((option) => /^(-c|--config)/.test(option));
+    const events = isOfFile ? await withEditedKeys({ pulumi, directory: root, stack }, read) : read;
     const report = previewReport(
       stack,
       events,

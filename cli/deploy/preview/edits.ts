@@ -12,14 +12,14 @@ import { toStrings } from "../../../config/values";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { restartsBy } from "../guard/restarts";
-import { type PreviewedChange, type PreviewEvents, type Subject } from "./events";
+import { type KeyEdit, type PreviewedChange, type PreviewEvents, type Subject } from "./events";
 
 /* A plan in the words of the stack file: applications, nodes and features. */
 
 /** Sorted: the order of the engine's steps varies. */
 const unique = (all: readonly string[]): readonly string[] => [...new Set(all)].toSorted();
 
-/** What the owner calls a kind of resource. Any other is a part of the settings. */
+/** What the owner calls a kind of resource, where no edited key explains its change. Any other is a part of the settings. */
 const nouns: Readonly<Record<string, string>> = {
   CiliumNetworkPolicy: "network rules",
   ConfigurationApply: "machine config",
@@ -96,6 +96,7 @@ function changeText(
   { name, kind }: Subject,
   own: readonly PreviewedChange[],
   all: PreviewEvents,
+  isExplained: boolean,
 ): string {
   const versions = all.versions
     .filter(({ app }) => kind === "app" && app === name)
@@ -121,11 +122,7 @@ function changeText(
   const others = own
     .filter((one) => valueText(one) === "" && !(isWorkload(one) && (switched ?? versions[0])))
     .map((one) => nouns[one.kind] ?? "settings");
-  // The host name of each other application changes them.
-  const named = unique(others).filter(
-    (noun, _, some) => noun !== "network rules" || some.length + stated.length === 1,
-  );
-  return [...stated, ...named].join(", ");
+  return [...stated, ...(isExplained ? [] : unique(others))].join(", ");
 }
 
 const order: readonly Subject["kind"][] = ["app", "node", "part"];
@@ -136,24 +133,95 @@ const bySubject = (changes: readonly PreviewedChange[]) =>
       order.indexOf(one.kind) - order.indexOf(other.kind) || one.name.localeCompare(other.name),
   );
 
-/** One line for each application, node or feature that changes. */
+/** Keys with the same note share it. */
+const keyLines = (edits: readonly KeyEdit[]): readonly string[] =>
+  [...groupBy(edits, ({ note }) => note)].flatMap(([note, own]) => [
+    ...own.map(({ key, text }) => `       ${key && `${key}: `}${text}`),
+    ...(note === undefined ? [] : [`         ${note}`]),
+  ]);
+
+/** One line for each application, node, section or feature that changes, and below it its edited keys. */
 export function editLines(all: PreviewEvents, settings?: Settings): readonly string[] {
+  const edits = typeof all.edits === "object" ? all.edits : [];
+  const edited = new Map(groupBy(edits, ({ kind, name }) => `${kind} ${name}`));
   const rows = bySubject(all.changes).map(([subject, own]) => {
     const { name, kind, operation } = subject;
-    if (operation === "update") return ["~", name, changeText(subject, own, all)];
-    if (operation === "delete") return ["-", name, "is removed"];
-    if (kind === "app") return ["+", name, newAppText(name, own, all)];
-    return ["+", name, kind === "node" ? newNodeText(name, settings) : ""];
+    const keys: readonly KeyEdit[] = edited.get(`${kind} ${name}`) ?? [];
+    edited.delete(`${kind} ${name}`);
+    if (operation === "delete") return { cells: ["-", name, "is removed"], keys: [] };
+    if (operation === "create") {
+      const text =
+        kind === "app"
+          ? newAppText(name, own, all)
+          : kind === "node"
+            ? newNodeText(name, settings)
+            : "";
+      return { cells: ["+", name, text], keys: keys.filter(({ isNew }) => !isNew) };
+    }
+    // Without an edited key, the cause is a file, the owner's code or a new release.
+    const isExplained = (kind === "part" ? edits : keys).length > 0;
+    return { cells: ["~", name, changeText(subject, own, all, isExplained)], keys };
   });
-  const followers = rows.filter(([, , text]) => text === "network rules");
-  const others = rows.filter((row) => !followers.includes(row));
+  for (const keys of edited.values()) rows.push({ cells: ["~", keys[0].name, ""], keys });
+  const followers = Object.entries({ "network rules": "network rules", resources: "" }).map(
+    ([noun, text]) => ({
+      noun,
+      own: rows.filter(
+        ({ cells, keys }) => cells[0] === "~" && cells[2] === text && keys.length === 0,
+      ),
+    }),
+  );
+  const others = rows.filter((row) => !followers.some(({ own }) => own.includes(row)));
+  const lines = table(others.map(({ cells }) => cells)).split("\n");
   return [
-    ...(others.length > 0 ? [table(others)] : []),
-    ...(followers.length > 0
-      ? [`  ~  the network rules of ${followers.map(([, name]) => name).join(", ")}`]
+    ...others.flatMap(({ keys }, index) => [lines[index] ?? "", ...keyLines(keys)]),
+    ...followers
+      .filter(({ own }) => own.length > 0)
+      .map(({ noun, own }) => `  ~  the ${noun} of ${own.map(({ cells }) => cells[1]).join(", ")}`),
+    ...(all.edits === "unknown"
+      ? [
+          "  The edited keys are unknown: 'pulumi stack history' fails, or has no complete deployment.",
+        ]
       : []),
   ];
 }
+
+/** What an object permits to the pods of an application. */
+function permitsOf(inputs: Json): readonly string[] {
+  const level = textAt(inputs, "metadata", "labels", "pod-security.kubernetes.io/enforce");
+  const spec = valueAt(inputs, "spec", "jobTemplate", "spec") ?? valueAt(inputs, "spec");
+  const pod = valueAt(spec, "template", "spec");
+  return [
+    ...(["baseline", "privileged"].includes(level) ? ["may run as root"] : []),
+    ...(level === "privileged" ? ["may run privileged"] : []),
+    ...objectsAt(pod, "volumes")
+      .flatMap((one) => textAt(one, "hostPath", "path") || [])
+      .map((path) => `uses ${path} of its node`),
+    ...[...objectsAt(pod, "containers"), ...objectsAt(pod, "initContainers")]
+      .flatMap((one) => toStrings(valueAt(one, "securityContext", "capabilities", "add")))
+      .map((name) => `has ${name}`),
+    ...objectsAt(spec, "egress").flatMap((rule) => {
+      const ports = objectsAt(rule, "toPorts").flatMap((one) => objectsAt(one, "ports"));
+      const suffixes = ports.length > 0 ? ports.map((one) => `:${textAt(one, "port")}`) : [""];
+      return [
+        ...toStrings(rule["toCIDR"]),
+        ...objectsAt(rule, "toCIDRSet").map((one) =>
+          textAt(one, "cidr").replace("0.0.0.0/0", "the internet"),
+        ),
+        ...objectsAt(rule, "toFQDNs").map((one) => textAt(one, "matchName")),
+      ].flatMap((host) => suffixes.map((port) => `reaches ${host}${port}`));
+    }),
+  ];
+}
+
+/** By the resources, so also for the owner's code and for the defaults of a ready-made application. */
+export const accessLines = ({ changes }: PreviewEvents): readonly string[] =>
+  bySubject(changes).flatMap(([{ kind, name, operation }, own]) => {
+    const had = own.flatMap(({ before }) => permitsOf(before));
+    if (operation === "create") had.push("reaches the internet");
+    const added = own.flatMap(({ after }) => permitsOf(after)).filter((one) => !had.includes(one));
+    return kind === "app" && added.length > 0 ? `${name}: ${unique(added).join(", ")}` : [];
+  });
 
 /** The ports that an object opens to everybody, such as `22/tcp`. */
 function publicPorts(kind: string, inputs: Json): readonly string[] {

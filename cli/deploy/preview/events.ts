@@ -50,6 +50,15 @@ export interface PreviewedChange {
   readonly isRetained: boolean;
 }
 
+/** A changed key of an application, a node, or another section of the stack file. */
+export interface KeyEdit extends Pick<Subject, "kind" | "name"> {
+  /** Empty for a whole section. */
+  readonly key: string;
+  readonly text: string;
+  readonly isNew: boolean;
+  readonly note: string | undefined;
+}
+
 export interface PolicyFinding {
   readonly policy: string;
   readonly isMandatory: boolean;
@@ -59,6 +68,8 @@ export interface PolicyFinding {
 /** What the engine reported of one preview. */
 export interface PreviewEvents {
   readonly changes: readonly PreviewedChange[];
+  /** Absent until `withEditedKeys` has looked. */
+  readonly edits?: readonly KeyEdit[] | "unknown";
   readonly unchangedCount: number;
   readonly versions: readonly VersionChange[];
   readonly findings: readonly PolicyFinding[];

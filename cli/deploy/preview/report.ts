@@ -6,7 +6,7 @@ import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { costPolicy } from "../../stack/state/engineOutput";
 import { backupLines } from "./backups";
-import { editLines, publicLines, restartLines, riskLines } from "./edits";
+import { accessLines, editLines, publicLines, restartLines, riskLines } from "./edits";
 import {
   isRejected,
   type PolicyFinding,
@@ -167,7 +167,9 @@ export function previewReport(
     mandatory.map(({ message }) => message),
     policySection,
   );
-  const isCompared = !isRejected(preview) || counts.length + unchangedCount > 0;
+  // An error ends the run before it has compared everything.
+  const isCompared =
+    counts.length > 0 || (errors.length === 0 && (unchangedCount > 0 || !isRejected(preview)));
   const headline = [
     ...(isCompared && isVerbose
       ? [`${counts.join(", ") || "no changes"}, ${unchangedCount} unchanged`]
@@ -185,6 +187,7 @@ export function previewReport(
       ),
     ),
     ...section("Becomes public", publicLines(preview)),
+    ...section("New privileges and connections", accessLines(preview)),
     ...section("Restarts", restartLines(preview)),
     ...section("Replaced or deleted", riskLines(preview)),
     ...features

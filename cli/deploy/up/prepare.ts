@@ -12,6 +12,7 @@ import { extended } from "../../stack/context";
 import { firstNames } from "../../stack/texts";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
+import { withEditedKeys } from "../preview/editedKeys";
 import { hasMachineSecrets } from "../recovery/machineSecrets";
 import { refuseDuringDestruction } from "../../stack/state/destruction";
 import { validateMachineConfigs } from "../render/machineConfigs";
@@ -163,9 +164,10 @@ export async function prepare(
     ? []
     : [`These stack outputs change: ${changedOutputs.join(", ")}`];
   const shown = reportOf(context, {
-    ...events,
+    ...(await withEditedKeys(context, events)),
     warnings: warnings.filter((text) => !guard.quoted.includes(text)),
   });
+  interruption.throwIfAborted();
   progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
   if (!skipped.includes("charts")) {

@@ -68,7 +68,7 @@ it("says what the owner has changed, what becomes public and what restarts, and 
     "prod: the plan",
     "  ~  git     settings",
     "  ~  photos  volume data 5Gi → 9Gi",
-    "  ~  wiki    stops",
+    "  ~  wiki    stops, network rules",
     "  ~  the network rules of blog",
     "",
     "Becomes public",
