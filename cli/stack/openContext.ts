@@ -33,7 +33,7 @@ export interface ContextRequest extends Pick<
 }
 
 /** The commands of Pulumi that leave the state as it is. */
-const readsOnly = /^(version|whoami|config|preview|stack (export|output|ls))\b/;
+const readsOnly = /^(version|whoami|config|preview|stack (export|output|ls|history))\b/;
 
 /** The context of a stack on a machine. It reads nothing yet. */
 export function openContext(request: ContextRequest, machine: Machine): StackContext {
