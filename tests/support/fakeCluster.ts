@@ -191,6 +191,7 @@ export class FakeCluster {
   #usualAnswer(request: FakeRequest): Json {
     if (request.method !== "GET") return this.#change(request);
     if (request.path === "/readyz") return readyBody;
+    if (request.path === "/apis") return { groups: [] };
     if (!collectionPattern.test(request.path))
       return this.#existing(request.path.replace(/\/(scale|status)$/, ""));
     return { items: this.#listed(request).map(([, object]) => object) };
