@@ -13,7 +13,7 @@ const schema = parse(
   message Spec { string yaml = 2; }
   message Metadata { string id = 3; }
   message Resource { Metadata metadata = 1; Spec spec = 2; }
-  message File { string relative_name = 9; }
+  message File { string error = 7; string relative_name = 9; }
   message ResourcesResponse { Resource resource = 1; }
   `,
 ).root;
@@ -62,9 +62,12 @@ export async function listDirectory(
   const request = encode("FilesRequest", { root });
   const response = await callTalos(address, credentials, "/machine.MachineService/List", request);
   if ("detail" in response) throw new Error(response.detail);
-  return response.messages.map((message) =>
-    textAt(schema.lookupType("File").decode(message).toJSON() as Json, "relativeName"),
-  );
+  return response.messages.map((message) => {
+    const file = schema.lookupType("File").decode(message).toJSON() as Json;
+    // Talos reports a directory that it cannot read in its entry, and the call succeeds.
+    if (textAt(file, "error") !== "") throw new Error(textAt(file, "error"));
+    return textAt(file, "relativeName");
+  });
 }
 
 /** Whether a control plane has the data of an etcd member, running or not; undefined if it does not tell. */

@@ -10,7 +10,9 @@ const on = settingsWith(features, { probe: { forbidden: "b" } });
 const off = settingsWith(features, {});
 
 it("adds the doctor's checks of enabled features only", () => {
-  const ofCore = coreChecks.map(({ name }) => name).filter((name) => name !== "machines");
+  const ofCore = coreChecks
+    .map(({ name }) => name)
+    .filter((name) => !["machines", "disks"].includes(name));
   expect(checksFor(off, sources).map(({ name }) => name)).toEqual(ofCore);
   expect(checksFor(on, sources).slice(ofCore.length)).toMatchObject([{ name: "probe" }]);
 });

@@ -11,7 +11,7 @@ import type { Site } from "../../../config/schema";
 import type { Loss } from "../../backups/loss/loss";
 import { localVolumes } from "../../deploy/nodes/volumes";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
-import { directoryOf, hasVolume, machineOfClaim } from "./ownMachines";
+import { directoryOf, doubtOf, hasVolume, machineOfClaim } from "./ownMachines";
 import type { Views } from "./vendors";
 
 /* Which claims have lost their disks. The CSI drivers name a disk after its PersistentVolume. */
@@ -160,12 +160,15 @@ export function disksOfLiveCluster(
   const onLostNodes = lostNodes
     .flatMap((node) => localVolumes(node, volumes, []))
     .map(({ name }) => name);
-  const missing = claims.filter((claim) => {
-    const machine = (views.machines ?? []).find(
+  const { machines = [] } = views;
+  const machineOf = (claim: Json) =>
+    machines.find(
       ({ node }) =>
         classOf(claim) === machineStorageClass &&
         localVolumes(node.name, volumes, []).some(({ name }) => name === volumeNameOf(claim)),
     );
+  const missing = claims.filter((claim) => {
+    const machine = machineOf(claim);
     if (machine !== undefined) return isProvisioned(claim) && !hasVolume(machine, claim);
     if (onLostNodes.includes(volumeNameOf(claim))) return true;
     const volume = volumes.find((candidate) => nameOf(candidate) === volumeNameOf(claim));
@@ -184,6 +187,14 @@ export function disksOfLiveCluster(
         ([site, cause]) => `${site}: its disks are unknown: ${cause}. Fix: run the command again`,
       ),
       ...doubtsAbout(views, missing),
+      ...machines
+        .filter(({ node }) => !lostNodes.includes(node.name))
+        .flatMap((view) =>
+          doubtOf(
+            view,
+            claims.filter((claim) => machineOf(claim) === view),
+          ),
+        ),
     ],
   };
 }

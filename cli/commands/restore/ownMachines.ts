@@ -11,7 +11,7 @@ import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
-import { type MachineAnswer, Machines } from "../../stack/vendors/machines";
+import { type DiskDoubt, type MachineAnswer, Machines } from "../../stack/vendors/machines";
 import type { RestoreRun } from "./context";
 
 /** What answers at the address of a node with `machine`. */
@@ -20,6 +20,8 @@ export interface MachineView {
   readonly answer: MachineAnswer;
   /** The directories of its volumes. In maintenance mode, only the existence of their partition is known. */
   readonly volumes: readonly string[] | "all" | "unknown";
+  /** Of a node that runs. */
+  readonly doubt?: DiskDoubt;
 }
 
 /** @param resources of the decrypted state */
@@ -31,13 +33,12 @@ export function askMachines(
   const views = run.settings.nodes.filter(isOwnMachine).map(async (node): Promise<MachineView> => {
     const answer = await machines.read(node.address);
     if ("cause" in answer) return { node, answer, volumes: "unknown" };
-    if (answer.isNode)
-      return {
-        node,
-        answer,
-        volumes: (await machines.directories(node.address, answer)) ?? "unknown",
-      };
-    return { node, answer, volumes: planInstallation(node, answer).keepsVolumes ? "all" : [] };
+    if (!answer.isNode)
+      return { node, answer, volumes: planInstallation(node, answer).keepsVolumes ? "all" : [] };
+    const found = await machines.directories(node, answer);
+    return found && "cause" in found
+      ? { node, answer, volumes: "unknown", doubt: found }
+      : { node, answer, volumes: found ?? "unknown" };
   });
   return Promise.all(views);
 }
@@ -78,6 +79,21 @@ export async function nameMachines(
 /** Silence is no loss. A pod does not start without its directory, and the next restore then finds that loss. */
 export const hasVolume = ({ volumes }: MachineView, claim: Json): boolean =>
   typeof volumes === "string" || volumes.includes(directoryOf(claim));
+
+/** Why a machine cannot show that it has the volumes of these claims. */
+export function doubtOf(
+  { node, answer, volumes, doubt }: MachineView,
+  claims: readonly Json[],
+): readonly string[] {
+  if (volumes !== "unknown" || (!doubt && claims.length === 0)) return [];
+  const { cause, fix } =
+    doubt ??
+    ("cause" in answer
+      ? answer
+      : { cause: "has no partition with volumes", fix: "docs/machines.md#other-hardware" });
+  const names = claims.map(qualifiedName).join(", ");
+  return [`${node.name}: ${cause}${names && `. These volumes may be lost: ${names}`}. Fix: ${fix}`];
+}
 
 /** Whether the machines of these nodes can be installed, and what that erases. */
 export const findingsOfNew = (
@@ -127,6 +143,14 @@ export function assumptionNotes(
           `The machine of these volumes is unknown, so they count as lost: ${unplaced.join(", ")}. Their newer files may stay on ${keepers.join(", ")}.`,
         ]
       : []),
+    ...views
+      .filter(({ doubt }) => doubt)
+      .flatMap((view) =>
+        doubtOf(
+          view,
+          claims.filter((claim) => machineOfClaim(views, claim) === view),
+        ),
+      ),
     ...views
       .filter(({ node, answer }) => "cause" in answer && existing.includes(node.name))
       .map(

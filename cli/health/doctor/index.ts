@@ -10,7 +10,7 @@ import { certificates } from "./certificates";
 import { clock } from "./clock";
 import { hetznerTokens } from "./hetznerTokens";
 import { lock } from "./lock";
-import { machines } from "./machines";
+import { machineDisks, machines } from "./machines";
 import { pins } from "./pins";
 import { placeholders } from "./placeholders";
 import { prices } from "./prices";
@@ -34,6 +34,7 @@ export const coreChecks: readonly Check[] = [
   proxmoxToken,
   proxmoxHosts,
   machines,
+  machineDisks,
   space,
   clock,
   certificates,
@@ -57,7 +58,7 @@ export const coreChecks: readonly Check[] = [
 export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
   ...coreChecks
     .filter(({ site }) => site === undefined || hasAccountAt(settings, site))
-    .filter((check) => check !== machines || hasVendor(settings, "nobody")),
+    .filter((check) => ![machines, machineDisks].includes(check) || hasVendor(settings, "nobody")),
   ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),

@@ -5,9 +5,17 @@ import {
   type Refusal,
 } from "../../../components/machines/own/installation";
 import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
-import { bootstrapOf } from "../../stack/state/resources";
+import { bootstrapOf, type Resource } from "../../stack/state/resources";
 import { deployedMachines, type MachineAnswer, Machines } from "../../stack/vendors/machines";
-import { type Check, type CheckContext, type Finding, ok, problem, warning } from "../checks/check";
+import {
+  type Check,
+  type CheckContext,
+  type Finding,
+  ok,
+  problem,
+  unknown,
+  warning,
+} from "../checks/check";
 
 /** Whether a machine can get its first machine config, and what that erases. */
 export function installationFindings(node: MachineNode, answer: MachineAnswer): readonly Finding[] {
@@ -42,6 +50,10 @@ function otherVersion(
   return [warning(name, seen, "run 'hybrid upgrade' after the deployment")];
 }
 
+const hasJoined = (resources: readonly Resource[], node: MachineNode): boolean =>
+  Boolean(bootstrapOf(resources)) &&
+  deployedMachines(resources).some(({ name, address }) => name === node.name && address !== "");
+
 async function run(context: CheckContext): Promise<readonly Finding[]> {
   const { stack, settings, state } = context;
   const { resources } = (await state.decrypted()).deployment;
@@ -49,15 +61,12 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
     .filter(isOwnMachine)
     .map(async (node): Promise<readonly Finding[]> => {
       const answer = await new Machines(context, resources).read(node.address);
-      const isConfigured = deployedMachines(resources).some(
-        ({ name, address }) => name === node.name && address !== "",
-      );
-      if (!isConfigured || !bootstrapOf(resources))
+      if (!hasJoined(resources, node))
         return [
           ...installationFindings(node, answer),
           ...otherVersion(node, answer, settings.cluster.talosVersion),
         ];
-      // The check `nodes` reports a node that does not answer.
+      // The checks `nodes` and `disks` report a node that does not answer.
       if ("cause" in answer) return [];
       if (answer.isNode) return installationFindings(node, answer);
       const fix = `hybrid restore --stack ${stack}. With other control planes: hybrid replace-node ${node.name} --stack ${stack}`;
@@ -69,3 +78,24 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
 
 /** Compares each existing machine with its node. */
 export const machines: Check = { name: "machines", run };
+
+/** Checks that each running machine has its disks, and lists its volumes. Unlike `machines`, it stops no deployment. */
+export const machineDisks: Check = {
+  name: "disks",
+  run: async (context) => {
+    const { resources } = (await context.state.decrypted()).deployment;
+    const asked = new Machines(context, resources);
+    const check = async (node: MachineNode): Promise<readonly Finding[]> => {
+      const { name } = node;
+      const answer = await asked.read(node.address);
+      if ("cause" in answer) return [{ ...unknown(name, answer.cause, answer.fix), node: name }];
+      // The check `machines` reports it.
+      if (!answer.isNode) return [];
+      const found = await asked.directories(node, answer);
+      if (!found || !("cause" in found)) return [ok(name, "has the disks of the stack file")];
+      return [(found.isMissing ? problem : unknown)(name, found.cause, found.fix)];
+    };
+    const nodes = context.settings.nodes.filter(isOwnMachine);
+    return (await Promise.all(nodes.filter((one) => hasJoined(resources, one)).map(check))).flat();
+  },
+};

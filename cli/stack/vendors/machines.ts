@@ -2,12 +2,19 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
 import { listDirectory } from "../../../components/gate/machineState";
-import { type Hardware, partitionOf } from "../../../components/machines/own/hardware";
+import {
+  disksMatching,
+  type Hardware,
+  partitionOf,
+} from "../../../components/machines/own/hardware";
 import { resetLabels, volumesLabel } from "../../../components/machines/own/installation";
 import { talosconfig } from "../../../components/talosconfig";
 import { objectAt, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
 import type { MachineKeys } from "../../../config/planning/deployedNodes";
-import { machineVolumesDirectory } from "../../../config/planning/volumeClasses";
+import { diskName } from "../../../config/planning/machineSchema";
+import type { MachineNode } from "../../../config/planning/topology";
+import { machineVolumesDirectory, volumesGiBOf } from "../../../config/planning/volumeClasses";
 import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { authoritiesIn } from "../cluster/fromState";
@@ -18,6 +25,13 @@ import { outputsOf, type Resource, resourceNameOf } from "../state/resources";
 /* Existing machines have no vendor. Each answers for itself, also when the state has only the cluster's keys. */
 
 export type MachineAnswer = Awaited<ReturnType<StackContext["readHardware"]>>;
+
+/** Why the data on a machine may be lost. A loose cable looks like a dead disk, so it confirms no loss. */
+export interface DiskDoubt {
+  readonly cause: string;
+  readonly fix: string;
+  readonly isMissing?: true;
+}
 
 export interface DeployedMachine extends MachineKeys {
   readonly name: string;
@@ -54,17 +68,33 @@ export class Machines {
     return this.context.readHardware(address, credentials && decoded(credentials));
   }
 
-  /** The directories of a node's volumes; undefined if they are unknown. */
+  /** The directories of the volumes of a node that runs; undefined if it has no partition for them, and needs none. */
   public async directories(
-    address: string,
-    { isNode, disks }: Hardware,
-  ): Promise<readonly string[] | undefined> {
-    const credentials = await this.#credentials();
-    if (!isNode || !credentials || !disks.some((disk) => partitionOf(disk, volumesLabel)))
-      return undefined;
-    return listDirectory(address, decoded(credentials), machineVolumesDirectory).catch(
-      () => undefined,
-    );
+    node: MachineNode,
+    hardware: Hardware,
+  ): Promise<readonly string[] | DiskDoubt | undefined> {
+    const missing = (what: string): DiskDoubt => ({
+      cause: `${what} is missing`,
+      fix: "check the cables of the disk, and restart the machine. For a dead disk: docs/machines.md#other-hardware",
+      isMissing: true,
+    });
+    for (const key of ["disk", "dataDisk"] as const) {
+      const wanted = node.machine[key];
+      if (wanted && disksMatching(hardware, wanted).length === 0)
+        return missing(`the disk with ${diskName(wanted)} (machine.${key})`);
+    }
+    if (!hardware.disks.some((disk) => partitionOf(disk, volumesLabel)))
+      return volumesGiBOf(node) > 0 ? missing("the partition with the volumes") : undefined;
+    try {
+      const credentials = await this.#credentials();
+      if (!credentials) throw new Error("the state has no keys of Talos");
+      return await listDirectory(node.address, decoded(credentials), machineVolumesDirectory);
+    } catch (error) {
+      return {
+        cause: `the volumes cannot be listed: ${messageOf(error)}`,
+        fix: `run the command again. For errors of the disk: talosctl -n ${node.address} dmesg`,
+      };
+    }
   }
 
   /**
