@@ -4,7 +4,7 @@ import type { StackContext } from "../../stack/context";
 import { removeCorruptAttributes } from "../../stack/state/lock";
 import { destinationsOf, stackSettings } from "./destinations";
 import { outdatedBy, type Stock, stockAt } from "./newest";
-import type { StateBackupSettings } from "./settings";
+import { hasSettings, type StateBackupSettings } from "./settings";
 
 /** A destination can be at the site that the command repairs. */
 const timeoutSeconds = 20;
@@ -35,8 +35,11 @@ const ownState = ({ state }: StackContext): Promise<ExportedState> =>
 /** Stops a command before it changes the cluster with an outdated state. What cannot be compared is a warning. */
 export async function refuseOutdatedState(context: StackContext): Promise<void> {
   const { directory, stack, state, terminal, progress, interruption } = context;
-  // The backup reports invalid settings.
-  const settings = await stackSettings(directory, stack, "list").catch(() => undefined);
+  const settings = await stackSettings(directory, stack, "list").catch((error: unknown) => {
+    // Without settings, there are no backups.
+    if (hasSettings(directory))
+      terminal.warn(`${stack}: the state may be outdated: ${messageOf(error)}`);
+  });
   if (settings === undefined) return;
   // The command reuses this export, and reports its errors.
   state.decrypted().catch(() => undefined);

@@ -21,17 +21,25 @@ type BucketSource = Pick<StackContext, "directory" | "stack" | "secrets">;
 const fileOf = (directory: string, stack: string): string =>
   path.join(directory, stackFileOf(directory, stack));
 
-/** Whether a stack file has `hybrid:backup`. */
-export function hasBucket(directory: string, stack: string): boolean {
+/** Whether a stack file has `hybrid:backup`. @param unread gets the error of a file that cannot be read */
+export function hasBucket(
+  directory: string,
+  stack: string,
+  unread?: (error: unknown) => void,
+): boolean {
   try {
     return (readStackFileAt(fileOf(directory, stack)).sections["backup"] ?? null) !== null;
-  } catch {
+  } catch (error) {
+    unread?.(error);
     return false;
   }
 }
 
-export const stacksWithBucket = (directory: string): readonly string[] =>
-  stackNames(directory).filter((stack) => hasBucket(directory, stack));
+export const stacksWithBucket = (
+  directory: string,
+  unread?: (error: unknown) => void,
+): readonly string[] =>
+  stackNames(directory).filter((stack) => hasBucket(directory, stack, unread));
 
 const plainSections = z.object({ backup: backupSchema, cluster: z.object({ name: z.string() }) });
 

@@ -1,3 +1,4 @@
+import { messageOf } from "../../../config/messageOf";
 import { destinationsOf, listBackups, remoteDestinations } from "../../backups/state/destinations";
 import { loadBackupSettings } from "../../backups/state/settings";
 import { stacksWithBucket } from "../../backups/state/stackBucket";
@@ -9,7 +10,10 @@ export async function run(
   invocation: Invocation<{ readonly remote: string | undefined; readonly json: boolean }>,
 ): Promise<number> {
   const { directory, options, bucket, terminal, open } = invocation;
-  const stacks = stacksWithBucket(directory);
+  const unread: string[] = [];
+  const stacks = stacksWithBucket(directory, (error) => {
+    if (!options.remote) unread.push(`the bucket of a stack is not listed: ${messageOf(error)}`);
+  });
   const settings = await loadBackupSettings(
     directory,
     { remote: options.remote, hasBucket: stacks.length > 0 },
@@ -20,7 +24,7 @@ export async function run(
   );
   const listed = await listBackups({
     all: [...remoteDestinations(bucket, settings), ...buckets.flatMap(({ all }) => all)],
-    problems: buckets.flatMap(({ problems }) => problems),
+    problems: [...unread, ...buckets.flatMap(({ problems }) => problems)],
   });
   if (listed.errors.length > 0 && listed.backups.length === 0) {
     throw new BackupError(listed.errors.join("\n"));

@@ -4,6 +4,7 @@ import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { refuseOutdatedState } from "../../../cli/backups/state/refuseOutdatedState";
 import { replaceProject } from "../../../cli/backups/state/restoreProject";
+import { exitCodes } from "../../../cli/base/command/exitCodes";
 import { checkDestinations } from "../../../cli/health/doctor/stateBackup";
 import { type Answer, pulumiProgram } from "../../support/fakePulumi";
 import { fakeContext, fakeMachine, runHybrid } from "../../support/runHybrid";
@@ -115,6 +116,30 @@ it("only warns of a destination that fails, and then leaves the generation", asy
   const own = await machine(first, "nowhere:backups");
   expect(await own.compare()).toMatch(/^warning: prod: the state may be outdated: the remote/);
   expect([(await own.hybrid("state backup")).code, own.state]).toEqual([1, first]);
+});
+
+it("warns if invalid settings prevent the comparison, but not without settings", async () => {
+  const own = await machine(first);
+  writeFileSync(path.join(own.directory, "backup.yaml"), "remot: x\n");
+  expect(await own.compare()).toMatch(/^warning: prod: the state may be outdated: .*remot/s);
+  for (const name of ["backup.yaml", "keys"])
+    rmSync(path.join(own.directory, name), { recursive: true });
+  expect(await own.compare()).toBe("");
+});
+
+it("calls a list of backups incomplete if a stack file, which can name a bucket, is unreadable", async () => {
+  const { directory, hybrid } = await machine(first);
+  await hybrid("state backup");
+  writeFileSync(path.join(directory, "Pulumi.prod.yaml"), "config: [\n");
+  const { code, stdout, stderr } = await runHybrid("state backups", {
+    directory,
+    programs: { rclone: "real" },
+  });
+  expect([code, stdout, stderr]).toEqual([
+    exitCodes.incomplete,
+    expect.stringContaining("hybrid/prod"),
+    expect.stringContaining("is not listed: Pulumi.prod.yaml"),
+  ]);
 });
 
 it("backs up a state that it cannot write, and supersedes nothing with one", async () => {
