@@ -1,4 +1,5 @@
 import { apiUrl } from "../../../components/kubeconfig";
+import { ApiError } from "../../../components/kubernetes/connection";
 import { unfinishedRestore } from "../../../config/backups/restoreRun";
 import { mayConnectTo } from "../../../config/simulatedRun";
 import type { StackContext } from "../../stack/context";
@@ -10,18 +11,24 @@ export function refuseWithJournal(place: Place): void {
   if (readJournal(place) !== undefined) throw new Error(unfinishedRestore(place.stack));
 }
 
-/** The project of another machine lacks the journal. The command itself reports a cluster that does not respond. */
+/** The project of another machine lacks the journal. A failed look only warns, because the command may repair the API. */
 export async function refuseWithRecord(
-  stack: string,
+  { stack, terminal }: Pick<StackContext, "stack" | "terminal">,
   cluster: StackContext["cluster"],
 ): Promise<void> {
-  if ((await unfinishedRecovery(cluster).catch(() => undefined)) !== undefined)
-    throw new Error(unfinishedRestore(stack));
+  const recovery = await unfinishedRecovery(cluster).catch((error: unknown) => {
+    // The command itself reports a cluster that does not respond.
+    if (error instanceof ApiError)
+      terminal.warn(
+        `${stack}: a restore may be unfinished: its record cannot be read: ${error.message}`,
+      );
+  });
+  if (recovery !== undefined) throw new Error(unfinishedRestore(stack));
 }
 
 /** A deployment would publish applications whose data is not back. */
 export async function refuseDuringRestore(
-  context: Pick<StackContext, "directory" | "stack" | "state" | "administrator">,
+  context: Pick<StackContext, "directory" | "stack" | "state" | "administrator" | "terminal">,
 ): Promise<void> {
   refuseWithJournal(context);
   const deployed = await context.state
@@ -29,5 +36,5 @@ export async function refuseDuringRestore(
     .then(({ kubeconfig }) => (kubeconfig === undefined ? undefined : context.administrator()))
     .catch(() => undefined);
   if (deployed?.controlPlanes.every((node) => mayConnectTo(apiUrl(node))))
-    await refuseWithRecord(context.stack, deployed.cluster.impatient);
+    await refuseWithRecord(context, deployed.cluster.impatient);
 }

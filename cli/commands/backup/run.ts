@@ -54,7 +54,7 @@ async function runTest(invocation: Invocation<BackupOptions>): Promise<number> {
     return rehearse(context, scope, { names, at: options.at, hasCluster: silence === undefined });
   };
   if (silence !== undefined) return work(invocation.cluster);
-  await refuseWithRecord(stack, invocation.cluster);
+  await refuseWithRecord(invocation, invocation.cluster);
   return RestoreLease.duringTest(invocation, stack, work);
 }
 

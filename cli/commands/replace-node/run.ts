@@ -13,7 +13,7 @@ export async function run(invocation: Invocation<ReplaceOptions>): Promise<numbe
   progress.say(`checking the stack ${stack} …`);
   const command = `hybrid replace-node ${words.map(shellWord).join(" ")}`;
   const context = await openNodes(invocation, command);
-  await refuseWithRecord(stack, context.cluster);
+  await refuseWithRecord(invocation, context.cluster);
   await replaceNode(context, nodeName, options);
   return 0;
 }

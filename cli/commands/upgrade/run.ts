@@ -17,7 +17,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   progress.say(`reading the stack ${stack} and its cluster …`);
   try {
     const context = await openNodes(invocation, `hybrid upgrade --stack ${shellWord(stack)}`);
-    await refuseWithRecord(stack, context.cluster);
+    await refuseWithRecord(invocation, context.cluster);
     const journal = await Journal.read(context.cluster);
     await context.cluster.announce();
     await (options.abandon ? abandon(context, journal) : upgrade(context, journal, options));

@@ -1,8 +1,9 @@
 import { refuseWithRecord } from "../../../cli/backups/loss/unfinished";
+import { ApiError } from "../../../components/kubernetes/connection";
 import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
 import type { JsonObject } from "../../../config/json";
 import { closeFakes, deployedProject, FakeCluster } from "../../support/fakeCluster";
-import { fakeContext } from "../../support/runHybrid";
+import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 let fake: FakeCluster;
 
@@ -17,11 +18,20 @@ function setRecord(steps: JsonObject): void {
   fake.set(path, { data: { recovery: "{}", ...steps } });
 }
 
-const check = (): Promise<void> =>
-  refuseWithRecord(
-    "main",
-    fakeContext({ directory: deployedProject(fake), stack: "main" }).cluster,
-  );
+function check(machine = fakeMachine()): Promise<void> {
+  const context = fakeContext({ directory: deployedProject(fake), stack: "main" }, machine);
+  return refuseWithRecord(context, context.cluster);
+}
+
+it("warns if the record cannot be read", async () => {
+  const machine = fakeMachine();
+  fake.answer = ({ path }) => {
+    if (path.endsWith(recordName)) throw new ApiError(500, "", "etcd timed out");
+    return undefined;
+  };
+  await check(machine);
+  expect(machine.printed.stderr).toMatch(/main: a restore may be unfinished: .*etcd timed out/);
+});
 
 it("refuses a change of nodes during a restore from another folder", async () => {
   setRecord({ claims: "" });
