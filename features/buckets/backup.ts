@@ -7,9 +7,13 @@ import { declaredBuckets } from "./declared";
 import { namespace } from "./requests";
 import { shellInServer } from "./server";
 
-/** The buckets that SeaweedFS has now; none while it does not run. A client can create one without Kubernetes. */
+/** The buckets that SeaweedFS has now. A client can create one without Kubernetes. */
 async function listedBuckets({ cluster }: BackupContext): Promise<readonly string[]> {
-  const { stdout } = await cluster.kubectl(shellInServer("s3.bucket.list"), { readsOnly: true });
+  const args = shellInServer("s3.bucket.list");
+  const { code, stdout, stderr } = await cluster.kubectl(args, { readsOnly: true });
+  // The exit code of `weed shell` does not show the errors of its commands.
+  if (code !== 0 || stderr.includes("error:"))
+    throw new Error(`SeaweedFS does not list them: ${stderr.trim()}. Fix: hybrid status`);
   return stdout.match(/\S+(?=\s+size:)/g) ?? [];
 }
 

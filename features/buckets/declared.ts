@@ -1,8 +1,8 @@
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, textAt } from "../../config/json";
 import type { User } from "./access";
 
 interface Api {
-  ask(call: { readonly method: "GET"; readonly path: string }): Promise<Json>;
+  findAll(path: string): Promise<readonly JsonObject[]>;
 }
 
 /** The buckets for which a tenant has a `Bucket`, also if it has deleted them since. */
@@ -11,8 +11,7 @@ export async function declaredBuckets(
   user: User,
 ): Promise<readonly string[]> {
   const path = `/apis/hybrid.cluster/v1/namespaces/${user.namespace}/buckets`;
-  const list = await cluster.ask({ method: "GET", path }).catch(() => null);
-  return objectsAt(list, "items").map((one) =>
+  return (await cluster.findAll(path)).map((one) =>
     user.buckets.replace("*", textAt(one, "metadata", "name")),
   );
 }

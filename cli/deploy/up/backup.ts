@@ -25,7 +25,7 @@ function isCurrent(context: UpContext): Promise<boolean> {
 
 /** What still ties a restore to this machine. */
 async function remainingTasks(context: UpContext, isLocal: boolean) {
-  const problem = await sheetProblem(context).catch(() => undefined);
+  const problem = await sheetProblem(context).catch(messageOf);
   const local =
     "The state backups are in a folder of this machine. Set hybrid:backup, or 'remote' in backup.yaml (docs/state-backup.md).";
   const sheet = `Keep the keys of the backups away from this machine: hybrid sheet --stack ${context.stack}`;

@@ -21,11 +21,9 @@ export async function completeRecords(
   // The status reports a cluster that does not respond.
   const { cluster } = (await context.administrator().catch(() => undefined)) ?? {};
   if (cluster === undefined) return true;
-  const lists = [zonesPath, recordsPath].map((path) =>
-    cluster.impatient.list(path).catch(() => []),
-  );
-  const failed = (await Promise.all(lists)).flat().filter(hasFailed);
   try {
+    const lists = [zonesPath, recordsPath].map((path) => cluster.impatient.findAll(path));
+    const failed = (await Promise.all(lists)).flat().filter(hasFailed);
     // A route can now have the name of a deleted record. ExternalDNS would notice only after its interval.
     if (
       plan.resources.some(

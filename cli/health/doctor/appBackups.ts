@@ -2,10 +2,13 @@ import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
 import { appsIn } from "../../../config/apps/resolved";
 import { backupNamespace, backupSites } from "../../../config/backups/server";
-import type { Json } from "../../../config/json";
+import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
 import { lastEndOf } from "../../backups/server/maintenance";
-import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
+import type { Cluster } from "../../stack/cluster/cluster";
+import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { checkMaintenance } from "./backupMaintenance";
 import { deployedCluster } from "./deployedCluster";
 import { checkCronJob, checkOtherBackups, runningKeys, underWay } from "./otherBackups";
@@ -25,6 +28,24 @@ export async function checkAppBackup(
   return checkCronJob(cronJob, app, fix, now, last?.time ?? "");
 }
 
+/** The CronJobs of backups that the state has, and the cluster lacks. The other checks take them for undeployed. */
+async function deletedCronJobs(
+  { stack, state }: CheckContext,
+  cluster: Cluster,
+): Promise<readonly Finding[]> {
+  const existing = (await cluster.list("/apis/batch/v1/cronjobs")).map(qualifiedName);
+  const isOfBackups = (job: Json): boolean =>
+    nameOf(job) === "backup" || [backupNamespace, bucketsNamespace].includes(namespaceOf(job));
+  return (await state.overview()).deployment.resources
+    .map(({ inputs = {} }) => inputs as Json)
+    .filter((one) => textAt(one, "kind") === "CronJob" && isOfBackups(one))
+    .map(qualifiedName)
+    .filter((name) => !existing.includes(name))
+    .map((name) =>
+      problem(name, "this CronJob was deleted", `hybrid up --refresh --stack ${stack}`),
+    );
+}
+
 /** Checks that the volumes of each application, the other claims and the buckets have a recent, intact backup. */
 export const appBackups: Check = {
   name: "app-backups",
@@ -42,10 +63,14 @@ export const appBackups: Check = {
     const connection = await deployedCluster(context);
     const notDeployed = (name: string): Finding => ok(name, "its backup is not deployed yet");
     if (connection === undefined) return names.map(notDeployed);
+    const deleted = await deletedCronJobs(context, connection).catch((error: unknown) => [
+      unknown("CronJobs", messageOf(error), "kubectl get cronjobs --all-namespaces"),
+    ]);
+    const left = names.filter((name) => !deleted.some((one) => one.subject === `${name}/backup`));
     // The checks below report a cluster that cannot be read.
     const running = await runningKeys(connection).catch((): readonly string[] => []);
     const findings = await Promise.all([
-      ...names.map(async (name) =>
+      ...left.map(async (name) =>
         running.includes(`${name}/backup`)
           ? ok(name, underWay)
           : checkAppBackup(connection, name, now).catch((error: unknown) =>
@@ -63,6 +88,6 @@ export const appBackups: Check = {
             unknown("claims and buckets", messageOf(error), "hybrid status"),
           ),
     ]);
-    return findings.flat();
+    return [...deleted, ...findings.flat()];
   },
 };

@@ -9,7 +9,7 @@ import { hasVendor, isUntainted, isVm } from "../../../config/planning/topology"
 import type { Settings } from "../../../config/schema";
 import { groupBy } from "../../base/groupBy";
 import { UnavailableError } from "../../base/unavailableError";
-import { type Check, type CheckContext, type Finding, ok, warning } from "../checks/check";
+import { type Check, type CheckContext, type Finding, ok, unknown, warning } from "../checks/check";
 
 const gib = 2 ** 30;
 
@@ -41,7 +41,9 @@ async function roomGiB(
   const isOurs = new RegExp(`vm-(\\d+-pvc|${vmIds.join("|")})-`);
   const rooms = new Map<string, readonly [number, number]>();
   for (const host of proxmoxHosts(settings)) {
-    const datastore = (await proxmox.datastores(host)).find(({ storage }) => storage === id);
+    // The check of the hosts reports a datastore that cannot be read.
+    const datastores = await proxmox.datastores(host).catch(() => []);
+    const datastore = datastores.find(({ storage }) => storage === id);
     if (datastore?.active !== true) return undefined;
     const disks = (await proxmox.disks(host, id)).filter(({ volid }) => isOurs.test(volid));
     const taken = Math.min(datastore.used, sum(disks.map(({ size }) => size)));
@@ -55,10 +57,11 @@ async function datastoreFindings(context: CheckContext): Promise<readonly Findin
   if (!hasVendor(context.settings, "proxmox")) return [];
   const findings = disksOf(context.settings).map(
     async ([id, disks]): Promise<readonly Finding[]> => {
-      // The check of the hosts reports a datastore that cannot be read.
       const room = await roomGiB(context, id).catch((error: unknown) => {
         if (!(error instanceof UnavailableError)) throw error;
+        return error;
       });
+      if (room instanceof UnavailableError) return [unknown(id, room.problem, room.fix)];
       if (room === undefined) return [];
       const [[free, taken], wanted] = [room, sum(disks.map(({ sizeGiB }) => sizeGiB))];
       const seen = `the disks of the stack can grow to ${wanted} GiB, and ${Math.floor(free)} GiB are free`;

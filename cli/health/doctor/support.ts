@@ -8,6 +8,8 @@ import { type Check, ok, warning } from "../checks/check";
 export const support: Check = {
   name: "support",
   run: async (context) => {
+    // Without the state, the version of the stack file would pass for the deployed one.
+    await context.state.overview();
     const running = (await runningVersionsOf(context)).talosVersion;
     const { release = defaultVersions.talos, endOfSupport } = talosReleaseOf(running) ?? {};
     const fix = (value: string): string =>

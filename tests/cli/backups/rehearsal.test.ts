@@ -282,6 +282,14 @@ describe("hybrid backup --test", () => {
     expect(result[1]).not.toContain("mistyped");
   });
 
+  it("does not pass over a printed sheet that it cannot compare", async () => {
+    const { cluster, run } = await start();
+    mkdirSync(`${cluster.directory}/keys/main.sheet-digest`, { recursive: true });
+    writeFileSync(`${cluster.directory}/keys/age-identity.txt`, "");
+    const [, output] = await run([holder("state", "snapshot")]);
+    expect(output).toMatch(/the printed sheet: .*EISDIR/);
+  });
+
   it("ends with the name that has no tested part", async () => {
     const { run } = await start();
     expect(await run([holder("etcd", "snapshot")], ["etcd"])).toEqual([

@@ -26,9 +26,9 @@ it.each([
   },
 );
 
-it("reports the Talos of the stack file if the state cannot be read", async () => {
+it("reports the support as unknown if the state cannot be read", async () => {
   const [found] = await runCheck(checkContext({ origin: "http://127.0.0.1:1" }), "support");
-  expect(found?.seen).toContain(defaultVersions.talos);
+  expect(found?.outcome).toBe("unknown");
 });
 
 it.each([

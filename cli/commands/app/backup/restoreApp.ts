@@ -94,8 +94,14 @@ function restorable(
 }
 
 /** An unfinished `hybrid restore` then takes these parts as restored. Only an administrator can read its record. */
-async function recordParts(app: Application, { parts }: RestoreChoice): Promise<void> {
-  const record = await RestoreRecord.read(app.cluster).catch(() => undefined);
+export async function recordParts(app: Application, { parts }: RestoreChoice): Promise<void> {
+  const record = await RestoreRecord.read(app.cluster).catch((error: unknown) => {
+    if (!(error instanceof ApiError && error.status === 403))
+      app.log(
+        `warning: an unfinished 'hybrid restore' would restore ${app.name} again, because its record cannot be read: ${messageOf(error)}`,
+      );
+    return undefined;
+  });
   if (record?.waiting.some(({ name }) => name === app.name) !== true) return;
   for (const { holder, backup } of parts) {
     const note = `${titleOf(holder)}: 'hybrid app restore' has restored the backup of ${timeText(backup.time)}`;

@@ -140,7 +140,7 @@ export async function rehearse(
   }
   for (const { owner, line } of plan ? untestedParts(plan, scope.holders, names) : [])
     skip(line, owner);
-  const ofSheet = owners.includes("state") && (await sheetProblem(context).catch(() => undefined));
+  const ofSheet = owners.includes("state") && (await sheetProblem(context).catch(messageOf));
   if (ofSheet) skip(`the printed sheet: ${ofSheet}. Fix: hybrid sheet`, "state");
 
   const outcomes = await testBackups(tested, at, progress, interruption);
