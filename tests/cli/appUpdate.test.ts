@@ -10,7 +10,9 @@ import type { AppSettings } from "../../config/appSchema";
 /* The drill `app-update` runs the whole command. */
 
 /** By tag or digest. Others were built on day 1,000, and each tag has the digest `moved`. */
-type Builds = Readonly<Record<string, { day?: number; version?: string } | "missing">>;
+type Builds = Readonly<
+  Record<string, { day?: number; version?: string; isDatabase?: true } | "missing">
+>;
 const pinned = `sha256:${"a".repeat(64)}`;
 const moved = `sha256:${"b".repeat(64)}`;
 
@@ -24,8 +26,8 @@ async function find(entry: object, list: string, builds: Builds = {}) {
     build: (image) => {
       const build = builds[imageNameOf(image).version] ?? {};
       if (build === "missing") return Promise.reject(new Error("it returned the status 404"));
-      const { day = 1_000, version = "" } = build;
-      return Promise.resolve({ digest: moved, time: day * 86_400_000, version });
+      const { day = 1_000, ...rest } = build;
+      return Promise.resolve({ digest: moved, time: day * 86_400_000, version: "", ...rest });
     },
   });
   if (!result) throw new Error("no result");
@@ -138,6 +140,8 @@ it.each([
   ["2026.8.1-d226b78", "2026.8.1-d226b78 2026.8.1-a1b2c3d", "2026.8.1-a1b2c3d may be newer"],
   ["1.31", "1.31 1.31.3 1.31.4", "moves. Fix: write a release, such as 1.31.4"],
   ["pg18", "pg18 0.8.1-pg18", "moves. Fix: write a release, such as 0.8.1-pg18"],
+  ["v1.31.4-k3s1", "v1.31.4-k3s1 v1.31.4-k3s2", "v1.31.4-k3s2 may be newer"],
+  ["12.0.0", "12.0.0 12.0.0-security-01", "12.0.0-security-01 may be newer"],
   ["1.0.0", "", "does not list the tag"],
 ])("does not call %s current among '%s'", async (tag, tags, reason) => {
   expect((await find(own(`me/web:${tag}`), tags)).result).toMatchObject({
@@ -160,6 +164,27 @@ it.each([
   [gitlab("19.3.0"), ce("19.5.10 19.6.3"), /19.3.0 → 19.5.10, then 19.6.3/],
 ])("lists for %j the step that an update takes", async (entry, tags, text) => {
   expect(outdatedReport([(await find(entry, tags)).result])).toMatch(text);
+});
+
+it.each([
+  [`latest@${pinned}`, pinned, "latest"],
+  ["16.1", "16.1", "17.0"],
+])(
+  "keeps the database server me/store:%s, which only its image reveals",
+  async (tag, key, tags) => {
+    const builds = { [key]: { isDatabase: true } } as const;
+    expect(await next(own(`me/store:${tag}`), tags, true, undefined, builds)).toEqual([
+      "",
+      expect.stringContaining("database server"),
+    ]);
+  },
+);
+
+it("takes the new digest of a tag that has a later major version, by name only", async () => {
+  const entry = own(`me/web:1@${pinned}`);
+  const steps = [await next(entry, "1 2", true), await next(entry, "1 2")];
+  expect(steps.map(([image]) => image)).toEqual([`1@${moved}`, ""]);
+  expect((await find(entry, "1 2")).result).toMatchObject({ majors: ["2"], digest: moved });
 });
 
 it("does not call a version current that is not deployed", async () => {

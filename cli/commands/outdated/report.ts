@@ -20,7 +20,7 @@ function wayText(
   return `${version} → ${first}${later.length === 0 ? "" : `, then ${listed.join(", ")}`}`;
 }
 
-const hasMoved = ({ majors = [] }: PinResult): boolean => majors.some((one) => one.includes("@"));
+const hasMoved = ({ digest }: PinResult): boolean => digest !== undefined;
 
 /** The results by what the owner can do about them. */
 export function outdatedReport(results: readonly PinResult[]): string {
@@ -42,10 +42,10 @@ export function outdatedReport(results: readonly PinResult[]): string {
     ...titledTable(
       "New major versions: read their release notes first",
       outdated
-        .filter((one) => one.majors?.length && !hasMoved(one))
+        .filter((one) => one.majors?.length)
         .map((one) => [
           nameOf(one),
-          wayText(one, one.majors ?? [], one.newer === undefined),
+          wayText(one, one.majors ?? [], one.newer === undefined && !hasMoved(one)),
           keyOf(one),
         ]),
     ),

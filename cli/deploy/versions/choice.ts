@@ -13,8 +13,10 @@ export interface Choice {
   readonly state: "current" | "outdated" | "unordered" | "unknown";
   /** The newest tag of the same major version. */
   readonly newer?: string;
-  /** The newest tag of each later major version, or a moving tag with its new digest. */
+  /** The newest tag of each later major version. */
   readonly majors?: readonly string[];
+  /** The new digest of a moving tag. */
+  readonly digest?: string;
   /** The image that one update writes. Without `newer`, it needs the name of the application. */
   readonly next?: string;
   /** Why it is not compared, or why an update ends before the newest version. */
@@ -32,6 +34,9 @@ const withTag = (image: string, tag: string): string => image.replace(/:[^:/@]+(
 const notCompared = (reason: string): Choice => ({ state: "unordered", reason });
 const unknownAge = (version: string): string =>
   `${version} may be an older release: a build time is not available. Fix: check it, and write it yourself`;
+
+const otherSeries = (version: string): string =>
+  `${version} is another major version of a database server, which may not read its files`;
 
 /** Whether its registry can tell anything about an image. */
 export const isComparable = (image: string): boolean =>
@@ -60,6 +65,9 @@ async function byTags(
 ): Promise<Choice> {
   const { image } = pin;
   const { own, common } = await repository.tags();
+  // Each of them has cost a pull.
+  if (older.length > 5)
+    return notCompared("many tags have a higher number, but were built earlier");
   const server = databaseImageOf(image);
   const series = server && (server.series ?? 1);
   const isKept = (one: Release): boolean =>
@@ -91,12 +99,11 @@ async function byTags(
     return { ...found, reason: "it is pinned by its digest. Fix: edit its tag and its digest" };
   if (step && !newer && Number.isNaN(await age(step)))
     return { ...found, reason: unknownAge(step.tag) };
+  if (step && !newer && (await repository.build(image)).isDatabase)
+    return { ...found, reason: otherSeries(step.tag) };
   const choice = { ...found, ...(step && { next: withTag(image, step.tag) }) };
   const version = imageVersion(withTag(image, last.tag));
-  if (server && last !== newer) {
-    const reason = `${version} is another major version of a database server, which may not read its files`;
-    return { ...choice, reason };
-  }
+  if (server && last !== newer) return { ...choice, reason: otherSeries(version) };
   if (allowed.includes(last)) return choice;
   const again = step ? `. Next: hybrid app update ${pin.app}` : "";
   const reason = `the way to ${version} has required stops (docs/updates.md#major-versions)${again}`;
@@ -114,10 +121,11 @@ async function byDigest(pin: Pin, repository: Repository): Promise<Choice> {
   const [was, is] = [from, to].map(({ version }) => releaseOf(version));
   if (to.time < from.time || (was && is && isOlder(is, was)))
     return notCompared("its tag has moved to an older image");
-  const found = { state: "outdated", majors: [moved] } as const;
+  const found = { state: "outdated", majors: [], digest: to.digest } as const;
   const isAlone = pin.path.endsWith(".image") && pin.together.length === 0;
   const obstacle = [
-    databaseImageOf(tagged) && "a database server gets no new digest",
+    (databaseImageOf(tagged) !== undefined || from.isDatabase) &&
+      "a database server gets no new digest",
     entryWithStops(tagged) && "a new digest may skip a required stop",
     !isAlone && "a new digest would leave its other images behind",
   ].find((text) => typeof text === "string");
@@ -131,7 +139,10 @@ export async function choose(pin: Pin, repository: Repository): Promise<Choice> 
   if (!isComparable(pin.image)) return notCompared("its tag is no version");
   const current = releaseOf(tagOf(pin.image));
   const choice = current && (await byTags(pin, current, repository));
-  if (choice && (choice.state === "outdated" || !hasDigest(pin.image))) return choice;
+  if (choice && (choice.newer !== undefined || !hasDigest(pin.image))) return choice;
   const moved = await byDigest(pin, repository);
+  // A tag such as `1` keeps its patches after a later major version has appeared.
+  if (choice?.state === "outdated")
+    return moved.next === undefined ? choice : { ...moved, majors: choice.majors ?? [] };
   return choice && moved.state === "current" ? choice : moved;
 }

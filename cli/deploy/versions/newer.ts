@@ -78,7 +78,12 @@ const isUnstable = ({ tag, prerelease }: Release): boolean =>
   prerelease !== undefined || unstable.test(tag);
 const prefixOf = ({ variant }: Release): string =>
   variant.replace(/ .*/, "").replace(/^(release-|version-)?v?$/, "");
-const formOf = ({ tag }: Release): string => tag.replaceAll(/\d+/g, "0");
+/** The version of a runtime is the owner's choice. */
+const formOf = ({ tag }: Release): string =>
+  tag.replaceAll(
+    /((?:pg|php|java|jre|jdk|cuda|python)[\d.]+)|\d+/g,
+    (_, kept?: string) => kept ?? "0",
+  );
 
 /** Why a release without a successor is not known to be the newest. */
 export function doubtOf(current: Release, all: readonly Release[], hasDigest: boolean) {
@@ -97,9 +102,8 @@ export function doubtOf(current: Release, all: readonly Release[], hasDigest: bo
     own.find(({ numbers, build }) => numbers.length === precision && build !== current.build) ??
     equal.find(
       (one) =>
-        precision === 1 &&
-        formOf(one) === formOf(current) &&
-        compareTexts(one.tag, current.tag) > 0,
+        one.tag.startsWith(`${current.tag}-security`) ||
+        (formOf(one) === formOf(current) && compareTexts(one.tag, current.tag) > 0),
     );
   if (later) return `${later.tag} may be newer, but is no successor of ${current.tag}`;
   const exact =

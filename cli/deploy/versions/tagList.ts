@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { ImageName } from "../../../config/apps/imageName";
-import { objectsAt, textAt, type Json } from "../../../config/json";
+import { objectAt, objectsAt, textAt, type Json } from "../../../config/json";
 import { checksumOf } from "../../base/files/checksum";
 import {
   type RegistryAnswer,
@@ -68,7 +68,12 @@ export interface Build {
   readonly time: number;
   /** Its label, or empty. */
   readonly version: string;
+  /** By its ports and variables, so also under an unknown name. */
+  readonly isDatabase?: boolean;
 }
+
+const databaseMarks =
+  /"((5432|3306|27017|6379|1433|1521|11210)\/tcp"|(PG_MAJOR|PGDATA|(MYSQL|MARIADB|MONGO)_(MAJOR|VERSION))=)/;
 
 const accept = ["oci.image.index.v1", "oci.image.manifest.v1"]
   .concat("docker.distribution.manifest.list.v2", "docker.distribution.manifest.v2")
@@ -98,5 +103,6 @@ export async function readBuild(
     digest: `sha256:${checksumOf(top.text)}`,
     time: Date.parse(textAt(json, "created")),
     version: textAt(json, "config", "Labels", "org.opencontainers.image.version"),
+    isDatabase: databaseMarks.test(JSON.stringify(objectAt(json, "config"))),
   };
 }

@@ -20,7 +20,7 @@ export function nextVersion(
   isNamed: boolean,
   deployed = pin.image,
 ): NextVersion {
-  const { state, newer, majors = [], next, reason } = result;
+  const { state, newer, majors = [], digest, next, reason } = result;
   if (state === "unknown") return { reason: `not checked: ${reason ?? ""}` };
   if (state === "unordered") return { reason: reason ?? "" };
   if (deployed !== pin.image) {
@@ -37,8 +37,8 @@ export function nextVersion(
   const step = next !== undefined && (isNamed || newer !== undefined) ? { image: next } : {};
   if (reason !== undefined) return { ...step, reason };
   const last = majors.slice(isNamed && newer === undefined ? 1 : 0).at(-1);
-  if (last === undefined) return step;
-  const subject = last.includes("@") ? "the new digest of its tag can be" : `${last} is`;
+  if (digest === undefined ? last === undefined : isNamed) return step;
+  const subject = digest === undefined ? `${last ?? ""} is` : "the new digest of its tag can be";
   return {
     ...step,
     reason: `${subject} a new major version. After its release notes: hybrid app update ${pin.app}`,
