@@ -28,7 +28,7 @@ import { formerStorage, liveStorage } from "../../backups/recovery/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
-import { assumptionNotes, erasureNotes } from "./ownMachines";
+import { assumptionNotes, doubtOf, erasureNotes } from "./ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
 import { refusedEdits, unmetRequirements } from "./requirements";
@@ -184,14 +184,17 @@ async function propose(
     doubts: ofDisks,
     ...data
   } = await surveyData(run, evidence, verdict);
-  if (!hasLoss && !unfinished && (ofDisks.length > 0 || data.lostClaims.length === 0))
+  // A machine without claims holds up no other restore.
+  const harmless = isNewCluster ? [] : (views.machines ?? []).flatMap((view) => doubtOf(view, []));
+  const blocking = ofDisks.filter((doubt) => !harmless.includes(doubt));
+  if (!hasLoss && !unfinished && (blocking.length > 0 || data.lostClaims.length === 0))
     return { doubts: ofDisks };
   const lost = lostResourcesOf(resources, verdict, views);
   const created = run.settings.nodes
     .map(({ name }) => name)
     .filter((name) => !existing.includes(name));
   refuseRestore([
-    ...ofDisks,
+    ...blocking,
     ...(await unmetRequirements(run, created, views)),
     ...refusedEdits(
       run,
@@ -226,6 +229,7 @@ async function propose(
     created,
     notes: [
       ...notesOf(verdict, lost),
+      ...ofDisks,
       ...erasureNotes(views.machines, created),
       ...(isNewCluster ? assumptionNotes(views.machines, data.storage.claims, existing) : []),
       ...(isNewCluster && !isSettled ? [unboundNote] : []),

@@ -92,7 +92,7 @@ export class Machines {
     } catch (error) {
       return {
         cause: `the volumes cannot be listed: ${messageOf(error)}`,
-        fix: `run the command again. For errors of the disk: talosctl -n ${node.address} dmesg`,
+        fix: `run the command again. For errors of the disk: talosctl -n ${node.address} dmesg. For a dead disk: docs/machines.md#other-hardware`,
       };
     }
   }
