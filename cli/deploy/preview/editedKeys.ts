@@ -14,7 +14,7 @@ type Value = Json | undefined;
 
 /** A key whose free text can be a password, and a URL with a login or a query. */
 const mayBeSecret =
-  /"(env|args|\w*[cC]ommand|script|backupCopies|files|templates|secrets|secretFiles|pullSecret|authorization|hybrid:(helmValues|talosPatches))"|:\/\/[^\s"]*@|\?[\w-]+=/;
+  /"(env|args|\w*[cC]ommand|script|backupCopies|files|templates|secrets|secretFiles|pullSecret|authorization|hybrid:(helmValues|talosPatches|telemetry)|apps:[^"]*)"|:\/\/[^\s"]*@|\?/;
 
 const nameOf = (entry: Value): string =>
   textAt(entry, "name") || textAt(entry, "use") || textAt(entry, "username");

@@ -22,7 +22,7 @@ export async function completeRecords(
   const { cluster } = (await context.administrator().catch(() => undefined)) ?? {};
   if (cluster === undefined) return true;
   try {
-    const lists = [zonesPath, recordsPath].map((path) => cluster.impatient.findAll(path));
+    const lists = [zonesPath, recordsPath].map((path) => cluster.findAll(path));
     const failed = (await Promise.all(lists)).flat().filter(hasFailed);
     // A route can now have the name of a deleted record. ExternalDNS would notice only after its interval.
     if (
@@ -40,7 +40,8 @@ export async function completeRecords(
     return true;
   } catch (error) {
     signal.throwIfAborted();
-    progress.say(messageOf(error));
+    const message = messageOf(error);
+    progress.say(message.includes("Fix:") ? message : `dns.zones: ${message}. Fix: hybrid up`);
     return false;
   }
 }
