@@ -91,6 +91,7 @@ it("waits for 'after' also with a cluster", async () => {
   const run = await setMocks();
   const requests = recordRequests();
   const after = [new hcloud.Provider("first")];
+  // oxlint-disable-next-line typescript/no-deprecated
   new Vault("vault", { cluster: clusterOf(), after });
   await run.resources();
   const namespace = requests.find(

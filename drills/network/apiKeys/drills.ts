@@ -127,8 +127,10 @@ const application: Drill<KeyStage> = {
       rotation.hasEnded = true;
     });
     const statuses = new Set<number>();
-    for (; !rotation.hasEnded; await sleep(200))
+    while (!rotation.hasEnded) {
       statuses.add(await stage.statusFor(await stage.keyOfApp()));
+      await sleep(200);
+    }
     await rotating;
     context.check("the answers to the application", [...statuses], [200]);
     await answers(context, "its old key", 401, old);

@@ -54,9 +54,7 @@ it("reports failed records in one line, and advises a deployment", async () => {
     for (const [name, syncStatus] of Object.entries({ a: "Failed", b: "Pending", c: "Succeeded" }))
       api.set(records, name, { kind: "ClusterRRset", status: { syncStatus } });
   });
-  expect(screen).toMatch(
-    /ClusterRRset a, ClusterRRset b: .*\n {4}Next: hybrid up --stack main/,
-  );
+  expect(screen).toMatch(/ClusterRRset a, ClusterRRset b: .*\n {4}Next: hybrid up --stack main/);
 });
 
 it.each<[string, JsonObject, JsonObject]>([
