@@ -29,7 +29,8 @@ export function outdatedReport(results: readonly PinResult[]): string {
     results.filter(({ state }) => state === wanted);
   const [current, outdated] = [inState("current"), inState("outdated")];
   const steps = outdated.filter(({ next }) => next !== undefined);
-  const name = steps.some(({ newer }) => newer !== undefined) ? "" : " <app>";
+  const hasNewer = steps.some(({ newer }) => newer !== undefined);
+  const command = hasNewer ? "hybrid app update" : "hybrid app update <app>";
   const withReason = (some: readonly PinResult[]) =>
     some.flatMap((one) => (one.reason === undefined ? [] : [[nameOf(one), one.reason]]));
   return [
@@ -57,6 +58,6 @@ export function outdatedReport(results: readonly PinResult[]): string {
     ...titledTable("Not compared", withReason(inState("unordered"))),
     ...titledTable("Not checked", withReason(inState("unknown"))),
     ...(current.length === 0 ? [] : [`Up to date: ${current.map(nameOf).join(", ")}`]),
-    ...(steps.length === 0 ? [] : [`To update: hybrid app update${name} (docs/updates.md)`]),
+    ...(steps.length === 0 ? [] : [`To update: ${command} (docs/updates.md)`]),
   ].join("\n\n");
 }
