@@ -161,7 +161,7 @@ export const newcomer: Declaration = {
   run: (context) =>
     withEstate(context, async (estate) => {
       const owner = estate.newLaptop();
-      const env = {
+      const variables = {
         PROXMOX_VE_API_TOKEN: proxmoxToken(1),
         BACKUP_ACCESS_KEY_ID: "key-of-main",
         BACKUP_SECRET_KEY: "secret-of-the-bucket",
@@ -177,7 +177,7 @@ export const newcomer: Declaration = {
         const end = await owner.hybrid(args, {
           isTerminal: true,
           at,
-          ...(screen === "init" && { env }),
+          ...(screen === "init" && { variables }),
         });
         requireEnd(context, end, code);
         checkScreen(context, screen, end.output, ownValues);
