@@ -36,8 +36,8 @@ function pulumiScript({ forOperators, directory, root }: Lab): string {
   return [
     `cd ${shellWord(root)}`,
     `PATH=${shellWord(env["PATH"] ?? "")}`,
-    // This command has no option for another stack file.
-    `case "$*" in "stack change-secrets-provider"*) cd ${shellWord(directory)} ;; esac`,
+    // These commands have no option for another stack file, and write a salt into the one that they find.
+    `case "$*" in "stack change-secrets-provider"* | "stack history"*) cd ${shellWord(directory)} ;; esac`,
     'case "$1" in',
     `up) set -- "$@" --skip-preview ${file} ;;`,
     `preview | refresh | destroy | import | config) set -- "$@" ${file} ;;`,
