@@ -124,7 +124,11 @@ export class StatusCluster implements ClusterReader {
     if (!path.endsWith("/secrets"))
       return Promise.resolve({ items: [...(this.#objects.get(path)?.values() ?? [])] });
     const data = Object.entries(this.secrets).map(([key, value]) => [key, btoa(value)] as const);
-    return Promise.resolve({ items: [{ data: Object.fromEntries(data) }] });
+    const all = [...(this.#objects.get(listPaths.namespaces)?.keys() ?? [])];
+    const items = (path.includes("/namespaces/") ? [path.split("/")[4] ?? ""] : all).map(
+      (namespace) => ({ metadata: { namespace }, data: Object.fromEntries(data) }),
+    );
+    return Promise.resolve({ items });
   }
 
   public askText({ path }: { readonly path: string }): Promise<string> {

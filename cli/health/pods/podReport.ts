@@ -61,15 +61,24 @@ export function problemOf(pod: Json): PodProblem {
   return { pod, kind: unscheduled ? "unscheduled" : "starting", text, mayPass: true };
 }
 
+/** @param scope such as `/namespaces/wiki`; empty for the whole cluster */
+export async function listSecrets(
+  api: ClusterReader,
+  scope = "",
+): Promise<readonly Json[] | undefined> {
+  const query = { fieldSelector: "type!=helm.sh/release.v1" };
+  const path = `/api/v1${scope}/secrets`;
+  const list = await api.ask({ method: "GET", path, query }).catch(() => undefined);
+  return list === undefined ? undefined : objectsAt(list, "items");
+}
+
 /** @returns undefined if the Secrets cannot be read */
 export async function secretsIn(
   api: ClusterReader,
   namespace: string,
 ): Promise<readonly string[] | undefined> {
-  const path = `/api/v1/namespaces/${namespace}/secrets`;
-  const query = { fieldSelector: "type!=helm.sh/release.v1" };
-  const list = await api.ask({ method: "GET", path, query }).catch(() => undefined);
-  return list === undefined ? undefined : secretForms(objectsAt(list, "items"));
+  const secrets = await listSecrets(api, `/namespaces/${namespace}`);
+  return secrets && secretForms(secrets);
 }
 
 /** Such as a volume that cannot be mounted, which no status shows. */

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { printable } from "../../base/terminal/printable";
-import { type ClusterReader, lastLines, secretsIn } from "../pods/podReport";
-import { safeLogLine, safeMessage } from "../pods/podText";
+import { namespaceOf } from "../../stack/cluster/objects";
+import { type ClusterReader, lastLines, listSecrets, secretsIn } from "../pods/podReport";
+import { safeLogLine, safeMessage, secretForms } from "../pods/podText";
 import {
   isOfOwner,
   outcomeOf,
@@ -85,7 +86,13 @@ export async function withQuotes(api: ClusterReader, report: Report): Promise<Re
   const logged = all.filter(({ log }) => log).slice(0, maximumQuotes);
   const chosen = all.filter((one) => Boolean(one.detail) || logged.includes(one));
   const namespaces = [...new Set(chosen.map(({ namespace = "" }) => namespace))];
-  const secrets = new Map(namespaces.map((name) => [name, secretsIn(api, name)]));
+  // One request for many namespaces, unless the role may read only some of them.
+  const ofCluster = namespaces.length > maximumQuotes ? await listSecrets(api) : undefined;
+  const formsIn = async (name: string) =>
+    ofCluster
+      ? secretForms(ofCluster.filter((one) => namespaceOf(one) === name))
+      : secretsIn(api, name);
+  const secrets = new Map(namespaces.map((name) => [name, formsIn(name)]));
   const quoted = chosen.map(async (problem) => {
     const forms = await secrets.get(problem.namespace ?? "");
     return [problem, await quoteOf(api, problem, forms, logged.includes(problem))] as const;

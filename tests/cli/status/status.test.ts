@@ -914,6 +914,27 @@ it("sends as many requests for 200 applications as for 20, healthy or crashed", 
   expect([await requests(20, true), await requests(200, true)]).toEqual([most, most]);
 });
 
+it("sends as many requests for 200 wrong images as for 20, and masks without the right to all Secrets", async () => {
+  const look = (count: number, isRefused = false) => {
+    const names = Array.from({ length: count }, (_, index) => `n${index}`);
+    return judged(
+      (api) => {
+        api.secrets = { KEY: "hunter2hunter2" };
+        if (isRefused) api.refused.set("/api/v1/secrets", 403);
+        for (const name of names)
+          api.fail(`${name}/${name}`, waiting("ErrImagePull", "hunter2hunter2 is odd"));
+      },
+      stackWith(...names.map((name) => ({ ...entry, name, hostname: `${name}.example.net` }))),
+    );
+  };
+  const [few, many, refused] = [await look(20), await look(200), await look(20, true)];
+  expect(many.api.requests).toHaveLength(few.api.requests.length);
+  for (const { screen } of [many, refused]) {
+    expect(screen).toContain("[secret] is odd");
+    expect(screen).not.toContain("hunter2");
+  }
+});
+
 describe("the command", () => {
   const controlPlanes = [prodNodes.vpsCp0.name, prodNodes.vpsCp1.name];
   afterEach(closeFakes);
