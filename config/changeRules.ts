@@ -591,10 +591,15 @@ const rules = {
   "smtp.username": inPlace,
   "smtp.from": inPlace,
   smtpPassword: inPlace,
+  "sharedStorage.node": { ...inPlace, note: "Move the disk, or copy the files first." },
+  "sharedStorage.filesystem": { ...inPlace, note: "Copy the files first." },
   "sharedStorage.server": { ...inPlace, note: "Copy the files first." },
   "sharedStorage.path": { ...inPlace, note: "Copy the files first." },
   "sharedStorage.backup": inPlace,
-  shares: { ...inPlace, note: "Copy the files first." },
+  shares: {
+    ...inPlace,
+    note: "Copy the files first. On a machine, another name starts new backups, and without `filesystem` an empty directory.",
+  },
 
   "policy.openPorts": inPlace,
   "policy.serverTypes": inPlace,

@@ -396,11 +396,13 @@ export const settingsSchema = z.strictObject({
     ),
   sharedStorage: sharedStorageSchema
     .optional()
-    .describe("NFS export for volumes with several writers, such as media. Default: none."),
+    .describe(
+      "Share for directories with several writers, such as media: on a machine of your own, or an NFS export (docs/apps.md#shared-directories). Default: none.",
+    ),
   shares: sharesSchema
     .optional()
     .describe(
-      "Further NFS exports by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/apps.md#several-exports). Default: none.",
+      "Further shares by name, each with the keys of `hybrid:sharedStorage`, and with `readOnly: true` if no application may write to it (docs/apps.md#several-exports). Default: none.",
     ),
   smtp: smtpSchema
     .optional()

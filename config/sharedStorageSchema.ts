@@ -1,10 +1,21 @@
 import { z } from "zod";
 import { dnsLabel, dnsName, ipv4 } from "./formats";
 
-/** The NFS export behind the storage class `shared`. */
+/** A share, behind the storage class `shared`: on an existing machine, or an NFS export. checks/shares.ts demands one of them. */
 export const sharedStorageSchema = z.strictObject({
+  node: dnsLabel
+    .optional()
+    .describe("Machine of your own that has the files, in place of `server` and `path`."),
+  filesystem: z
+    .string()
+    .regex(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/, "the UUID of a file system, in lower case")
+    .optional()
+    .describe(
+      "UUID of the ext4 or XFS on a further disk of `node`. `hybrid node add` writes it. Default: a directory beside the node's volumes.",
+    ),
   server: z
     .union([ipv4, dnsName], "an IPv4 address or a host name")
+    .optional()
     .describe("NFS server at home, such as the Proxmox host. It must offer NFS 4."),
   path: z
     .string()
@@ -13,16 +24,17 @@ export const sharedStorageSchema = z.strictObject({
       (path) => !/^\/\/[^/]+\//.test(path),
       "the path of an NFS export such as '/volume1/photos' (SMB shares are not supported)",
     )
+    .optional()
     .describe("Exported directory."),
   backup: z
     .boolean()
     .optional()
-    .describe("Backs up the whole export every night. Needs `hybrid:backup`. Default: false."),
+    .describe("Backs up the whole share every night. Needs `hybrid:backup`. Default: false."),
 });
 
 export type SharedStorage = z.infer<typeof sharedStorageSchema>;
 
-/** Further exports, by their names. */
+/** Further shares, by their names. */
 export const sharesSchema = z.record(
   dnsLabel,
   sharedStorageSchema.extend({
@@ -30,12 +42,17 @@ export const sharesSchema = z.record(
   }),
 );
 
-export type Share = z.infer<typeof sharesSchema>[string];
+export type Share = z.infer<typeof sharesSchema>[string] & {
+  /** On a machine: its key in `hybrid:shares`. Absent for `hybrid:sharedStorage`. */
+  readonly name?: string;
+  /** On a machine: only this directory is backed up. */
+  readonly directory?: string;
+};
 
-/** Has the claims through which whole exports are backed up. */
+/** Has the claims through which whole shares are backed up. */
 export const sharesNamespace = "shares";
 
-/** A directory in the export. `.` is the export itself. */
+/** A directory in the share. `.` is the share itself. */
 export const sharedDirectory = z
   .string()
   .regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$)).+$/, "a directory in the export, such as 'media/films'");

@@ -1,19 +1,39 @@
 import { createHash } from "node:crypto";
-import { type SharedStorage, sharedStorageClass } from "./sharedStorageSchema";
+import { isOnMachine, shareLink, shareName } from "./apps/machineShares";
+import { type Share, sharedStorageClass } from "./sharedStorageSchema";
 import { siteLabelKey } from "./siteLabel";
 
-/** A volume cannot change its export. Another export gets a new claim, before the old one is deleted. */
-export const sharedClaimName = ({ server, path }: SharedStorage): string =>
-  `shared-${createHash("sha256").update(`${server}:${path}`).digest("hex").slice(0, 8)}`;
+const digest = (...parts: readonly (string | undefined)[]): string =>
+  createHash("sha256").update(parts.join(":")).digest("hex").slice(0, 8);
 
-const atHome = { key: siteLabelKey, operator: "In", values: ["home"] };
+/** The claim through which it is backed up, which names its backups. On a machine, it outlasts the disk and the node. */
+export const savedClaimName = (share: Share): string =>
+  `shared-${isOnMachine(share) ? digest(shareName(share), "", share.directory) : digest(share.server, share.path)}`;
 
-/** The spec of a PersistentVolume of the whole NFS export, without its size and access modes. */
-export const sharedVolumeSpec = ({ server, path }: SharedStorage) => ({
+/** The claim that pods mount. A volume cannot change its place. Another one gets a new claim, before the old one is deleted. */
+export const sharedClaimName = (share: Share): string =>
+  `${savedClaimName(share)}${isOnMachine(share) ? `-${digest(share.node, share.filesystem)}` : ""}`;
+
+const onNodes = (key: string, value: string) => ({
+  required: {
+    nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }],
+  },
+});
+
+/** The spec of a PersistentVolume of the whole share, without its size and access modes. */
+export const sharedVolumeSpec = (share: Share) => ({
   storageClassName: sharedStorageClass,
   persistentVolumeReclaimPolicy: "Retain",
-  nfs: { server, path },
-  // NFS 3 needs rpc.statd for locks, which Talos does not run.
-  mountOptions: ["nfsvers=4"],
-  nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [atHome] }] } },
+  ...(isOnMachine(share)
+    ? {
+        // On a `local` volume, the kubelet would give each file to the `fsGroup` of a pod.
+        hostPath: { path: shareLink(share), type: "Directory" },
+        nodeAffinity: onNodes("kubernetes.io/hostname", share.node),
+      }
+    : {
+        nfs: { server: share.server ?? "", path: share.path ?? "" },
+        // NFS 3 needs rpc.statd for locks, which Talos does not run.
+        mountOptions: ["nfsvers=4"],
+        nodeAffinity: onNodes(siteLabelKey, "home"),
+      }),
 });

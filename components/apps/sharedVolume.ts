@@ -8,26 +8,33 @@ import {
   sharedDirectoriesOf,
 } from "../../config/apps/shares";
 import { backupMark } from "../../config/backups/claims";
-import { type SharedStorage, sharedStorageClass } from "../../config/sharedStorageSchema";
-import { sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
+import { type Share, sharedStorageClass } from "../../config/sharedStorageSchema";
+import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 
 export { sharedClaimName, sharedStorageClass };
 
-/** Creates a claim of the whole NFS export in a namespace. Its deletion deletes no files. */
+/**
+ * Creates a claim of the whole share in a namespace. Its deletion deletes no files.
+ *
+ * @param storage `settings.sharedStorage`, or an entry of `settings.shares` with its `name`
+ */
 export function sharedClaim(
   name: string,
   namespace: string,
-  storage: SharedStorage,
+  storage: Share,
   opts: pulumi.CustomResourceOptions,
   isBackedUp = false,
 ): k8s.core.v1.PersistentVolumeClaim {
-  const claim = { name: sharedClaimName(storage), namespace };
-  const volumeName = `${namespace}-${claim.name}`;
+  const mounted = sharedClaimName(storage);
+  const claim = { name: isBackedUp ? savedClaimName(storage) : mounted, namespace };
+  // Another volume replaces the claim. Its new UID keeps the backups of the former disk from expiring.
+  const place = claim.name === mounted ? mounted : `${mounted}-backup`;
+  const volumeName = `${namespace}-${place}`;
   const kind = { accessModes: ["ReadWriteMany"], storageClassName: sharedStorageClass };
-  // Kubernetes requires a size. Only the NFS server can limit it.
+  // Kubernetes requires a size. Only the disk or the NFS server can limit it.
   const size = { storage: "1Gi" };
   const volume = new k8s.core.v1.PersistentVolume(
-    `${name}-${claim.name}`,
+    `${name}-${place}`,
     {
       metadata: { name: volumeName },
       spec: { ...kind, capacity: size, claimRef: claim, ...sharedVolumeSpec(storage) },
@@ -80,9 +87,12 @@ export function appShareClaims(
   hasBackups: boolean,
   opts: pulumi.CustomResourceOptions,
 ): readonly pulumi.Resource[] {
-  const saved = new Set<SharedStorage>(hasBackups ? inheritedBackupsOf(app, app) : []);
+  const saved = distinctExports(hasBackups ? inheritedBackupsOf(app, app) : []);
   const mounted = sharedDirectoriesOf(app, app).flatMap(({ storage }) => storage ?? []);
-  return distinctExports([...mounted, ...saved]).map((storage) =>
-    sharedClaim(name, app.name, storage, opts, saved.has(storage)),
-  );
+  return [
+    ...distinctExports(mounted)
+      .filter((one) => !saved.map(savedClaimName).includes(sharedClaimName(one)))
+      .map((storage) => sharedClaim(name, app.name, storage, opts)),
+    ...saved.map((storage) => sharedClaim(name, app.name, storage, opts, true)),
+  ];
 }

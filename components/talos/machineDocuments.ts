@@ -19,6 +19,7 @@ import {
 } from "./network";
 import { type OomConfig, oomDocuments } from "./outOfMemory";
 import { type RegistryMirrorConfig, registryMirrors } from "./registries";
+import { shareDisks } from "./shareDisks";
 import { staticHosts } from "./staticHosts";
 import { type TimeSyncConfig, timeDocuments } from "./time";
 import { trustedRoots, type TrustedRootsConfig } from "./trustedRoots";
@@ -68,7 +69,7 @@ export function machineDocuments(
   ];
 }
 
-/** The same with its static hosts and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
+/** The same with its static hosts, the disks of its shares and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
 export const nodeDocuments = (
   settings: Settings,
   node: NodeSettings,
@@ -76,6 +77,7 @@ export const nodeDocuments = (
 ): readonly object[] => [
   ...machineDocuments(settings, node, mtu),
   ...staticHosts(settings, node),
+  ...shareDisks(settings, node),
   ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {} } }) => [
     ...(talosPatches.all ?? []),
     ...(talosPatches[node.role] ?? []),

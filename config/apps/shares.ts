@@ -3,9 +3,10 @@ import type { Settings } from "../schema";
 import type { Share, SharedStorage } from "../sharedStorageSchema";
 import { sharedClaimName } from "../sharedVolume";
 import type { App } from "./app";
+import { isOnMachine, type MachineShare, shareName } from "./machineShares";
 import { appsIn } from "./resolved";
 
-/* The NFS exports of a stack, and the directories that applications have in them. */
+/* The shares of a stack, and the directories that applications have in them. */
 
 export interface Exports {
   readonly sharedStorage?: SharedStorage | undefined;
@@ -22,6 +23,9 @@ export interface SharedDirectory {
   readonly directory: string;
 }
 
+const named = (name: string, share: Share): Share =>
+  share?.node === undefined ? share : { ...share, name };
+
 export const sharedDirectoriesOf = (
   { shared = {} }: Pick<App, "shared">,
   { sharedStorage, shares }: Exports,
@@ -31,7 +35,7 @@ export const sharedDirectoriesOf = (
     if (share === undefined)
       return { mountPath, share, storage: sharedStorage, directory: written };
     const storage = Object.hasOwn(shares ?? {}, share) ? shares?.[share] : undefined;
-    return { mountPath, share, storage, directory: below || "." };
+    return { mountPath, share, storage: storage && named(share, storage), directory: below || "." };
   });
 
 export const distinctExports = <One extends Share>(all: readonly One[]): readonly One[] => [
@@ -40,13 +44,25 @@ export const distinctExports = <One extends Share>(all: readonly One[]): readonl
 
 export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly Share[] => [
   ...(sharedStorage ? [sharedStorage] : []),
-  ...Object.values(shares),
+  ...Object.entries(shares).flatMap(([name, share]) => named(name, share) ?? []),
 ];
+
+export const machineSharesOf = (exports: Exports): readonly MachineShare[] =>
+  exportsOf(exports).filter(isOnMachine);
 
 export const savedExportsOf = (exports: Exports): readonly Share[] =>
   distinctExports(exportsOf(exports).filter(({ backup }) => backup));
 
-export const placeOf = ({ server, path }: SharedStorage): string => `${server}:${path}`;
+/** Names it for the owner. On a machine, that does not change with the disk or the node. */
+export const placeOf = (share: Share): string =>
+  isOnMachine(share)
+    ? posix.join(shareName(share), share.directory ?? ".")
+    : `${share.server}:${share.path}`;
+
+const directoryIn = (share: Share, directory: string): Share =>
+  isOnMachine(share)
+    ? { ...share, directory: posix.join(directory, ".") }
+    : { ...share, path: posix.join(share.path ?? "", directory) };
 
 type Sharer = Pick<App, "shared" | "replacedVolumes" | "skipBackup">;
 
@@ -54,22 +70,18 @@ type Sharer = Pick<App, "shared" | "replacedVolumes" | "skipBackup">;
 export const inheritedBackupsOf = (
   app: Sharer,
   exports: Exports,
-): readonly (SharedStorage & { readonly mountPath: string })[] =>
+): readonly (Share & { readonly mountPath: string })[] =>
   sharedDirectoriesOf(app, exports).flatMap(({ mountPath, storage, directory }) =>
     storage &&
     !storage.backup &&
     app.replacedVolumes?.includes(mountPath) &&
     !app.skipBackup?.includes(mountPath)
-      ? {
-          mountPath,
-          server: storage.server,
-          path: directory === "." ? storage.path : posix.join(storage.path, directory),
-        }
+      ? { mountPath, ...(directory === "." ? storage : directoryIn(storage, directory)) }
       : [],
   );
 
 /** All that the stack file has backed up of its exports. Each has a claim of its own. */
-export const savedDirectoriesOf = (settings: Settings): readonly SharedStorage[] => [
+export const savedDirectoriesOf = (settings: Settings): readonly Share[] => [
   ...savedExportsOf(settings),
   ...appsIn(settings).flatMap((app) => inheritedBackupsOf(app, settings)),
 ];

@@ -1,0 +1,33 @@
+import { machineVolumesDirectory } from "../planning/volumeClasses";
+import type { Share } from "../sharedStorageSchema";
+
+/* Where a share on an existing machine is. components/platform/shareLinks.ts connects these paths. */
+
+export type MachineShare = Share & { readonly node: string };
+
+export const isOnMachine = <One extends Share>(share: One): share is One & MachineShare =>
+  share.node !== undefined;
+
+/** No key of `hybrid:shares` has a capital letter. */
+export const shareName = ({ name = "sharedStorage" }: Share): string => name;
+
+/** Its path in the stack file. */
+export const shareKey = ({ name }: Share): string => (name ? `shares.${name}` : "sharedStorage");
+
+/** The name of its Talos volume. Talos never locates a volume again, so another disk needs another name. */
+export const diskVolumeName = (filesystem: string): string => `disk-${filesystem}`;
+
+/** The mount point of its disk, or of the partition `volumes`. Talos leaves it empty if that is missing. */
+export const shareMountPoint = ({ filesystem }: Share): string =>
+  filesystem === undefined ? machineVolumesDirectory : `/var/mnt/${diskVolumeName(filesystem)}`;
+
+/** The directory of its files on the node. */
+export const shareDirectory = (share: Share): string =>
+  `${shareMountPoint(share)}${share.filesystem === undefined ? `/shares/${shareName(share)}` : ""}`;
+
+/** In memory, so a reboot empties it. The kubelet of Talos has `/run` only at this path. */
+export const shareLinks = "/var/run/hybrid-shares";
+
+/** Leads to `shareDirectory` only while its disk is mounted. */
+export const shareLink = (share: Share): string =>
+  `${shareLinks}/${shareName(share)}.${share.filesystem ?? "volumes"}`;
