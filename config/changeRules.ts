@@ -276,6 +276,8 @@ const rules = {
   "nodes[].machine.dataDisk.sizeGiB": inPlace,
   "nodes[].machine.dataDisk.erase": inPlace,
   "nodes[].machine.volumesGiB": otherHardware,
+  "nodes[].machine.mainboard": inPlace,
+  "nodes[].machine.kexec": inPlace,
   "nodes[].machine.extensions": upgrade,
   "nodes[].cores": atVmStart,
   "nodes[].memoryMiB": atVmStart,

@@ -1,8 +1,8 @@
 import type { Caller, MachineOperations } from "./machineApi/operations";
 import { machineVendors } from "./machineVendors";
-import { volumesLabel, wipeDevices } from "./own/disks";
+import { mountsOf, wipeDevices } from "./own/disks";
 import { hardwareResources } from "./own/hardware";
-import { allOwnMachines, labelled, ownMachineId, ownMachines } from "./own/machines";
+import { allOwnMachines, ownMachineId, ownMachines } from "./own/machines";
 import { Store } from "./store";
 import { connect, type Target } from "./talos/connection";
 import { MachineApi } from "./talos/machineApi";
@@ -33,25 +33,25 @@ export function machineOperations(
   const ownOf = (caller: Caller) => {
     const { machine, record } = connect(store, machineVendors(store), target(caller));
     const own = ownMachines(store).get(machine.id);
-    return { own, inMaintenance: record ? undefined : own };
+    return { own, running: record?.running, inMaintenance: record ? undefined : own };
   };
   return {
     boot: (caller) => ownOf(caller).inMaintenance?.boot ?? upgrades.boot(target(caller)),
     stage: (caller) => (ownOf(caller).inMaintenance ? "maintenance" : api.stage(target(caller))),
     hardware: (caller, type) => {
-      const { own } = ownOf(caller);
-      return own && hardwareResources(own)[type.replace(/\.talos\.dev$/, "")];
+      const { own, running } = ownOf(caller);
+      return own && hardwareResources(own, running)[type.replace(/\.talos\.dev$/, "")];
     },
-    volumeDirectories: (caller) => {
-      const { own, inMaintenance } = ownOf(caller);
-      const partition = own && !inMaintenance ? labelled(own, volumesLabel) : undefined;
-      return partition && (partition.directories ?? []);
+    volumeDirectories: (caller, root) => {
+      const { own, running } = ownOf(caller);
+      const mount = own && mountsOf(own, running).find(({ target: path }) => path === root);
+      return mount && (mount.partition.directories ?? []);
     },
     wipe: (caller, devices) => {
       store.transaction(() => {
-        const { inMaintenance } = ownOf(caller);
-        if (!inMaintenance) throw rpcError("FailedPrecondition", "blockdevice is in use");
-        wipeDevices(store, inMaintenance, devices);
+        const { own, running } = ownOf(caller);
+        if (!own) throw rpcError("FailedPrecondition", "blockdevice is in use");
+        wipeDevices(store, own, devices, running);
       });
     },
     hasEtcdData: (caller) => api.hasEtcdData(target(caller)),

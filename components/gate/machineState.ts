@@ -11,7 +11,8 @@ const schema = parse(
   message FilesRequest { string root = 1; }
   message ResourcesRequest { string namespace = 1; string type = 2; }
   message Spec { string yaml = 2; }
-  message Metadata { string id = 3; }
+  message Time { int64 seconds = 1; int32 nanos = 2; }
+  message Metadata { string id = 3; Time updated = 8; }
   message Resource { Metadata metadata = 1; Spec spec = 2; }
   message File { string error = 7; string relative_name = 9; }
   message ResourcesResponse { Resource resource = 1; }
@@ -22,7 +23,7 @@ const encode = (type: string, message: object): Uint8Array =>
   schema.lookupType(type).encode(message).finish();
 
 /**
- * The spec of each resource of a type, with its `id`.
+ * The spec of each resource of a type, with its `id` and the time `updated`. A spec that is a text is in `text`.
  *
  * @param type such as `Disks.block`
  * @throws Error with the cause alone
@@ -49,7 +50,10 @@ export async function listResources(
       "resource",
     );
     const spec = parseYaml(textAt(resource, "spec", "yaml")) as Json;
-    return { ...objectAt(spec), id: textAt(resource, "metadata", "id") };
+    return {
+      ...(typeof spec === "string" ? { text: spec } : objectAt(spec)),
+      ...objectAt(resource, "metadata"),
+    };
   });
 }
 

@@ -94,6 +94,12 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
     // The service of the extension waits for /dev/zfs. Without the module, the boot times out and the node reboots.
     ...(extensions.includes("siderolabs/zfs") ? ["zfs"] : []),
   ];
+  const sysctls = {
+    ...(extensions.includes(gvisorExtension) && gvisorSysctls),
+    // Talos sets it as soon as it has the machine config, so before the reboot of the installation.
+    ...(isOwnMachine(node) &&
+      node.machine.kexec === false && { "kernel.kexec_load_disabled": "1" }),
+  };
   return {
     machine: {
       // Servers and VMs boot a disk image, and use this image for upgrades only. `grubUseUKICmdline` takes the
@@ -102,7 +108,7 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
       nodeLabels: nodeLabels(node, sites),
       ...(kubeletPatch && { kubelet: kubeletPatch }),
       ...(modules.length > 0 && { kernel: { modules: modules.map((name) => ({ name })) } }),
-      ...(extensions.includes(gvisorExtension) && { sysctls: gvisorSysctls }),
+      ...(Object.keys(sysctls).length > 0 && { sysctls }),
       features: {
         kubePrism: { enabled: true, port: kubePrismPort },
         ...(node.role === "controlplane" && {

@@ -78,7 +78,7 @@ export interface MachineVolumeConfig extends Omit<UserVolumeConfig, "provisionin
   };
 }
 
-/** The partition for the volumes of applications. Talos finds it again by its label, and erases nothing for it. */
+/** The partition for the volumes of applications. Talos finds it again by its label. Without it, Talos partitions a matching disk on which it recognizes nothing. */
 function machineVolumes(node: NodeSettings): readonly (VolumeConfig | MachineVolumeConfig)[] {
   const sizeGiB = volumesGiBOf(node);
   if (!isOwnMachine(node) || sizeGiB === 0) return [];

@@ -12,13 +12,19 @@ export const diskIdentifier = z
   .string()
   .regex(/^[ -)+-~]{1,255}$/, "the whole value that 'hybrid node add' prints, without '*'");
 
+const code = (of: string): z.ZodString =>
+  z
+    .string()
+    .regex(
+      /^[0-9a-f]{4}(-[0-9a-f]{4}){2}$/,
+      `the code that 'hybrid node add' prints for this ${of}`,
+    );
+
 const disk = z.strictObject({
   wwid: diskIdentifier.optional().describe("World-wide id of the disk. Set this or `serial`."),
   serial: diskIdentifier.optional().describe("Serial number of a disk that has no `wwid`."),
   sizeGiB: z.int().min(1).max(1_048_576).describe("Size of the disk, rounded down."),
-  erase: z
-    .string()
-    .regex(/^[0-9a-f]{4}(-[0-9a-f]{4}){2}$/, "the code that 'hybrid node add' prints for this disk")
+  erase: code("disk")
     .optional()
     .describe(
       "Your consent to erase the data on this disk: a code of the disk and its partitions. It is void when they change.",
@@ -31,7 +37,9 @@ export const machineSchema = z.strictObject({
   disk: disk.describe("The disk on which Talos is installed."),
   dataDisk: disk
     .optional()
-    .describe("A second disk for the volumes of applications. Default: they are on `disk`."),
+    .describe(
+      "A second disk with the volumes of applications, as earlier releases offered it. A further disk is now a share.",
+    ),
   volumesGiB: z
     .int()
     .min(2)
@@ -39,6 +47,17 @@ export const machineSchema = z.strictObject({
     .optional()
     .describe(
       "Size of the partition for the StorageClass `machine-volumes`. Default: all of `dataDisk`; without it, no volumes.",
+    ),
+  mainboard: code("mainboard")
+    .optional()
+    .describe(
+      "A digest of the mainboard's UUID. With `diskEncryption`, no other mainboard opens the disks.",
+    ),
+  kexec: z
+    .boolean()
+    .optional()
+    .describe(
+      "With `false`, each reboot goes through the firmware, as after a power failure. Default: Talos skips the firmware.",
     ),
   extensions: z
     .array(extension)

@@ -1,6 +1,5 @@
 import { posix } from "node:path";
 import { parse } from "protobufjs";
-import { machineVolumesDirectory } from "../../config/planning/volumeClasses";
 import { minorDistance } from "../../config/versions";
 import { VendorError } from "../vendorError";
 import type { Caller, MachineOperations } from "./operations";
@@ -130,11 +129,11 @@ export async function execute(
       return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
     case "MachineService/List": {
       const root = String(read("Text")["text"]);
-      if (![machineVolumesDirectory, "/var/lib/etcd/member"].includes(root)) unimplemented();
-      const names =
-        root === machineVolumesDirectory
-          ? operation("volumeDirectories")(caller)
-          : operation("hasEtcdData")(caller) && [];
+      const isMount = posix.dirname(root) === "/var/mnt";
+      if (!isMount && root !== "/var/lib/etcd/member") unimplemented();
+      const names = isMount
+        ? operation("volumeDirectories")(caller, root)
+        : operation("hasEtcdData")(caller) && [];
       if (!names) throw new VendorError(`lstat ${root}: no such file or directory`);
       return [".", ...names].map((one) =>
         encode("FileInfo", { name: posix.join(root, one), relative_name: one }),

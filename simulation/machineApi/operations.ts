@@ -34,8 +34,8 @@ export interface MachineOperations {
   readonly rollback: (caller: Caller) => void;
   /** The resources of a type about an existing machine; undefined for any other type or machine. */
   readonly hardware: (caller: Caller, type: string) => Specs | undefined;
-  /** The directories in the partition `volumes`; undefined if it is not mounted. */
-  readonly volumeDirectories: (caller: Caller) => readonly string[] | undefined;
+  /** The directories at a mount point below `/var/mnt`; undefined if nothing is mounted. */
+  readonly volumeDirectories: (caller: Caller, root: string) => readonly string[] | undefined;
   readonly wipe: (caller: Caller, devices: readonly string[]) => void;
   /** Needs a real etcd. */
   readonly etcdSnapshot: () => Promise<Buffer>;

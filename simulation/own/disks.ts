@@ -1,7 +1,7 @@
 import { machineVolume } from "../../config/planning/volumeClasses";
 import type { Store } from "../store";
 import type { NodeConfiguration } from "../talos/configuration";
-import { mountVolumes, type Volume } from "../talos/disk";
+import { mountVolumes, type Volume } from "../../config/planning/partitions";
 import { type Boot, recordsOf } from "../talos/records";
 import { rpcError } from "../talos/rpcError";
 import {
@@ -14,6 +14,7 @@ import {
   type OwnPartition,
   putOwnMachine,
   systemDiskOf,
+  uuidOf,
 } from "./machines";
 
 /* What Talos does to the disks of an existing machine. It asks nothing. */
@@ -73,7 +74,11 @@ function provision(own: OwnMachine, device: string, volumes: readonly Volume[]) 
   );
   const next = [
     ...ofBoot,
-    ...mounted.partitions.map((one) => ({ ...newPartition("", "xfs", 0), ...one })),
+    ...mounted.partitions.map((one) => ({
+      ...newPartition("", "xfs", 0),
+      mainboard: uuidOf(own),
+      ...one,
+    })),
   ];
   return { mounted, own: changed(own, (one) => (one === disk ? next : one.partitions)) };
 }
@@ -123,8 +128,37 @@ export function resetDisks(
 export const deviceOf = ({ device, partitions }: OwnDisk, partition: OwnPartition): string =>
   `${device}${partitions.indexOf(partition) + 1}`;
 
-/** Erases disks and partitions. Talos refuses the disk that it runs from. */
-export function wipeDevices(store: Store, own: OwnMachine, devices: readonly string[]): void {
+/** The volumes that a node has mounted. Talos takes the first match, and cannot open what another mainboard has encrypted. */
+export function mountsOf(
+  own: OwnMachine,
+  { volumes = [], dataVolumes = [], existingVolumes = [] }: Partial<NodeConfiguration> = {},
+): readonly { id: string; target: string; disk: OwnDisk; partition: OwnPartition }[] {
+  const found = (id: string, matches: (one: OwnPartition) => boolean) => {
+    const disk = own.disks.find(({ partitions }) => partitions.some(matches));
+    const partition = disk?.partitions.find(matches);
+    if (!disk || !partition || (partition.isEncrypted && partition.mainboard !== uuidOf(own)))
+      return [];
+    return [
+      { id, target: id === "EPHEMERAL" ? "/var" : `/var/mnt/${id.slice(2)}`, disk, partition },
+    ];
+  };
+  return [
+    ...[...volumes, ...dataVolumes].flatMap(({ label }) =>
+      found(label, (one) => one.label === label),
+    ),
+    ...existingVolumes.flatMap(({ name, match }) =>
+      found(`e-${name}`, ({ uuid }) => match.includes(`"${uuid}"`)),
+    ),
+  ];
+}
+
+/** Erases disks and partitions. Talos refuses the disk that it runs from, and what it has mounted. */
+export function wipeDevices(
+  store: Store,
+  own: OwnMachine,
+  devices: readonly string[],
+  running?: NodeConfiguration,
+): void {
   const known = own.disks.flatMap((disk) => [
     disk.device,
     ...disk.partitions.map((one) => deviceOf(disk, one)),
@@ -134,6 +168,11 @@ export function wipeDevices(store: Store, own: OwnMachine, devices: readonly str
   const { device: system = "" } = systemDiskOf(own) ?? {};
   if (devices.includes(system))
     throw rpcError("FailedPrecondition", `blockdevice "${system}" is in use by volume "META"`);
+  for (const { id, disk, partition } of mountsOf(own, running)) {
+    const used = devices.find((one) => [disk.device, deviceOf(disk, partition)].includes(one));
+    if (used)
+      throw rpcError("FailedPrecondition", `blockdevice "${used}" is in use by volume "${id}"`);
+  }
   const next = changed(own, (disk) =>
     disk.partitions.filter(
       (one) => !devices.includes(disk.device) && !devices.includes(deviceOf(disk, one)),

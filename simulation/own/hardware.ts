@@ -1,6 +1,7 @@
 import { prefixLengthOf } from "../../config/cidr";
-import { deviceOf } from "./disks";
-import { type OwnMachine, systemDiskOf } from "./machines";
+import type { NodeConfiguration } from "../talos/configuration";
+import { deviceOf, mountsOf } from "./disks";
+import { type OwnMachine, systemDiskOf, uuidOf } from "./machines";
 
 /** Specs by the id of their resource. */
 export type Specs = Readonly<Record<string, object>>;
@@ -27,6 +28,7 @@ const discoveredVolumes = ({ disks }: OwnMachine): Specs =>
           name: one.isEncrypted ? "luks" : one.format,
           partition_label: one.label,
           partition_uuid: one.uuid,
+          uuid: one.uuid,
           offset: one.startMiB * 2 ** 20,
           size: one.sizeMiB * 2 ** 20,
         },
@@ -35,11 +37,23 @@ const discoveredVolumes = ({ disks }: OwnMachine): Specs =>
   );
 
 /** The resources in which Talos reports an existing machine, by their type without `.talos.dev`. */
-export function hardwareResources(own: OwnMachine): Readonly<Record<string, Specs>> {
+export function hardwareResources(
+  own: OwnMachine,
+  running?: NodeConfiguration,
+): Readonly<Record<string, Specs>> {
   const { mac, address, lanCidr, gateway, cores, memoryMiB, disks } = own;
   const system = systemDiskOf(own);
   const cidr = `${address}/${prefixLengthOf(lanCidr)}`;
+  const mounts = Object.fromEntries(
+    mountsOf(own, running).map(({ id, target, disk, partition }) => {
+      const source = `/dev/${deviceOf(disk, partition)}`;
+      return [id, { phase: "ready", location: source, source, target }];
+    }),
+  );
   return {
+    "VolumeStatuses.block": mounts,
+    "MountStatuses.block": mounts,
+    "PCIDevices.hardware": {},
     "Disks.block": Object.fromEntries(
       disks.map(({ device, wwid, serial, transport, sizeGiB }) => [
         device,
@@ -56,9 +70,7 @@ export function hardwareResources(own: OwnMachine): Readonly<Record<string, Spec
     "RouteStatuses.net": { default: { family: "inet4", dst: "", gateway } },
     "ResolverStatuses.net": { resolvers: { dnsServers: [gateway] } },
     SecurityStates: { securitystate: { secureBoot: false } },
-    "SystemInformations.hardware": {
-      systeminformation: { uuid: `4c4c4544-0000-4000-8000-${mac.replaceAll(":", "")}` },
-    },
+    "SystemInformations.hardware": { systeminformation: { uuid: uuidOf(own) } },
     "Processors.hardware": { CPU0: { productName: "Simulated processor" } },
     "CPUStats.perf": { latest: { cpu: Array.from({ length: cores }, () => ({ idle: 1 })) } },
     "MemoryStats.perf": { latest: { total: memoryMiB * 1_024 } },

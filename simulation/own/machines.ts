@@ -4,12 +4,15 @@ import { isOwnMachine } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import type { MachineVendor } from "../machine";
 import type { Collection, Store } from "../store";
-import type { Partition } from "../talos/disk";
+import type { Partition } from "../../config/planning/partitions";
 import type { Boot } from "../talos/records";
 
 export interface OwnPartition extends Partition {
   readonly format: string;
+  /** Of the partition and of its file system. */
   readonly uuid: string;
+  /** The mainboard for which it is encrypted. */
+  readonly mainboard?: string | undefined;
   /** The names in the root of its file system. */
   readonly directories?: readonly string[];
 }
@@ -28,6 +31,8 @@ export interface OwnDisk {
 export interface OwnMachine {
   readonly name: string;
   readonly mac: string;
+  /** Of its mainboard. By default, it follows from `mac`. */
+  readonly uuid?: string;
   readonly address: string;
   readonly lanCidr: string;
   readonly gateway: string;
@@ -49,6 +54,9 @@ export const allOwnMachines = (store: Store): readonly OwnMachine[] =>
   ownMachines(store)
     .entries()
     .map(([, machine]) => machine);
+
+export const uuidOf = ({ mac, uuid }: OwnMachine): string =>
+  uuid ?? `4c4c4544-1357-4a9b-8d6e-${mac.replaceAll(":", "")}`;
 
 export function putOwnMachine(store: Store, machine: OwnMachine): void {
   ownMachines(store).put(ownMachineId(machine), machine);
@@ -95,6 +103,14 @@ const stick = (): OwnDisk => ({
   transport: "usb",
   sizeGiB: 28,
   partitions: [newPartition("TALOS", "iso9660", 300)],
+});
+
+/** A USB disk without an id, with one partition of ext4. */
+export const shareDisk = (uuid: string, device = "sdb"): OwnDisk => ({
+  device,
+  transport: "usb",
+  sizeGiB: 3_726,
+  partitions: [{ ...newPartition("", "ext4", 3_725 * 1_024), uuid }],
 });
 
 function withDisk(disks: readonly OwnDisk[], wanted: DiskSettings | undefined): readonly OwnDisk[] {

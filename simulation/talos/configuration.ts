@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
-import { type Json, objectAt, textAt, valueAt } from "../../config/json";
+import { type Json, objectAt, textAt } from "../../config/json";
+import { type Volume, volumesOf } from "../../config/planning/partitions";
 import type { Role } from "../../config/schema";
 import { schematicIdOf } from "../../config/schematicId";
 import { tagOf } from "../../config/versions";
 import type { KubeSpanSettings } from "../network/kubeSpan";
 import type { NodeTaint } from "../simulatedNode";
-import type { Volume } from "./disk";
 import type { ControlPlaneSecrets, KeyPair } from "./secrets";
 
 /** The settings of a machine configuration that affect the simulation, without secrets. */
@@ -37,6 +37,8 @@ export interface NodeConfiguration {
   readonly volumes?: readonly Volume[];
   /** The user volumes on other disks, each with its disk selector. */
   readonly dataVolumes?: readonly (Volume & { readonly match: string })[];
+  /** The file systems that it mounts below `/var/mnt`, each with its selector. */
+  readonly existingVolumes?: readonly { readonly name: string; readonly match: string }[];
   readonly install?: z.infer<typeof installSchema>;
   readonly kubeSpan: KubeSpanSettings;
   readonly podCidr: string;
@@ -110,32 +112,6 @@ const ofKind = (documents: readonly Json[], kind = ""): Json | undefined =>
 
 const documentOf = (text: string): Json | undefined => ofKind(documentsOf(text));
 
-/** On the system disk, EPHEMERAL precedes the user volumes. */
-function volumesOf(documents: readonly Json[]): Pick<NodeConfiguration, "volumes" | "dataVolumes"> {
-  const volume = (label: string, document: Json | undefined): Volume => ({
-    label,
-    minSize:
-      textAt(document, "provisioning", "minSize") || (label === "EPHEMERAL" ? "2GiB" : "100MiB"),
-    maxSize: textAt(document, "provisioning", "maxSize") || "100%",
-    grows: (valueAt(document, "provisioning", "grow") ?? label === "EPHEMERAL") === true,
-    isEncrypted: valueAt(document, "encryption") !== undefined,
-  });
-  const all = (kind: string): readonly Json[] =>
-    documents.filter((one) => textAt(one, "kind") === kind);
-  const ephemeral = all("VolumeConfig").find((one) => textAt(one, "name") === "EPHEMERAL");
-  const ofUser = all("UserVolumeConfig").map((one) => ({
-    ...volume(`u-${textAt(one, "name")}`, one),
-    match: textAt(one, "provisioning", "diskSelector", "match"),
-  }));
-  return {
-    volumes: [
-      volume("EPHEMERAL", ephemeral),
-      ...ofUser.filter(({ match }) => match === "system_disk"),
-    ],
-    dataVolumes: ofUser.filter(({ match }) => match !== "system_disk"),
-  };
-}
-
 const controlPlaneRole = "node-role.kubernetes.io/control-plane";
 
 /** @param text a configuration that `talosctl validate` accepts */
@@ -173,6 +149,12 @@ export function nodeConfiguration(text: string): NodeConfiguration {
       : {},
     kernelModules: machine.kernel.modules.map(({ name }) => name),
     ...volumesOf(documents),
+    existingVolumes: documents
+      .filter((one) => textAt(one, "kind") === "ExistingVolumeConfig")
+      .map((one) => ({
+        name: textAt(one, "name"),
+        match: textAt(one, "discovery", "volumeSelector", "match"),
+      })),
     install: machine.install,
     kubeSpan: {
       isEnabled: kubeSpan.enabled,

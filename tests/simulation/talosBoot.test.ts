@@ -3,7 +3,7 @@ import { localPathVolumes, volumeDocuments } from "../../components/talos/volume
 import { systemDiskGiB } from "../../config/planning/systemDisk";
 import { desiredOf } from "../../simulation/desired";
 import { nodeConfiguration } from "../../simulation/talos/configuration";
-import { mountVolumes } from "../../simulation/talos/disk";
+import { mountVolumes } from "../../config/planning/partitions";
 import { TalosFaults } from "../../simulation/talos/faults";
 import { recordsOf } from "../../simulation/talos/records";
 import { patchConfiguration } from "../../simulation/talos/talosctl";

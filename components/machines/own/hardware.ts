@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { parse } from "protobufjs";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
+import { type Json, numberAt, objectAt, objectsAt, textAt } from "../../../config/json";
 import { type DiskSettings, diskSelector } from "../../../config/planning/machineSchema";
 import { messageOf } from "../../../config/messageOf";
 import { mayConnectTo } from "../../../config/simulatedRun";
@@ -23,6 +23,11 @@ export interface Content {
   readonly bytes: number;
   /** The UUIDs of partition and file system, and the offset. */
   readonly identity: string;
+  readonly offset?: number;
+  /** Of the file system. */
+  readonly uuid?: string;
+  /** Where a running node has mounted it; else empty. */
+  readonly mountPoint?: string;
 }
 
 export interface Disk {
@@ -35,6 +40,8 @@ export interface Disk {
   /** Talos selects no disk that is read-only, optical or virtual. */
   readonly isWritable: boolean;
   readonly contents: readonly Content[];
+  /** When the kernel last reported it. That changes at each boot, connection and write to the whole disk. */
+  readonly changedAt?: string;
 }
 
 export interface Link {
@@ -58,6 +65,8 @@ export interface Hardware {
   readonly memoryMiB: number;
   readonly links: readonly Link[];
   readonly disks: readonly Disk[];
+  /** The PCI ids of its graphics, such as `8086:46d1`. */
+  readonly graphics?: readonly string[];
   /** From DHCP; empty if it has none. */
   readonly gateway: string;
   readonly nameservers: readonly string[];
@@ -82,6 +91,7 @@ function contentsOf(
   device: string,
   volumes: readonly Json[],
   devices: readonly Json[],
+  mountPoints: ReadonlyMap<string, string>,
 ): readonly Content[] {
   const whole = volumes.filter((one) => textAt(one, "id") === device && textAt(one, "name") !== "");
   const partitions = (all: readonly Json[]): readonly Json[] =>
@@ -97,6 +107,9 @@ function contentsOf(
       identity: [textAt(one, "partition_uuid"), textAt(one, "uuid"), numberAt(one, "offset")].join(
         "/",
       ),
+      offset: numberAt(one, "offset"),
+      uuid: textAt(one, "uuid"),
+      mountPoint: mountPoints.get(`/dev/${textAt(one, "id")}`) ?? "",
     }));
 }
 
@@ -123,6 +136,9 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
     [processor],
     [cpus],
     [memory],
+    pciDevices,
+    statuses,
+    mounts,
   ] = await Promise.all([
     list("runtime", "Disks.block"),
     list("runtime", "DiscoveredVolumes.block"),
@@ -136,17 +152,26 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
     list("hardware", "Processors.hardware"),
     list("perf", "CPUStats.perf"),
     list("perf", "MemoryStats.perf"),
+    list("hardware", "PCIDevices.hardware"),
+    list("runtime", "VolumeStatuses.block"),
+    list("runtime", "MountStatuses.block"),
   ]);
+  const withId = (all: readonly Json[], one: Json): Json | undefined =>
+    all.find((other) => textAt(other, "id") === textAt(one, "id"));
+  // The source of an encrypted volume's mount is not its partition.
+  const mountPoints = new Map(
+    mounts.map((one) => [textAt(withId(statuses, one), "location"), textAt(one, "target")]),
+  );
   const isIpv4 = (one: Json): boolean => textAt(one, "family") === "inet4";
   const route = routes.find(
     (one) => isIpv4(one) && textAt(one, "dst") === "" && textAt(one, "gateway") !== "",
   );
-  // A disk that Talos has not probed yet would seem empty.
   const physical = disks.filter(
     (one) => textAt(one, "transport") !== "" && one["cdrom"] !== true && numberAt(one, "size") > 0,
   );
-  const unread = physical.find(({ id }) => !volumes.some((one) => one["id"] === id));
-  if (unread !== undefined)
+  // A disk that Talos has not probed would seem empty. On a running node, it is dead, and counts as missing.
+  const unread = physical.find((one) => !withId(volumes, one));
+  if (unread !== undefined && credentials === undefined)
     throw new Error(`Talos has not read the disk ${textAt(unread, "id")} yet`);
   return {
     isNode: credentials !== undefined,
@@ -168,16 +193,24 @@ async function read(address: string, credentials?: ClientCredentials): Promise<H
           .filter((own) => isIpv4(own) && own["linkName"] === one["id"])
           .map((own) => textAt(own, "address")),
       })),
-    disks: physical.map((one) => ({
-      device: textAt(one, "id"),
-      wwid: textAt(one, "wwid"),
-      serial: textAt(one, "serial"),
-      model: textAt(one, "model"),
-      transport: textAt(one, "transport"),
-      bytes: numberAt(one, "size"),
-      isWritable: one["readonly"] !== true,
-      contents: contentsOf(textAt(one, "id"), volumes, devices),
-    })),
+    disks: physical
+      .filter((one) => withId(volumes, one))
+      .map((one) => ({
+        device: textAt(one, "id"),
+        wwid: textAt(one, "wwid"),
+        serial: textAt(one, "serial"),
+        model: textAt(one, "model"),
+        transport: textAt(one, "transport"),
+        bytes: numberAt(one, "size"),
+        isWritable: one["readonly"] !== true,
+        contents: contentsOf(textAt(one, "id"), volumes, devices, mountPoints),
+        changedAt: JSON.stringify(objectAt(withId(devices, one), "updated")),
+      })),
+    graphics: pciDevices
+      .filter((one) => one["class_id"] === "0x03")
+      .map((one) =>
+        `${textAt(one, "vendor_id")}:${textAt(one, "product_id")}`.replaceAll("0x", ""),
+      ),
     gateway: textAt(route, "gateway"),
     nameservers: toStrings(resolver?.["dnsServers"]).filter((one) => !one.includes(":")),
   };
@@ -196,7 +229,7 @@ const absence =
 export async function readHardware(
   address: string,
   credentials?: ClientCredentials,
-): Promise<Hardware | { readonly cause: string; readonly fix: string }> {
+): Promise<Hardware | { readonly cause: string; readonly fix: string; readonly hasConfig?: true }> {
   if (!mayConnectTo(`https://${address}`))
     return { cause: "its vendors are simulated", fix: "hybrid lab" };
   const causes: string[] = [];
@@ -212,18 +245,23 @@ export async function readHardware(
   return /certificate required/i.test(cause)
     ? {
         cause: `Talos at ${address} has a machine config already, and is not in maintenance mode`,
-        fix: "check the address. To give a running node other disks: docs/machines.md#other-hardware. To take it out of its cluster: docs/machines.md#reset-a-machine",
+        fix: "check the address and the stack. To take a machine out of its cluster: docs/machines.md#reset-a-machine",
+        hasConfig: true,
       }
     : { cause: `no Talos answers at ${address} (${cause})`, fix: absence };
 }
 
-/** Erases disks or partitions of a machine in maintenance mode. @throws Error with the cause alone */
-export async function wipe(address: string, devices: readonly string[]): Promise<void> {
+/** Erases disks or partitions. Talos refuses those that it uses. @throws Error with the cause alone */
+export async function wipe(
+  address: string,
+  devices: readonly string[],
+  credentials?: ClientCredentials,
+): Promise<void> {
   const request = { devices: devices.map((device) => ({ device, dropPartition: true })) };
   const body = messages.lookupType("WipeRequest").encode(request).finish();
   const response = await callTalos(
     address,
-    undefined,
+    credentials,
     "/storage.StorageService/BlockDeviceWipe",
     body,
     300,
@@ -244,14 +282,30 @@ export function disksMatching(
 export const partitionOf = ({ contents }: Disk, label: string): Content | undefined =>
   contents.find((one) => one.label === label);
 
-/** The value of `erase`. It changes with the disk, its partitions and their file systems. */
-export function eraseCode({ wwid, serial, bytes, contents }: Disk): string {
-  const layout = contents.map((one) => [one.format, one.label, one.bytes, one.identity]);
-  const digest = createHash("sha256")
-    .update(JSON.stringify([wwid, serial, bytes, layout]))
-    .digest("hex");
+/** Such as `1a2b-3c4d-5e6f`. */
+export function codeOf(...parts: readonly unknown[]): string {
+  const digest = createHash("sha256").update(JSON.stringify(parts)).digest("hex");
   return [0, 4, 8].map((at) => digest.slice(at, at + 4)).join("-");
 }
+
+/** The value of `mainboard`. The UUID itself is the key of encrypted disks. */
+export const mainboardOf = ({ uuid }: Pick<Hardware, "uuid">): string => codeOf("mainboard", uuid);
+
+/** Changes with the disk, its partitions and their file systems. Two disks with an MBR in one enclosure can have the same. */
+export function layoutCode({ wwid, serial, bytes, contents }: Disk): string {
+  const layout = contents.map((one) => [one.format, one.label, one.bytes, one.identity]);
+  return codeOf(wwid, serial, bytes, layout);
+}
+
+/** Is also void after a reboot, and after the disk was unplugged or wiped. */
+export const momentCode = (disk: Disk): string =>
+  codeOf(layoutCode(disk), disk.device, disk.changedAt);
+
+/** The value of `erase`. */
+export const eraseCode = (disk: Disk): string =>
+  disk.transport === "usb" && disk.contents.some(({ format, bytes }) => !format && !bytes)
+    ? momentCode(disk)
+    : layoutCode(disk);
 
 /** Such as `ntfs 'Photos' 931 GiB`. A label is a stranger's text. */
 export const contentsText = (contents: readonly Content[]): string =>

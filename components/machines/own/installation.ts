@@ -1,8 +1,12 @@
 import { unsupportedHardware } from "../../../config/checks/machines";
+import type { Json } from "../../../config/json";
 import { type DiskSettings, diskName } from "../../../config/planning/machineSchema";
+import { mountVolumes, volumesOf } from "../../../config/planning/partitions";
 import type { MachineNode } from "../../../config/planning/topology";
 import { machineVolume, volumesGiBOf } from "../../../config/planning/volumeClasses";
+import { volumeDocuments } from "../../talos/volumes";
 import {
+  codeOf,
   type Content,
   contentsText,
   type Disk,
@@ -10,6 +14,8 @@ import {
   eraseCode,
   gibOf,
   type Hardware,
+  layoutCode,
+  mainboardOf,
   partitionOf,
 } from "./hardware";
 
@@ -19,6 +25,9 @@ export const volumesLabel = `u-${machineVolume}`;
 
 /** The data of a former node: etcd, and the replicas of Vault and PostgreSQL. */
 const formerData = ["EPHEMERAL", "u-local-path"];
+
+/** Talos takes a partition with one of these labels for its own, on any disk. */
+export const talosLabels: readonly string[] = ["META", "STATE", ...formerData, volumesLabel];
 
 /** The partitions that a reset of a node deletes. Talos refuses one that the node lacks, and without any it erases the whole disk. */
 export const resetLabels = ({ disks }: Hardware): readonly string[] => [
@@ -41,13 +50,39 @@ export const hasTalos = (disk: Disk): boolean => partitionOf(disk, "META") !== u
 
 export type DiskKey = "disk" | "dataDisk";
 
-/** What is lost if a disk gets this role. An installed Talos and the volumes of applications stay. */
-export function atStake(key: DiskKey, disk: Disk): readonly Content[] {
-  if (key === "dataDisk") return partitionOf(disk, volumesLabel) ? [] : disk.contents;
-  return hasTalos(disk)
-    ? disk.contents.filter(({ label }) => formerData.includes(label))
-    : disk.contents;
+/** The consent to erase encrypted volumes that this mainboard cannot open. No earlier consent equals it. */
+const lockedCode = (disk: Disk, hardware: Hardware): string =>
+  codeOf(mainboardOf(hardware), partitionOf(disk, volumesLabel)?.identity);
+
+/**
+ * What is lost if a disk gets this role, and the value of `erase` for that. An installed Talos stays, and so do
+ * the volumes of applications unless they are locked.
+ */
+export function atStake(
+  key: DiskKey,
+  disk: Disk,
+  hardware: Hardware,
+  machine: Partial<MachineNode["machine"]> = {},
+): { readonly lost: readonly Content[]; readonly code: string; readonly isLocked: boolean } {
+  const volumes = partitionOf(disk, volumesLabel);
+  const keeps = key === "disk" ? hasTalos(disk) : volumes !== undefined;
+  const { mainboard = mainboardOf(hardware) } = machine;
+  // With its consent, the entry has got the new mainboard.
+  const isLocked =
+    keeps &&
+    volumes?.format === "luks" &&
+    (mainboard !== mainboardOf(hardware) || machine[key]?.erase === lockedCode(disk, hardware));
+  const labels = [...(key === "disk" ? formerData : []), ...(isLocked ? [volumesLabel] : [])];
+  return {
+    lost: disk.contents.filter(({ label }) => !keeps || labels.includes(label)),
+    code: isLocked ? lockedCode(disk, hardware) : eraseCode(disk),
+    isLocked,
+  };
 }
+
+export const lockedText = (hardware: Hardware): string =>
+  "The volumes are encrypted for another mainboard. They are locked, not lost: that mainboard opens them. " +
+  `If this is that mainboard, set machine.mainboard to ${mainboardOf(hardware)}`;
 
 export interface Refusal {
   /** Below the entry of the node. */
@@ -64,6 +99,8 @@ export interface Installation {
   readonly wiped: readonly string[];
   /** Whether the partition with the volumes of applications exists. */
   readonly keepsVolumes: boolean;
+  /** Of encrypted volumes. `locked`: they need another mainboard, or a consent. `unknown`: the entry names no mainboard. */
+  readonly lock?: "locked" | "unknown";
 }
 
 /** What excludes a machine, whatever the stack file says. */
@@ -91,6 +128,21 @@ export const unfitHardware = ({ architecture, hasSecureBoot }: Hardware): readon
 /** Cheap mainboards all have one of these. */
 const sharedUuid =
   /^(|([\da-f])(\2|-)+|03000200-0400-0500-0006-000700080009|00020003-0004-0005-0006-000700080009|12345678-1234-5678-90ab-cddeefaabbcc)$/;
+
+function keyRefusals(node: MachineNode, hardware: Hardware): readonly Refusal[] {
+  const { uuid } = hardware;
+  const isShared = sharedUuid.test(uuid);
+  // The rule of Talos, which it applies after the installation has erased the disk.
+  const isWeak = (uuid.match(/./g) ?? []).some(
+    (one) => uuid.split(one).length - 1 > uuid.length / 2,
+  );
+  if (node.diskEncryption !== true || !(isShared || isWeak)) return [];
+  const why = isShared
+    ? "many mainboards have"
+    : "Talos refuses: one character is more than half of it";
+  const cause = `the key would follow from the machine's UUID, got "${uuid}", which ${why}`;
+  return [{ key: "diskEncryption", cause, fix: "remove this key" }];
+}
 
 const readAgain = ({ name, address }: MachineNode): string =>
   `hybrid node add ${address} --name ${name}`;
@@ -161,7 +213,7 @@ function strayPartitions(
   data?: Disk,
 ): readonly Refusal[] {
   const isWiped = (disk: Disk): boolean =>
-    disk === data && !hasTalos(disk) && atStake("dataDisk", disk).length > 0;
+    disk === data && !hasTalos(disk) && !partitionOf(disk, volumesLabel);
   return disks.flatMap((disk): readonly Refusal[] => {
     const labels = [
       ...(disk === system || isWiped(disk) ? [] : ["META", "STATE", ...formerData]),
@@ -169,6 +221,11 @@ function strayPartitions(
     ];
     const found = disk.contents.find(({ label }) => labels.includes(label));
     if (found === undefined) return [];
+    if (disk === system) {
+      const cause = "the volumes of applications are on the disk of Talos, and cannot move";
+      const fix = "leave it out. A further disk joins as a share: docs/machines.md#add-a-disk";
+      return [{ key: "machine.dataDisk", cause, fix }];
+    }
     const what =
       { META: "an installation of Talos", [volumesLabel]: "volumes of applications" }[
         found.label
@@ -207,6 +264,42 @@ function volumesRefusals(node: MachineNode, partition: Content | undefined): rea
   ];
 }
 
+/** Whether the volumes fit between the partitions that stay. The checks of the stack file cover a disk that is erased. */
+function spaceRefusals(
+  node: MachineNode,
+  system: Disk,
+  lost: readonly Content[],
+): readonly Refusal[] {
+  if (!hasTalos(system)) return [];
+  const kept = system.contents.filter((one) => !lost.includes(one));
+  const state = {
+    label: "STATE",
+    minSize: "100MiB",
+    maxSize: "100MiB",
+    grows: false,
+    isEncrypted: false,
+  };
+  const missing = [
+    state,
+    ...volumesOf(volumeDocuments(node) as readonly object[] as Json[]).volumes,
+  ].filter(({ label }) => !kept.some((one) => one.label === label));
+  const partitions = kept.map(({ device, offset = 0, bytes }) => ({
+    label: device,
+    startMiB: offset / 2 ** 20,
+    sizeMiB: bytes / 2 ** 20,
+    isEncrypted: false,
+  }));
+  return Object.keys(mountVolumes(missing, partitions, system.bytes / 2 ** 20, 1).errors).map(
+    (label) => ({
+      key:
+        { "u-local-path": "localPathGiB", [volumesLabel]: "machine.volumesGiB" }[label] ??
+        "machine.disk",
+      cause: `Talos would find no room for the partition ${label} beside those that stay: ${contentsText(kept)}`,
+      fix: "keep the former sizes, or erase a partition: docs/machines.md#erase-a-disk",
+    }),
+  );
+}
+
 /** Compares a machine in maintenance mode with its node. */
 export function planInstallation(node: MachineNode, hardware: Hardware): Installation {
   const refused = (refusals: readonly Refusal[]): Installation => ({
@@ -215,11 +308,11 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
     wiped: [],
     keepsVolumes: false,
   });
-  const ofMachine = [...linkRefusals(node, hardware), ...unfitHardware(hardware)];
-  if (node.diskEncryption === true && sharedUuid.test(hardware.uuid)) {
-    const cause = `the key would follow from the machine's UUID, got "${hardware.uuid}", which many mainboards have`;
-    ofMachine.push({ key: "diskEncryption", cause, fix: "remove this key" });
-  }
+  const ofMachine = [
+    ...linkRefusals(node, hardware),
+    ...unfitHardware(hardware),
+    ...keyRefusals(node, hardware),
+  ];
   if (ofMachine.length > 0) return refused(ofMachine);
   const { machine } = node;
   const system = selected(node, hardware, "disk", machine.disk);
@@ -239,23 +332,33 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
     { key: "disk" as const, disk: system },
     ...(data ? [{ key: "dataDisk" as const, disk: data }] : []),
   ]
-    .map((one) => ({ ...one, lost: atStake(one.key, one.disk) }))
+    .map((one) => ({ ...one, ...atStake(one.key, one.disk, hardware, machine) }))
     .filter(({ lost }) => lost.length > 0);
   const kept = data ?? (hasTalos(system) ? system : undefined);
-  const partition = kept && partitionOf(kept, volumesLabel);
-  const unconfirmed = roles
-    .filter(({ key, disk }) => machine[key]?.erase !== eraseCode(disk))
-    .map(({ key, lost }) => ({
-      key: `machine.${key}.erase`,
-      cause: `${machine[key]?.erase === undefined ? "is missing" : "is the consent for other contents"}, and the disk has data that would be erased: ${contentsText(lost)}`,
-      fix: `save that data, then give your consent with: ${readAgain(node)}`,
-    }));
+  const partition =
+    kept && !roles.some(({ isLocked }) => isLocked) ? partitionOf(kept, volumesLabel) : undefined;
+  // Earlier releases wrote the code of the layout for each disk.
+  const unconfirmed = roles.filter(
+    ({ key, disk, code, isLocked }) =>
+      ![code, ...(isLocked ? [] : [layoutCode(disk)])].includes(machine[key]?.erase ?? ""),
+  );
+  const { mainboard = mainboardOf(hardware) } = machine;
+  const isLocked = unconfirmed.some((one) => one.isLocked);
   const refusals = [
     ...strayPartitions(node, hardware, system, data),
     ...volumesRefusals(node, partition),
-    ...unconfirmed,
+    ...spaceRefusals(node, system, atStake("disk", system, hardware, machine).lost),
+    ...unconfirmed.map(({ key, lost, isLocked: needsMainboard }) => ({
+      key: `machine.${key}.erase`,
+      cause: `${machine[key]?.erase === undefined ? "is missing" : "is the consent for other contents"}, and the disk has data that would be erased: ${contentsText(lost)}${needsMainboard ? `. ${lockedText(hardware)}` : ""}`,
+      fix: `${needsMainboard ? "put the disk back into that machine, or" : "save that data, then"} give your consent with: ${readAgain(node)}`,
+    })),
   ];
-  if (refusals.length > 0) return refused(refusals);
+  if (!isLocked && node.diskEncryption === true && mainboard !== mainboardOf(hardware)) {
+    const cause = `the machine has the mainboard ${mainboardOf(hardware)}, got ${mainboard}`;
+    refusals.push({ key: "machine.mainboard", cause, fix: readAgain(node) });
+  }
+  if (refusals.length > 0) return { ...refused(refusals), ...(isLocked && { lock: "locked" }) };
   return {
     refusals: [],
     erased: roles.map(({ key, lost }) => ({
@@ -263,15 +366,16 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
       contents: contentsText(lost),
     })),
     wiped: roles.flatMap(({ key, disk, lost }) => {
-      if (key === "dataDisk") return [disk.device];
+      if (key === "dataDisk" && !partitionOf(disk, volumesLabel)) return [disk.device];
       // Until the installer has erased it, Talos could take an old partition for that of the volumes.
-      return hasTalos(disk)
+      return key === "dataDisk" || hasTalos(disk)
         ? lost.map(({ device }) => device)
         : partitionOf(disk, volumesLabel)
           ? [disk.device]
           : [];
     }),
     keepsVolumes: partition !== undefined,
+    ...(partition?.format === "luks" && machine.mainboard === undefined && { lock: "unknown" }),
   };
 }
 

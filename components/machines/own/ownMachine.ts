@@ -73,19 +73,21 @@ export async function awaitInstallation(
     (await listResources(address, credentials, "runtime", "SystemDisks.block")).length > 0 &&
     ["booting", "running"].includes(await machineStage(address, credentials));
   const started = Date.now();
-  for (let polls = 1; !(await isInstalled().catch(() => false)); polls += 1) {
+  let polls = 1;
+  for (; !(await isInstalled().catch(() => false)); polls += 1) {
     if (Date.now() - started > installationMinutes * 60_000) {
       throw new Error(
         `${name} (${address}): Talos has not started from the disk after ${installationMinutes} minutes. Fix: look at its screen. ` +
-          "If Talos has halted, remove the USB stick and restart the machine. Then run 'hybrid up' again (docs/machines.md#the-machine-does-not-answer)",
+          "If Talos has halted, or another system runs, put the disk first in the boot order and restart the machine. Then run 'hybrid up' again (docs/machines.md#the-machine-does-not-answer)",
       );
     }
     if (polls % 30 === 5)
       report(
-        `${name}: waiting for the installation of Talos and the reboot. You can remove the USB stick`,
+        `${name}: waiting for the installation of Talos and the reboot. Stay at its screen, and leave the USB stick in`,
       );
     await sleep(1_000);
   }
+  if (polls > 5) report(`${name}: Talos runs from the disk. You can remove the USB stick`);
 }
 
 /** Hooks of the machine config. A machine can also be back in maintenance mode at an update. */

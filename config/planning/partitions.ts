@@ -1,3 +1,7 @@
+import { type Json, textAt, valueAt } from "../json";
+
+/* How Talos lays out the volumes of a machine config on a disk. */
+
 /** A volume of the machine configuration that is a partition of the system disk. */
 export interface Volume {
   readonly label: string;
@@ -84,3 +88,33 @@ export const mountVolumes = (
     },
     { partitions: existing, errors: {} },
   );
+
+/** On the system disk, EPHEMERAL precedes the user volumes, of which the smallest is first. */
+export function volumesOf(
+  documents: readonly Json[],
+): Readonly<Record<"volumes" | "dataVolumes", readonly (Volume & { readonly match: string })[]>> {
+  const volume = (label: string, document: Json | undefined): Volume => ({
+    label,
+    minSize:
+      textAt(document, "provisioning", "minSize") || (label === "EPHEMERAL" ? "2GiB" : "100MiB"),
+    maxSize: textAt(document, "provisioning", "maxSize") || "100%",
+    grows: (valueAt(document, "provisioning", "grow") ?? label === "EPHEMERAL") === true,
+    isEncrypted: valueAt(document, "encryption") !== undefined,
+  });
+  const all = (kind: string): readonly Json[] =>
+    documents.filter((one) => textAt(one, "kind") === kind);
+  const ephemeral = all("VolumeConfig").find((one) => textAt(one, "name") === "EPHEMERAL");
+  const ofUser = all("UserVolumeConfig")
+    .map((one) => ({
+      ...volume(`u-${textAt(one, "name")}`, one),
+      match: textAt(one, "provisioning", "diskSelector", "match"),
+    }))
+    .toSorted((one, other) => resolve(one.maxSize, 2 ** 40) - resolve(other.maxSize, 2 ** 40));
+  return {
+    volumes: [
+      { ...volume("EPHEMERAL", ephemeral), match: "system_disk" },
+      ...ofUser.filter(({ match }) => match === "system_disk"),
+    ],
+    dataVolumes: ofUser.filter(({ match }) => match !== "system_disk"),
+  };
+}
