@@ -1,26 +1,40 @@
 import path from "node:path";
 import { stringify } from "yaml";
+import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
+import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
+import { linkRefusals, refusalText } from "../../../components/machines/own/installation";
 import { dnsLabel } from "../../../config/formats";
 import type { MachineNode } from "../../../config/planning/topology";
 import { formatValue } from "../../../config/problem";
+import type { Share } from "../../../config/sharedStorageSchema";
 import { readStackFile } from "../../../config/stackFile";
 import { parseStackFile } from "../../../config/stackText";
 import { validate } from "../../../config/validate";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { rewriteFile } from "../../base/files/newFile";
+import { once } from "../../base/once";
 import { Interview } from "../../deploy/interview/interview";
-import { askHardware, askMachine, bootSteps, lanOf } from "../../deploy/interview/machine";
+import {
+  askHardware,
+  askMachine,
+  bootSteps,
+  extensionsFor,
+  lanOf,
+} from "../../deploy/interview/machine";
+import { authoritiesIn } from "../../stack/cluster/fromState";
 import type { Invocation } from "../../stack/command";
 import { indentedLines, withNode } from "../../stack/project/stackEdit";
+import { askShareDisk, type Change, type DiskOptions, newDataDisk } from "./addDisk";
+import { diskLines } from "./disks";
+import type { Target } from "./format";
 
-type Options = Readonly<
-  Record<"name" | "role" | "disk" | "dataDisk" | "volumesGib", string | undefined>
-> & {
-  readonly erase: readonly string[];
-  readonly yes: boolean;
-};
+type Options = DiskOptions &
+  Readonly<Record<"name" | "role" | "disk" | "volumesGib", string | undefined>> & {
+    readonly erase: readonly string[];
+    readonly yes: boolean;
+  };
 
 /** An entry as it is written. The file may be invalid: two of three control planes are. */
 type Written = Partial<MachineNode> & { readonly name?: string };
@@ -71,6 +85,84 @@ function entryIndex(nodes: readonly Written[], address: string, { name, role }: 
   return index;
 }
 
+/** The shares as they are written. */
+function sharesIn(sections: Readonly<Record<string, unknown>>): readonly Share[] {
+  const named = Object.entries(sections["shares"] ?? {}).map(([name, one]) => ({
+    ...(one as Share),
+    name,
+  }));
+  return [...(isRecord(sections["sharedStorage"]) ? [sections["sharedStorage"]] : []), ...named];
+}
+
+function withEntry(text: string, index: number, node: Written): Pick<Change, "lines" | "edited"> {
+  const lines = stringify([node], { lineWidth: 0, defaultStringType: "PLAIN" })
+    .replace(/(mac: )([\da-f:]+)$/m, '$1"$2"')
+    .trimEnd()
+    .split("\n");
+  return { lines: indentedLines(lines, 2), edited: withNode(text, index, node, lines) };
+}
+
+function refuseOptions(options: Options, isNode: boolean): void {
+  const {
+    disk,
+    volumesGib,
+    erase: [erase],
+    filesystem,
+    format,
+    share,
+  } = options;
+  const others = isNode
+    ? { disk, "volumes-gib": volumesGib, erase }
+    : { filesystem, format, share };
+  const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined)
+    throw new UsageError(
+      isNode
+        ? `--${flag}: is for a machine in maintenance mode, got a running node. Fix: remove the option, or follow docs/machines.md#other-hardware`
+        : `--${flag}: is for a running node, got a machine in maintenance mode. Fix: remove the option, and add the disk after the deployment`,
+    );
+  if (filesystem !== undefined && format !== undefined)
+    throw new UsageError(
+      "--format: erases a disk, and --filesystem keeps one. Fix: give one of them",
+    );
+}
+
+/** The cluster's credentials for Talos, from the state; undefined if the stack is not deployed. */
+async function credentialsOf({
+  prepare,
+  state,
+}: Invocation<Options>): Promise<ClientCredentials | undefined> {
+  await prepare({ tools: ["pulumi"], passphrase: "required" });
+  const authorities = authoritiesIn((await state.decrypted()).deployment.resources);
+  return authorities && decoded(await administratorCredentials("talos", authorities, new Date()));
+}
+
+/** The entry of a running node keeps all but a dead `dataDisk`. */
+async function askDisk(
+  invocation: Invocation<Options>,
+  { setting: { dialog } }: Interview,
+  target: Target,
+  text: string,
+  index: number,
+): Promise<Change | undefined> {
+  const { node, hardware } = target;
+  const [refusal] = linkRefusals(node, hardware);
+  if (refusal) throw new Error(refusalText(node, refusal));
+  dialog.show(diskLines(target));
+  if (invocation.options.dataDisk === undefined)
+    return askShareDisk(invocation, target, text, dialog.prompts);
+  const { machine, erases, wipe } = newDataDisk(invocation, target);
+  const { lines, edited } = withEntry(text, index, { ...node, machine });
+  return {
+    lines: [...lines, erases],
+    question:
+      "Erase the disk, and let it replace the dataDisk? If that only has a loose cable, answer no.",
+    edited,
+    prepare: () => wipe().then(() => edited),
+    next: `hybrid restore --stack ${invocation.stack}`,
+  };
+}
+
 export async function run(invocation: Invocation<Options>): Promise<number> {
   const { directory, stack, args, options, terminal, interruption } = invocation;
   const [file, text] = [`Pulumi.${stack}.yaml`, readStackFile(directory, stack)];
@@ -89,48 +181,85 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     env: {},
     interruption,
   });
-  const found = await askHardware(interview, invocation.readHardware).catch((error: unknown) => {
+  const credentials = once(() => credentialsOf(invocation));
+  // The cluster's credentials go only to a machine of the stack file.
+  const read: typeof invocation.readHardware = async (address) => {
+    const answer = await invocation.readHardware(address);
+    const isOwn = nodes.some((one) => one.address === address && one.machine);
+    return "hasConfig" in answer && isOwn
+      ? invocation.readHardware(address, await credentials())
+      : answer;
+  };
+  const found = await askHardware(interview, read).catch((error: unknown) => {
     // Here the address is an argument.
     if (error instanceof Error) error.message = error.message.replace(/^--machine/, "address");
     throw error;
   });
-  const index = entryIndex(nodes, found.address, options);
+  const { address, hardware } = found;
+  const [index, shares] = [entryIndex(nodes, address, options), sharesIn(sections)];
   const former =
     nodes[index] ??
     newEntry(nodes, textOrEmpty(valueAt(sections, "cluster", "name")) || stack, options);
-  const node = { ...former, ...(await askMachine(interview, found, former)) };
-  const lines = stringify([node], { lineWidth: 0, defaultStringType: "PLAIN" })
-    .replace(/(mac: )([\da-f:]+)$/m, '$1"$2"')
-    .trimEnd()
-    .split("\n");
-  const edited = withNode(text, index, node, lines);
-  terminal.print(indentedLines(lines, 2).join("\n"));
-  if (edited === undefined)
+  refuseOptions(options, hardware.isNode);
+  const askNode = async (): Promise<Change> => ({
+    ...withEntry(text, index, {
+      ...former,
+      ...(await askMachine(interview, found, former, shares)),
+    } as Written),
+    question:
+      index < 0
+        ? `Add this node to ${file}?`
+        : `Replace the entry of ${former.name ?? ""} in ${file}?`,
+    next: `hybrid up --stack ${stack}${index < 0 ? "" : ". If the node was deployed: 'hybrid replace-node' or 'hybrid restore' (docs/machines.md#other-hardware)"}`,
+  });
+  const keys = hardware.isNode ? await credentials() : undefined;
+  const change = keys
+    ? await askDisk(
+        invocation,
+        interview,
+        { node: former as MachineNode, hardware, shares, credentials: keys },
+        text,
+        index,
+      )
+    : await askNode();
+  if (change === undefined) {
+    const present = [
+      former.machine?.extensions,
+      valueAt(sections, "sites", "home", "extensions"),
+    ].flat();
+    const unused = extensionsFor(hardware).filter((name) => !present.includes(name));
+    if (unused.length > 0)
+      terminal.print(`Its hardware can use ${unused.join(", ")}: docs/machines.md#extensions`);
+    terminal.print(`Nothing was changed. To add a disk, run the command again with its option.`);
+    return exitCodes.success;
+  }
+  terminal.print(change.lines.join("\n"));
+  if (change.edited === undefined)
     throw new Error(
-      `${file}: has a form that this command cannot edit. Fix: copy these lines into hybrid:nodes`,
+      `${file}: has a form that this command cannot edit. Fix: write it in block style, or copy these lines into it`,
     );
-  const question =
-    index < 0 ? `Add this node to ${file}?` : `Replace the entry of ${node.name ?? ""} in ${file}?`;
-  await terminal.requireConsent(question, { yes: options.yes, otherwise: "nothing was written" });
+  await terminal.requireConsent(change.question, {
+    yes: options.yes,
+    otherwise: "nothing was written",
+  });
+  const edited = (await change.prepare?.()) ?? change.edited;
   if (readStackFile(directory, stack) !== text)
-    throw new Error(`${file}: changed during this command. Fix: run it again`);
+    throw new Error(
+      `${file}: changed during this command. Fix: run it again${change.prepare ? ", without --format" : ""}`,
+    );
   rewriteFile(path.join(directory, file), edited);
 
   const { problems } = validate(parseStackFile(edited, features).sections, features);
   const open = problems.map(({ path: key, message, fix }) =>
     key === "sites.home"
-      ? `  hybrid:${key}: is missing. Fix: set it to ${JSON.stringify(lanOf(found.address, found.hardware))}`
+      ? `  hybrid:${key}: is missing. Fix: set it to ${JSON.stringify(lanOf(address, hardware))}`
       : `  hybrid:${key}: ${message}. Fix: ${fix}`,
   );
-  const next =
-    index < 0
-      ? `hybrid up --stack ${stack}`
-      : `hybrid up --stack ${stack}. If the node was deployed: 'hybrid replace-node' or 'hybrid restore' (docs/machines.md#other-hardware)`;
   terminal.print(
     [
-      `Wrote ${file}. The machine was not changed.`,
+      `Wrote ${file}.${change.prepare ? "" : " The machine was not changed."}`,
       ...(open.length > 0 ? ["Before a deployment:", ...open] : []),
-      `Next: ${next}`,
+      `Next: ${change.next}`,
     ].join("\n"),
   );
   return exitCodes.success;

@@ -7,17 +7,20 @@ import {
   eraseCode,
   gibOf,
   type Hardware,
+  mainboardOf,
   partitionOf,
 } from "../../../components/machines/own/hardware";
 import {
   atStake,
   type DiskKey,
   hasTalos,
+  lockedText,
   planInstallation,
   unfitHardware,
   volumesLabel,
 } from "../../../components/machines/own/installation";
 import { diskImageUrl, schematic } from "../../../components/schematic";
+import { shareKey } from "../../../config/apps/machineShares";
 import { networkOf } from "../../../config/cidr";
 import { ipv4 } from "../../../config/formats";
 import {
@@ -28,6 +31,7 @@ import {
 } from "../../../config/planning/machineSchema";
 import { systemGiB } from "../../../config/planning/systemDisk";
 import type { MachineNode } from "../../../config/planning/topology";
+import type { Share } from "../../../config/sharedStorageSchema";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { table } from "../../base/terminal/table";
@@ -60,7 +64,7 @@ export function askHardware(
 }
 
 /** The key that selects this disk and no other; undefined if it has none, or is the stick with the image. */
-function identityOf(
+export function identityOf(
   hardware: Hardware,
   disk: Disk,
 ): Pick<DiskSettings, "wwid" | "serial"> | undefined {
@@ -73,18 +77,49 @@ function identityOf(
   );
 }
 
-const titleOf = ({ model, transport, bytes }: Disk): string =>
+export const titleOf = ({ model, transport, bytes }: Disk): string =>
   printable(`${model || "disk"} (${transport}, ${gibOf(bytes)} GiB)`);
 
-function hardwareLines(hardware: Hardware): readonly string[] {
+/** Talos knows neither NTFS nor exFAT. */
+export const unrecognized = "has nothing that Talos recognizes, but can have files";
+
+export const shareOn = ({ contents }: Disk, shares: readonly Share[]): Share | undefined =>
+  shares.find(({ filesystem }) => contents.some(({ uuid }) => uuid && uuid === filesystem));
+
+/** Intel's graphics since Lunar Lake and Battlemage have the driver xe. */
+const graphicsDrivers = [
+  [/^8086:(64|b0|d7|e2|fd)/, "xe"],
+  [/^8086:/, "i915"],
+  [/^1002:/, "amdgpu"],
+] as const;
+
+/** Microcode, graphics drivers, and the firmware of Realtek's links. */
+export function extensionsFor({ processor, graphics = [], links }: Hardware): readonly string[] {
+  const maker = /intel|amd/i.exec(processor)?.[0].toLowerCase();
+  const names = [
+    ...(maker ? [`${maker}-ucode`] : []),
+    ...graphics.flatMap((id) => graphicsDrivers.find(([ids]) => ids.test(id))?.[1] ?? []),
+    ...(links.some(({ driver }) => ["r8169", "r8152"].includes(driver))
+      ? ["realtek-firmware"]
+      : []),
+  ];
+  return [...new Set(names)].map((name) => `siderolabs/${name}`);
+}
+
+function hardwareLines(hardware: Hardware, shares: readonly Share[]): readonly string[] {
   const { processor, cores, memoryMiB, talosVersion, links, disks } = hardware;
   const linesOf = (disk: Disk): readonly string[] => {
-    const identity = identityOf(hardware, disk);
+    const [identity, share] = [identityOf(hardware, disk), shareOn(disk, shares)];
+    if (share)
+      return [
+        `  ${titleOf(disk)}`,
+        `    is the disk of hybrid:${shareKey(share)}, and stays as it is`,
+      ];
     return [
       `  ${titleOf(disk)}`,
-      `    ${identity ? diskSelector(identity).join(" ") : "not usable: a boot medium, read-only, or without an id of its own"}`,
+      `    ${identity ? diskSelector(identity).join(" ") : "not for Talos: a boot medium, read-only, or without an id of its own. It can join later as a share"}`,
       ...(disk.contents.length === 0
-        ? ["    no partitions, and no file system that Talos knows"]
+        ? [`    ${unrecognized}`]
         : disk.contents.map((one) => `    has ${contentsText([one])}`)),
       ...(identity && disk.contents.length > 0 ? [`    code ${eraseCode(disk)}`] : []),
     ];
@@ -109,14 +144,14 @@ function hardwareLines(hardware: Hardware): readonly string[] {
 /** No default and no earlier answer gives this consent. */
 async function askConsent(
   { setting }: Interview,
-  key: DiskKey,
   disk: Disk,
+  hardware: Hardware,
+  { lost, code: erase, isLocked }: ReturnType<typeof atStake>,
 ): Promise<Pick<DiskSettings, "erase">> {
-  const lost = atStake(key, disk);
   if (lost.length === 0) return {};
-  const [erase, { prompts, warn }] = [eraseCode(disk), setting.dialog];
+  const { prompts, warn } = setting.dialog;
   if (listIn(String(setting.options.erase ?? "").toLowerCase()).includes(erase)) return { erase };
-  const data = `${titleOf(disk)} has data that the installation erases: ${contentsText(lost)}`;
+  const data = `${titleOf(disk)} has data that the installation erases: ${contentsText(lost)}${isLocked ? `. ${lockedText(hardware)}` : ""}`;
   if (prompts === undefined)
     throw new UsageError(
       `--erase: is missing, and ${data}. --yes does not replace it. Fix: save that data, then add --erase ${erase}`,
@@ -127,11 +162,16 @@ async function askConsent(
   throw new Error("not confirmed: nothing was written, and no disk was changed");
 }
 
-async function askDisks(interview: Interview, hardware: Hardware) {
+async function askDisks(
+  interview: Interview,
+  hardware: Hardware,
+  shares: readonly Share[],
+  former: Partial<MachineSettings>,
+) {
   const usable = hardware.disks.flatMap((disk) => {
     const identity = identityOf(hardware, disk);
-    const hint = contentsText(disk.contents) || "empty";
-    return identity
+    const hint = contentsText(disk.contents) || unrecognized;
+    return identity && !shareOn(disk, shares)
       ? [{ disk, identity, value: diskSelector(identity)[1], label: titleOf(disk), hint }]
       : [];
   });
@@ -143,18 +183,21 @@ async function askDisks(interview: Interview, hardware: Hardware) {
   const chosen = await interview.choice("disk", usable);
   const others = usable.filter(({ value }) => value !== chosen);
   const offered = others.find(({ disk }) => partitionOf(disk, volumesLabel))?.value ?? "none";
-  const second = await interview.choice("dataDisk", [{ value: "none", label: "No" }, ...others], {
-    offered,
-  });
+  // Only for a machine that has a dataDisk, or with the option.
+  const second =
+    offered !== "none" || former.dataDisk || interview.has("dataDisk")
+      ? await interview.choice("dataDisk", [{ value: "none", label: "No" }, ...others], { offered })
+      : "none";
   const named = async (key: DiskKey, id: string) => {
     const one = usable.find(({ value }) => value === id);
     if (one === undefined) return undefined;
+    const stake = atStake(key, one.disk, hardware, former);
     const settings = {
       ...one.identity,
       sizeGiB: gibOf(one.disk.bytes),
-      ...(await askConsent(interview, key, one.disk)),
+      ...(await askConsent(interview, one.disk, hardware, stake)),
     };
-    return { found: one.disk, settings };
+    return { found: stake.isLocked ? undefined : one.disk, settings };
   };
   return { system: await named("disk", chosen), data: await named("dataDisk", second) };
 }
@@ -192,8 +235,9 @@ export async function askMachine(
   interview: Interview,
   { address, hardware }: Awaited<ReturnType<typeof askHardware>>,
   node: Partial<MachineNode>,
+  shares: readonly Share[] = [],
 ): Promise<NodeKeys> {
-  interview.setting.dialog.show(hardwareLines(hardware));
+  interview.setting.dialog.show(hardwareLines(hardware, shares));
   const link = hardware.links.find(({ addresses }) =>
     addresses.some((one) => one.startsWith(`${address}/`)),
   );
@@ -201,10 +245,18 @@ export async function askMachine(
     throw new UsageError(
       `${address}: is on no link of the machine that answers. Fix: give the address that its screen shows`,
     );
-  const { system, data } = await askDisks(interview, hardware);
+  const former: Partial<MachineSettings> = node.machine ?? {};
+  const isSame = hardware.links.some(({ mac }) => mac === former.mac);
+  // Without a record, other links mean another mainboard.
+  const assumed = { ...(node.machine && !isSame && { mainboard: "another" }), ...former };
+  const { system, data } = await askDisks(interview, hardware, shares, assumed);
   if (system === undefined)
     throw new UsageError("--disk: is missing. Fix: name a disk of the list");
-  const holder = data?.found ?? (hasTalos(system.found) ? system.found : undefined);
+  const holder = data
+    ? data.found
+    : system.found && hasTalos(system.found)
+      ? system.found
+      : undefined;
   const kept = holder && partitionOf(holder, volumesLabel);
   const restGiB = system.settings.sizeGiB - (node.localPathGiB ?? 0);
   const volumesGiB = kept
@@ -212,17 +264,28 @@ export async function askMachine(
     : data
       ? undefined
       : await askVolumesGiB(interview, restGiB, node.machine?.volumesGiB);
-  const maker = /intel|amd/i.exec(hardware.processor)?.[0].toLowerCase();
-  const extensions = node.machine?.extensions ?? (maker ? [`siderolabs/${maker}-ucode`] : []);
+  // A node that keeps its installation keeps its extensions and its way to reboot.
+  const isNew = !isSame || !hardware.disks.some(hasTalos);
+  const extensions = [
+    ...new Set([...(former.extensions ?? []), ...(isNew ? extensionsFor(hardware) : [])]),
+  ];
+  const kexec = former.kexec ?? (isNew ? false : undefined);
+  // Only a running node shows that this mainboard opens encrypted volumes.
+  const isUnknown = kept?.format === "luks" && former.mainboard === undefined;
   const machine = {
     mac: link.mac,
     disk: system.settings,
     ...(data && { dataDisk: data.settings }),
     ...(volumesGiB !== undefined && { volumesGiB }),
+    ...(!isUnknown && { mainboard: mainboardOf(hardware) }),
+    ...(kexec !== undefined && { kexec }),
     ...(extensions.length > 0 && { extensions }),
   };
   const keys = { address, cores: hardware.cores, memoryMiB: hardware.memoryMiB, machine };
-  const { refusals } = planInstallation({ ...node, ...keys } as MachineNode, hardware);
+  const { refusals } = planInstallation(
+    { localPathGiB: 0, ...node, ...keys } as MachineNode,
+    hardware,
+  );
   if (refusals.length === 0) return keys;
   throw new Error(
     refusals.map(({ key, cause, fix }) => `${key}: ${cause}. Fix: ${fix}`).join("\n"),

@@ -181,7 +181,7 @@ const table = {
   },
   dataDisk: {
     message: "Shall a second disk hold the volumes of applications?",
-    description: "wwid or serial of a second disk for volumes; by default none",
+    description: "wwid or serial of a disk in place of a dead dataDisk. A further disk is a share",
     value: "id",
     site: "machine",
   },

@@ -1,4 +1,4 @@
-import { isMap, isNode, isScalar, isSeq, type Pair, type YAMLSeq } from "yaml";
+import { isMap, isNode, isScalar, isSeq, type Pair, stringify, type YAMLSeq } from "yaml";
 import { fullKey } from "../../../config/stackKeys";
 import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
 import { isRecord, valueAt, valueAtPath } from "../../../config/values";
@@ -204,6 +204,45 @@ export function withNode(
     [fullKey("nodes")]: index < 0 ? [...nodes, entry] : nodes.with(index, entry),
   };
   return verified(written, edited, expected);
+}
+
+/**
+ * Adds a map of plain texts in one line: as a section, or as a key of a section.
+ *
+ * @returns undefined if the file has a form in which that would change something else
+ */
+export function withFlowMap(
+  written: string,
+  [section = "", key]: readonly string[],
+  value: Readonly<Record<string, string>>,
+): string | undefined {
+  const { text, yaml, config } = parseStackFile(written.replaceAll("\r\n", "\n"), features);
+  const [sections, name] = [yaml.nodeAt(["config"]), fullKey(section)];
+  const [own, nodes] = [pairOf(sections, section), pairOf(sections, "nodes")];
+  const added = key === undefined ? value : { [key]: value };
+  const line = stringify(added, { collectionStyle: "flow", lineWidth: 0 }).trim();
+  const lines = key === undefined ? [`${name}: ${line}`] : [`${name}:`, `  ${line.slice(2, -2)}`];
+  const after = (node: unknown, block: readonly string[], start: unknown): string => {
+    const at = lineEnd(text, rangeOf(node)[1]);
+    return (
+      text.slice(0, at) +
+      ["", ...indentedLines(block, columnOf(text, rangeOf(start)[0]))].join("\n") +
+      text.slice(at)
+    );
+  };
+  const last = isMap(own?.value) ? own.value.items.at(-1) : undefined;
+  const [, end] = rangeOf(last?.value);
+  const edited = !own
+    ? after(nodes?.value, lines, nodes?.key)
+    : !last
+      ? withEntries(text, own, [line.slice(2, -2)], columnOf(text, rangeOf(own.key)[0]))
+      : isMap(own.value) && own.value.flow
+        ? `${text.slice(0, end)}, ${line.slice(2, -2)}${text.slice(end)}`
+        : after(own.value, [line.slice(2, -2)], last.key);
+  return verified(written, edited, {
+    ...config,
+    [name]: { ...(config[name] as object), ...added },
+  });
 }
 
 /** @returns the text unchanged if the key is in no map */

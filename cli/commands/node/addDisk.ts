@@ -1,0 +1,155 @@
+import { contentsText, eraseCode, gibOf } from "../../../components/machines/own/hardware";
+import { shareKey, shareName } from "../../../config/apps/machineShares";
+import { dnsLabel } from "../../../config/formats";
+import { diskSelector } from "../../../config/planning/machineSchema";
+import { formatValue } from "../../../config/problem";
+import type { Share } from "../../../config/sharedStorageSchema";
+import { UsageError } from "../../base/command/exitCodes";
+import type { Prompts } from "../../base/terminal/dialog";
+import { identityOf, titleOf } from "../../deploy/interview/machine";
+import type { Invocation } from "../../stack/command";
+import { withFlowMap, withValues } from "../../stack/project/stackEdit";
+import { copyFiles, hasDeadDataDisk, joinRefusal, withFilesystem } from "./disks";
+import { diskWithCode, erasureText, formatDisk, readAgain, type Target, wipeDisk } from "./format";
+
+export type DiskOptions = Readonly<
+  Record<"filesystem" | "format" | "share" | "dataDisk", string | undefined>
+>;
+
+/** What the command asks and writes. */
+export interface Change {
+  /** For the screen, before the question. */
+  readonly lines: readonly string[];
+  readonly question: string;
+  /** The new stack file; undefined if the file has a form that cannot be edited. */
+  readonly edited: string | undefined;
+  /** Changes a disk. @returns the stack file to write */
+  readonly prepare?: () => Promise<string | undefined>;
+  readonly next: string;
+}
+
+/** The share that gets the disk: a new one, or one whose disk is missing. */
+async function askShare(
+  { node, hardware, shares }: Target,
+  given: string | undefined,
+  prompts: Prompts | undefined,
+): Promise<Share> {
+  const missing = shares.filter(
+    (one) =>
+      one.node === node.name &&
+      one.filesystem &&
+      withFilesystem(hardware, one.filesystem).length === 0,
+  );
+  const names = missing.map(shareName);
+  const replaces = names.length > 0 ? `; ${names.join(" or ")} replaces its missing disk` : "";
+  const isFirst = missing.length === 0 && shares.every((one) => one.name !== undefined);
+  const name =
+    given ??
+    (isFirst
+      ? "sharedStorage"
+      : await prompts?.text(`Name of the share, such as films${replaces}`, names[0]));
+  const old = shares.find((one) => shareName(one) === name);
+  if (old && missing.includes(old)) return old;
+  if (!old && name === "sharedStorage") return {};
+  if (!old && name !== undefined && dnsLabel.safeParse(name).success) return { name };
+  throw new UsageError(
+    `--share: expected a new name of lower-case letters, digits and '-', got ${formatValue(name)}. Fix: add --share <name>${replaces}`,
+  );
+}
+
+function askFilesystem(target: Target, prompts: Prompts | undefined): Promise<string> | undefined {
+  const choices = target.hardware.disks.flatMap((disk) =>
+    disk.contents
+      .filter((one) => joinRefusal(target, disk, one) === undefined)
+      .map((one) => ({ value: one.uuid ?? "", label: titleOf(disk), hint: contentsText([one]) })),
+  );
+  if (choices.length === 0) return undefined;
+  return prompts?.one(
+    "Which disk shall join with its files?",
+    [...choices, { value: "", label: "None" }],
+    choices[0]?.value,
+  );
+}
+
+/** @returns undefined if the owner has chosen no disk */
+export async function askShareDisk(
+  invocation: Invocation<DiskOptions>,
+  target: Target,
+  text: string,
+  prompts: Prompts | undefined,
+): Promise<Change | undefined> {
+  const { options, stack } = invocation;
+  const { node, hardware } = target;
+  const erased =
+    options.format === undefined ? undefined : diskWithCode(invocation, target, options.format);
+  // Talos creates no volume while a smaller one fails.
+  if (erased && hasDeadDataDisk(target))
+    throw new UsageError(
+      `--format: machine.dataDisk of ${node.name} is missing, and Talos formats nothing else until it is back. Fix: check its cable, or add --data-disk as in the list`,
+    );
+  const uuid = erased
+    ? "new"
+    : (options.filesystem?.toLowerCase() ?? (await askFilesystem(target, prompts)));
+  if (!uuid) return undefined;
+  const [found] = withFilesystem(hardware, uuid);
+  const refusal = found ? joinRefusal(target, found.disk, found.content) : "no disk has it";
+  if (!erased && refusal !== undefined)
+    throw new UsageError(
+      `--filesystem: ${formatValue(uuid)} cannot join: ${refusal}. Fix: take one from the list, or copy its files (${copyFiles})`,
+    );
+  const share = await askShare(target, options.share, prompts);
+  const keys = shareKey(share).split(".");
+  const edit = (filesystem: string): string | undefined =>
+    share.node
+      ? withValues(text, [[[...keys, "filesystem"], filesystem]])
+      : withFlowMap(text, keys, { node: node.name, filesystem });
+  const kept = "The files stay as they are. Only the top directory gets another owner and mode.";
+  return {
+    lines: [
+      `  hybrid:${shareKey(share)}: { node: ${node.name}, filesystem: ${erased ? "<its new UUID>" : uuid} }`,
+      erased ? erasureText(erased) : kept,
+    ],
+    question: `${erased ? "Erase the disk, and write" : "Write"} this share${share.node ? " in place of its missing disk" : ""}?`,
+    edited: edit(uuid),
+    ...(erased && { prepare: async () => edit(await formatDisk(invocation, target, erased)) }),
+    // Applications must not start on a new disk that the backup can fill.
+    next:
+      share.node && share.backup
+        ? `hybrid restore --stack ${stack}`
+        : `hybrid up --stack ${stack}. To give applications its directories: docs/apps.md#shared-directories`,
+  };
+}
+
+/** The keys of `machine` with a new disk in place of a dead `dataDisk`. Talos partitions it when it gets them. */
+export function newDataDisk(
+  invocation: Invocation<DiskOptions>,
+  target: Target,
+): {
+  readonly machine: Target["node"]["machine"];
+  readonly erases: string;
+  readonly wipe: () => Promise<void>;
+} {
+  const { format = "", dataDisk: id } = invocation.options;
+  const { node, hardware } = target;
+  if (!hasDeadDataDisk(target))
+    throw new UsageError(
+      `--data-disk: only replaces a dead dataDisk, and ${node.name} has none. Fix: remove the option. The disk then joins as a share`,
+    );
+  const disk = diskWithCode(invocation, target, format);
+  const identity = identityOf(hardware, disk);
+  if (identity === undefined || diskSelector(identity)[1] !== id)
+    throw new UsageError(
+      `--data-disk: expected the id of the disk with that code, got ${formatValue(id)}. Fix: take both from the list of: ${readAgain(invocation, target)}`,
+    );
+  const { volumesGiB: _former, ...others } = node.machine;
+  const dataDisk = {
+    ...identity,
+    sizeGiB: gibOf(disk.bytes),
+    erase: eraseCode({ ...disk, contents: [] }),
+  };
+  return {
+    machine: { ...others, dataDisk },
+    erases: erasureText(disk),
+    wipe: () => wipeDisk(invocation, target, disk),
+  };
+}

@@ -1,0 +1,99 @@
+import {
+  contentsText,
+  type Content,
+  type Disk,
+  disksMatching,
+  type Hardware,
+  momentCode,
+  partitionOf,
+} from "../../../components/machines/own/hardware";
+import { talosLabels, volumesLabel } from "../../../components/machines/own/installation";
+import { shareKey } from "../../../config/apps/machineShares";
+import { diskSelector } from "../../../config/planning/machineSchema";
+import type { MachineNode } from "../../../config/planning/topology";
+import type { Share } from "../../../config/sharedStorageSchema";
+import { printable } from "../../base/terminal/printable";
+import { identityOf, shareOn, titleOf, unrecognized } from "../../deploy/interview/machine";
+
+/* What each disk of a running node can become. */
+
+export interface RunningNode {
+  readonly node: MachineNode;
+  readonly hardware: Hardware;
+  readonly shares: readonly Share[];
+}
+
+export const hasDeadDataDisk = ({ node, hardware }: RunningNode): boolean =>
+  node.machine.dataDisk !== undefined &&
+  !hardware.disks.some((disk) => partitionOf(disk, volumesLabel));
+
+export const withFilesystem = (
+  { disks }: Hardware,
+  uuid: string,
+): readonly { readonly disk: Disk; readonly content: Content }[] =>
+  disks.flatMap((disk) =>
+    disk.contents.filter((one) => one.uuid === uuid).map((content) => ({ disk, content })),
+  );
+
+/** Why a disk cannot be formatted. */
+export function useOf(running: RunningNode, disk: Disk): string | undefined {
+  const { node, hardware, shares } = running;
+  const share = shareOn(disk, shares);
+  const { dataDisk } = node.machine;
+  const { mountPoint } = disk.contents.find((one) => one.mountPoint) ?? {};
+  if (disksMatching(hardware, node.machine.disk).includes(disk)) return "is the disk of Talos";
+  if (dataDisk && !hasDeadDataDisk(running) && disksMatching(hardware, dataDisk).includes(disk))
+    return "has the id of machine.dataDisk";
+  if (share) return `is the disk of hybrid:${shareKey(share)}`;
+  if (mountPoint) return `is mounted at ${mountPoint}`;
+  return disk.isWritable ? undefined : "is read-only";
+}
+
+/** Why a file system cannot become a share. */
+export function joinRefusal(
+  { hardware, shares }: RunningNode,
+  disk: Disk,
+  { format, uuid, mountPoint }: Content,
+): string | undefined {
+  const own = disk.contents.find(({ label }) => talosLabels.includes(label));
+  const share = shares.find(({ filesystem }) => uuid && filesystem === uuid);
+  if (share) return `it is hybrid:${shareKey(share)}`;
+  if (own) return `Talos takes the partition ${own.label} of that disk for its own`;
+  if (mountPoint) return `it is mounted at ${mountPoint}`;
+  // A file system on the whole disk beside partitions is a remnant, and its mount would overwrite them.
+  const hasMbr =
+    disk.contents.length > 1 && disk.contents.some(({ device }) => device === disk.device);
+  if (!uuid || hasMbr || !["ext4", "xfs"].includes(format))
+    return "Talos mounts only ext4 and XFS, and none behind an MBR";
+  if (withFilesystem(hardware, uuid).length > 1)
+    return "another file system has the same UUID, so unplug one of them";
+  return undefined;
+}
+
+export const copyFiles = "docs/machines.md#files-on-another-file-system";
+
+export function diskLines(running: RunningNode): readonly string[] {
+  const linesOf = (disk: Disk): readonly string[] => {
+    const use = useOf(running, disk);
+    const identity = identityOf(running.hardware, disk);
+    const role = hasDeadDataDisk(running)
+      ? identity && `--data-disk ${JSON.stringify(diskSelector(identity)[1])} `
+      : "";
+    const contents = disk.contents.flatMap((one) => {
+      const refusal = joinRefusal(running, disk, one);
+      const has = `has ${contentsText([one])}`;
+      if (refusal === undefined)
+        return [has, `  to keep its files: --filesystem ${one.uuid ?? ""}`];
+      return use ? [] : [has, `  cannot join: ${refusal}`, `  to keep its files: ${copyFiles}`];
+    });
+    const lines = [
+      ...(use ? [use] : disk.contents.length === 0 ? [unrecognized] : []),
+      ...contents,
+      ...(use || role === undefined
+        ? []
+        : [`to erase the whole disk: ${role}--format ${momentCode(disk)}`]),
+    ];
+    return [`  ${titleOf(disk)}`, ...lines.map((line) => `    ${printable(line)}`)];
+  };
+  return [`Disks of ${running.node.name}`, ...running.hardware.disks.flatMap(linesOf)];
+}
