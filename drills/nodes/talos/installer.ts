@@ -28,6 +28,7 @@ const lastMiB = installedGiB * 1_024 - 1;
 const script = `#!/busybox sh
 set -e
 echo "installer got $2"
+echo "kexec_load_disabled is $(/busybox cat /proc/sys/kernel/kexec_load_disabled)"
 disk=\${2#--disk=}
 /busybox dd if=/last of="$disk" bs=1M seek=${lastMiB} conv=fsync
 /busybox dd if=/first of="$disk" bs=1M conv=fsync

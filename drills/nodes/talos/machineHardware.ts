@@ -59,5 +59,5 @@ export function powerOn(vm: Vm, order: readonly DiskName[], withoutWwid?: DiskNa
     -device virtio-net-pci,id=spare,mac=${unpluggedMac},romfile=
     -device virtio-net-pci,netdev=lan,mac=${lease.mac},romfile=`,
   );
-  vm.unplug("spare");
+  vm.monitor("set_link spare off");
 }

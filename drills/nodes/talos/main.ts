@@ -1,8 +1,9 @@
 import { runInside } from "../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
-import { keepLogs, runDrills } from "../../grounds/daemons/run";
+import { keepLogs, options, runDrills } from "../../grounds/daemons/run";
 import { nodesDirectory } from "./checks";
 import { drills, talosNeeds } from "./drills";
+import { furtherDisks } from "./furtherDisks";
 import { openLan } from "./lan";
 
 /*
@@ -15,7 +16,8 @@ runInside(
   () => missingPrerequisites(talosNeeds),
   async () => {
     await openLan();
-    const code = await runDrills(new AbortController(), drills);
+    const chosen = options.only === furtherDisks.name ? [furtherDisks] : drills;
+    const code = await runDrills(new AbortController(), chosen);
     keepLogs(nodesDirectory);
     return code;
   },

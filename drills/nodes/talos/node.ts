@@ -9,6 +9,7 @@ import {
 import {
   administratorCredentials,
   authorityOf,
+  type ClientAuthorities,
 } from "../../../components/certificates/credentials";
 import { validFor } from "../../../components/certificates/validity";
 import { apiUrl } from "../../../components/kubeconfig";
@@ -35,6 +36,7 @@ export class TalosNode {
     public readonly directory: string,
     private readonly stack: Settings,
     private readonly secrets: string,
+    public readonly authorities: ClientAuthorities,
     /** The credentials of the gate. */
     public readonly reader: ClientCredentials,
     /** The credentials of the machine config's hooks. */
@@ -68,6 +70,7 @@ export class TalosNode {
       directory,
       stack,
       secrets,
+      authorities,
       await client("reader"),
       await client("admin"),
     );
@@ -78,6 +81,19 @@ export class TalosNode {
       talosconfig({ clusterName: stack.cluster.name, endpoints: nodes, nodes }, administrator),
     );
     return node;
+  }
+
+  /** The same node with another stack file. */
+  public withStack(text: string): TalosNode {
+    const { directory, secrets, authorities, reader, administrator } = this;
+    return new TalosNode(
+      directory,
+      parseSettings(text, "machine"),
+      secrets,
+      authorities,
+      reader,
+      administrator,
+    );
   }
 
   /** Runs commands with the variables of docs/runbooks/etcd.md. */

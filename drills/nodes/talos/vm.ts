@@ -82,9 +82,9 @@ export class Vm {
     closeSync(log);
   }
 
-  /** Takes the carrier from a link. Ctrl-A C switches between the console and QEMU's monitor. */
-  public unplug(link: string): void {
-    this.#qemu?.stdin?.write(`\u0001cset_link ${link} off\n\u0001c`);
+  /** Runs commands in QEMU's monitor. Ctrl-A C switches between it and the console. */
+  public monitor(...commands: readonly string[]): void {
+    this.#qemu?.stdin?.write(`\u0001c${commands.join("\n")}\n\u0001c`);
   }
 
   /** Runs a scenario, and then powers off. Prints the end of the console after an error. */
