@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { type Exports, machineSharesOf } from "../../config/apps/shares";
 import { type DiskSettings, diskSelector } from "../../config/planning/machineSchema";
 import { isOwnMachine } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
@@ -133,11 +134,12 @@ export const emptyMachine = (
   disks: disks.reduce(withDisk, [stick()]),
 });
 
-/** Plugs in the machines of a stack file, with a USB stick and empty disks. The disks of an earlier call stay. */
+/** Plugs in the machines of a stack file, with a USB stick and empty disks. The disks of an earlier call stay; only a new machine gets those of its shares. */
 export function setUpOwnMachines(
   store: Store,
-  { nodes, sites, cluster }: Pick<Settings, "nodes" | "sites" | "cluster">,
+  settings: Pick<Settings, "nodes" | "sites" | "cluster"> & Exports,
 ): void {
+  const { nodes, sites, cluster } = settings;
   for (const { name, address, cores, memoryMiB, machine } of nodes.filter(isOwnMachine)) {
     const { mac, disk, dataDisk } = machine;
     for (const other of allOwnMachines(store)) {
@@ -146,8 +148,14 @@ export function setUpOwnMachines(
     }
     const { lanCidr, gateway } = sites.home;
     const place = { name, mac, address, lanCidr, gateway, cores, memoryMiB };
-    const { disks, boot } =
-      ownMachines(store).get(ownMachineId(machine)) ?? emptyMachine(place, cluster.talosVersion);
-    putOwnMachine(store, { ...place, boot, disks: [disk, dataDisk].reduce(withDisk, disks) });
+    const known = ownMachines(store).get(ownMachineId(machine));
+    const own = known ?? emptyMachine(place, cluster.talosVersion);
+    const ofShares = machineSharesOf(settings).flatMap(({ node, filesystem }, index) =>
+      !known && node === name && filesystem
+        ? shareDisk(filesystem, `sd${String.fromCodePoint(98 + index)}`)
+        : [],
+    );
+    const disks = [...[disk, dataDisk].reduce(withDisk, own.disks), ...ofShares];
+    putOwnMachine(store, { ...own, ...place, disks });
   }
 }
