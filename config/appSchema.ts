@@ -352,7 +352,7 @@ const entry = z.strictObject({
     .record(directoryPath, sharedDirectory)
     .optional()
     .describe(
-      "Directories of `hybrid:sharedStorage` by path, such as `{/media: media}`. `films:2019` is a directory of the export `films` in `hybrid:shares`. Several pods and applications at home can write to them. One at the path of a ready-made volume replaces that volume, and has a backup if that had one.",
+      "Directories of `hybrid:sharedStorage` by path, such as `{/media: media}`. `films:2019` is a directory of the share `films` in `hybrid:shares`. Several pods and applications at home can write to them. One at the path of a ready-made volume replaces that volume, and has a backup if that had one.",
     ),
   copiedToShare: z
     .array(directoryPath)

@@ -55,7 +55,7 @@ export const sharesNamespace = "shares";
 /** A directory in the share. `.` is the share itself. */
 export const sharedDirectory = z
   .string()
-  .regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$)).+$/, "a directory in the export, such as 'media/films'");
+  .regex(/^(?!\/)(?!(.*\/)?\.\.(\/|$)).+$/, "a directory in the share, such as 'media/films'");
 
 /** Class of the volumes with several writers. They are static, so it needs no provisioner. */
 export const sharedStorageClass = "shared";

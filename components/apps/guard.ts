@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AppSettings } from "../../config/appSchema";
+import { restoreVariable } from "../../config/backups/restoreRun";
 import { checks } from "../../config/checks";
 import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
 import { appStorageBudget } from "../../config/checks/appStorageBudget";
@@ -9,6 +10,7 @@ import { editFix, textFix } from "../../config/fix";
 import {
   accessWarnings,
   dataWarnings,
+  movedShareWarnings,
   takeoverProblems,
   volumeProblems,
 } from "../../config/planning/appChanges";
@@ -128,6 +130,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
+    ...(process.env[restoreVariable] ? [] : movedShareWarnings(deployed, settings)),
     ...entries.flatMap(({ entry, app }) => {
       const texts = textsInState(resources, app.name);
       return [

@@ -1,13 +1,14 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { App } from "../../config/apps/app";
+import { isOnMachine } from "../../config/apps/machineShares";
 import {
   distinctExports,
   type Exports,
   inheritedBackupsOf,
   sharedDirectoriesOf,
 } from "../../config/apps/shares";
-import { backupMark } from "../../config/backups/claims";
+import { backupMark, savedDirectoryMark } from "../../config/backups/claims";
 import { type Share, sharedStorageClass } from "../../config/sharedStorageSchema";
 import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 
@@ -33,6 +34,10 @@ export function sharedClaim(
   const kind = { accessModes: ["ReadWriteMany"], storageClassName: sharedStorageClass };
   // Kubernetes requires a size. Only the disk or the NFS server can limit it.
   const size = { storage: "1Gi" };
+  const annotations = {
+    [backupMark]: "true",
+    ...(isOnMachine(storage) && { [savedDirectoryMark]: storage.directory ?? "." }),
+  };
   const volume = new k8s.core.v1.PersistentVolume(
     `${name}-${place}`,
     {
@@ -44,7 +49,7 @@ export function sharedClaim(
   return new k8s.core.v1.PersistentVolumeClaim(
     `${name}-${claim.name}`,
     {
-      metadata: { ...claim, ...(isBackedUp && { annotations: { [backupMark]: "true" } }) },
+      metadata: { ...claim, ...(isBackedUp && { annotations }) },
       spec: { ...kind, volumeName, resources: { requests: size } },
     },
     { ...opts, dependsOn: [volume] },
@@ -77,7 +82,7 @@ export const sharedVolumes = (app: SharedDirectories) =>
   }));
 
 /**
- * Creates the claims of the exports that an application mounts, and of its directories with a backup.
+ * Creates the claims of the shares that an application mounts, and of its directories with a backup.
  *
  * @param hasBackups whether the stack has the job that backs up claims
  */

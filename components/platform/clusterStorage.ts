@@ -3,6 +3,7 @@ import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { machineVolumes } from "../../catalog/localPath";
+import { machineSharesOf } from "../../config/apps/shares";
 import { machineStorageClass, machinesWithVolumes } from "../../config/planning/volumeClasses";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { hasOtherLocations } from "../../config/nodeLabels";
@@ -17,11 +18,12 @@ import { hcloudCsiValues, hcloudSecret, hcloudStorageClass } from "./hcloudCsiVa
 import { localPathNodes, localPathValues, machineVolumesValues } from "./localPathValues";
 import { proxmoxCsiAccount } from "./proxmoxCsiAccount";
 import { proxmoxCsiSecret, proxmoxCsiValuesOf, proxmoxStorageClass } from "./proxmoxCsiValues";
+import { shareLinker } from "./shareLinks";
 import { openDigest } from "./storageSecrets";
 
 export interface ClusterStorageArgs extends Dependencies {
   readonly settings: Pick<Settings, "nodes" | "sites"> &
-    Partial<Pick<Settings, "helmValues" | "cluster">>;
+    Partial<Pick<Settings, "helmValues" | "cluster" | "sharedStorage" | "shares">>;
   /** Token of the Hetzner project in which the CSI driver creates volumes. Required with a VPS. */
   readonly hcloudToken?: pulumi.Output<string> | undefined;
 }
@@ -154,6 +156,8 @@ export class ClusterStorage extends pulumi.ComponentResource {
       localPathNamespace,
       ...first,
     ]);
+    for (const share of machineSharesOf(settings))
+      shareLinker(name, share, { ...child, dependsOn: [...dependsOn, localPathNamespace] });
 
     this.registerOutputs({});
   }

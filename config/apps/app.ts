@@ -44,13 +44,15 @@ export type App = Omit<
     readonly clusterNetworks: typeof defaultClusterNetworks;
     /** The existing machine whose disk has its volumes. */
     readonly volumesOn?: string;
+    /** The existing machine that has a share that it mounts. It is the default of `node`. */
+    readonly sharesOn?: string;
     /** Shell script of a ready-made application that runs before each start. */
     readonly setupScript?: string;
     /** A ready-made application that starts as root, and sets the owners in its volumes. */
     readonly setsOwners?: true;
     /** The private roots that a ready-made application trusts, and the variables that name their files. */
     readonly roots?: { readonly pem: string; readonly variables: Readonly<Record<string, string>> };
-    /** The export that has the directories of `shared`. */
+    /** The share that has the directories of `shared`. */
     readonly sharedStorage?: Settings["sharedStorage"];
     readonly shares?: Settings["shares"];
     /** The paths of a ready-made application's volumes at which `shared` has a directory instead. */

@@ -28,6 +28,12 @@ export const shareDirectory = (share: Share): string =>
 /** In memory, so a reboot empties it. The kubelet of Talos has `/run` only at this path. */
 export const shareLinks = "/var/run/hybrid-shares";
 
+/** What the pod that sets the links mounts of its node. */
+export const shareHostPaths = { disks: "/var/mnt", links: shareLinks } as const;
+
+/** For volumes that must outlast its disk, because the program does not own their claims. */
+export const onAnyDisk = (share: Share): Share => ({ ...share, filesystem: "any" });
+
 /** Leads to `shareDirectory` only while its disk is mounted. */
 export const shareLink = (share: Share): string =>
   `${shareLinks}/${shareName(share)}.${share.filesystem ?? "volumes"}`;

@@ -13,10 +13,14 @@ import { defaultClusterNetworks } from "../specialNetworks";
 import { type App, defaults, type FeatureExtension, type ResolvedApp } from "./app";
 import { isExternal, withoutPods } from "./external";
 import { rootsOf } from "./roots";
+import { shareNodesOfApp } from "./shares";
 
 /** The sections that an application depends on. */
 export type ClusterFacts = Partial<
-  Pick<Settings, "apps" | "certificates" | "features" | "network" | "sharedStorage" | "smtp">
+  Pick<
+    Settings,
+    "apps" | "certificates" | "features" | "network" | "sharedStorage" | "shares" | "smtp"
+  >
 > &
   Pick<TopologySettings, "nodes">;
 
@@ -122,6 +126,8 @@ export function resolveApp(
     memoryLimitMiB: keys.memoryLimitMiB ?? 2 * complete.memoryMiB,
     clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
   };
+  const [sharesOn] = shareNodesOfApp(app, cluster);
+  if (sharesOn) Object.assign(app, { sharesOn, node: app.node ?? sharesOn });
   const volumesOn =
     Object.keys(app.volumes).length > 0 && app.gpu !== true && machineOfApp(cluster, app);
   if (volumesOn) Object.assign(app, { volumesOn });

@@ -15,9 +15,17 @@ interface WithApps {
 
 const inputsOf = (settings: WithApps): string =>
   JSON.stringify(
-    ["apps", "certificates", "inference", "network", "nodes", "sharedStorage", "sites", "smtp"].map(
-      (key) => valueAt(settings, key),
-    ),
+    [
+      "apps",
+      "certificates",
+      "inference",
+      "network",
+      "nodes",
+      "sharedStorage",
+      "shares",
+      "sites",
+      "smtp",
+    ].map((key) => valueAt(settings, key)),
   );
 
 /** By the section `apps`. */

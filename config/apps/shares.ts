@@ -23,7 +23,8 @@ export interface SharedDirectory {
   readonly directory: string;
 }
 
-const named = (name: string, share: Share): Share =>
+/** The checks also pass the invalid entries of `hybrid:shares`, which are undefined. */
+const named = (name: string, share: Share | undefined): Share | undefined =>
   share?.node === undefined ? share : { ...share, name };
 
 export const sharedDirectoriesOf = (
@@ -35,8 +36,13 @@ export const sharedDirectoriesOf = (
     if (share === undefined)
       return { mountPath, share, storage: sharedStorage, directory: written };
     const storage = Object.hasOwn(shares ?? {}, share) ? shares?.[share] : undefined;
-    return { mountPath, share, storage: storage && named(share, storage), directory: below || "." };
+    return { mountPath, share, storage: named(share, storage), directory: below || "." };
   });
+
+/** The machines that have its shared directories. The checks allow one. */
+export const shareNodesOfApp = (app: Pick<App, "shared">, exports: Exports): readonly string[] => [
+  ...new Set(sharedDirectoriesOf(app, exports).flatMap(({ storage }) => storage?.node ?? [])),
+];
 
 export const distinctExports = <One extends Share>(all: readonly One[]): readonly One[] => [
   ...new Map(all.map((one) => [sharedClaimName(one), one])).values(),

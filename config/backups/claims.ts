@@ -10,6 +10,12 @@ import { tenantLabel } from "../tenantLabel";
  */
 export const backupMark = "hybrid.cluster/backup";
 
+/**
+ * On the claim of a share on a machine: the directory that is backed up, or `.`. It is no part of the volume's path,
+ * because the kubelet would follow a link that an application puts there.
+ */
+export const savedDirectoryMark = "hybrid.cluster/directory";
+
 /** The CronJob that backs up the claims of a site. */
 export const claimsJobName = (site: Site): string => `claims-${site}`;
 

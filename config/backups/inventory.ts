@@ -127,11 +127,13 @@ const objectData = (settings: Settings): DataEntry => ({
 export const otherDirectories = "shared directories";
 
 function exportData(settings: Settings): readonly DataEntry[] {
-  const saved = savedExportsOf(settings).map(placeOf);
+  const saved = savedExportsOf(settings);
   const name = `${savedDirectoriesOf(settings).length > 0 ? "other " : ""}${otherDirectories}`;
-  const hasOthers = exportsOf(settings).some((one) => !saved.includes(placeOf(one)));
+  const hasOthers = exportsOf(settings).some((one) => !saved.map(placeOf).includes(placeOf(one)));
   return [
-    ...saved.map((place) => directoryData(`export ${place}`, sharesNamespace, settings)),
+    ...saved.map((one) =>
+      directoryData(`${one.node ? "share" : "export"} ${placeOf(one)}`, sharesNamespace, settings),
+    ),
     ...(hasOthers ? [{ name, kind: "directory", backup: optIn } as const] : []),
   ];
 }

@@ -21,7 +21,8 @@ function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): 
       "expected no published port beside 'gpu' and 'access: home', got one; only workers without a GPU open ports to the LAN";
     return refuse("ports", message, "remove 'publish'");
   }
-  if (!hasValidRoles(settings)) return [];
+  // The checks of shares report that node.
+  if (!hasValidRoles(settings) || app.sharesOn !== undefined) return [];
   const names = nodesOf(settings)
     .filter(
       ({ node }) => node.site === site && (gpu ? "gpu" in node && node.gpu : isUntainted(node)),

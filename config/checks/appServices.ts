@@ -5,6 +5,7 @@ import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
 import { completeAppsOf } from "./appEntries";
 import { type Check, runsWorkloadsAtHome } from "./check";
+import { shareNodesOf } from "./shares";
 
 /** Checks the ready-made registry, shared directories and volumes without backups. */
 export const appServices: Check = (settings) => {
@@ -51,8 +52,13 @@ export const appServices: Check = (settings) => {
       settings.sharedStorage === undefined &&
       directories.some(({ share }) => !share)
     ) {
-      const fix = "add hybrid:sharedStorage: {server: <address>, path: <exported directory>}";
-      refuse("shared", "expected an NFS export in hybrid:sharedStorage, got none", fix);
+      const machines = shareNodesOf(settings);
+      const node = machines.find((name) => name === resolved.node) ?? machines[0];
+      const fix =
+        node === undefined
+          ? "add hybrid:sharedStorage: {server: <address>, path: <exported directory>}"
+          : `add hybrid:sharedStorage: {node: ${node}} for a directory on that machine, or use a further disk or a NAS (docs/apps.md#shared-directories)`;
+      refuse("shared", "expected a share in hybrid:sharedStorage, got none", fix);
     }
     if (site === "home") continue;
     // The owner cannot remove a key of a ready-made application.

@@ -1,5 +1,5 @@
 import type { ResolvedApp } from "../apps/app";
-import { type Exports, sharedDirectoriesOf } from "../apps/shares";
+import { type Exports, sharedDirectoriesOf, shareNodesOfApp } from "../apps/shares";
 import { engineOf } from "../backups/databaseServers";
 import { volumeOf } from "../backups/volumeOf";
 import { isOtherServer } from "../backups/databaseWarnings";
@@ -64,25 +64,27 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
       }
       if (directory.split("/").includes(".."))
         return refuse(
-          `expected a directory in the export, got ${formatValue(directory)}`,
+          `expected a directory in the share, got ${formatValue(directory)}`,
           "remove '..'",
         );
       if (replaces && storage?.readOnly) {
         return refuse(
-          `expected a writable export for the volume ${mountPath}, got ${formatValue(share)}`,
-          "mount that export at another path",
+          `expected a writable share for the volume ${mountPath}, got ${formatValue(share)}`,
+          "mount that share at another path",
         );
       }
       if (!databases.includes(mountPath)) {
         const message = `${mountPath} needs an export with no_root_squash, because '${app.name}' sets the owners of its files`;
         const edit = "export it so (docs/apps.md#where-the-photos-go), or keep the volume";
-        return replaces && app.user === 0 ? appWarning(path, "shared", message, edit) : [];
+        return replaces && app.user === 0 && storage?.server !== undefined
+          ? appWarning(path, "shared", message, edit)
+          : [];
       }
       // Earlier releases have accepted the other cases.
       return (replaces || share !== undefined ? appProblem : appWarning)(
         path,
         "shared",
-        `expected a path without a database, got ${formatValue(mountPath)}; a database on NFS can be corrupted`,
+        `expected a path without a database, got ${formatValue(mountPath)}; ${storage?.node === undefined ? "a database on NFS can be corrupted" : "only the backup of a volume has a consistent copy of it"}`,
         "keep that path on a volume, and share only the directories with your files,",
       );
     }),
@@ -97,9 +99,25 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
   ];
 }
 
-/** Checks the exports that applications name, and keeps databases off them. */
+/** A share on a machine is not served to other nodes. */
+function nodeProblems({ path, app }: ResolvedApp, exports: Exports): readonly Problem[] {
+  const [node, other] = shareNodesOfApp(app, exports);
+  if (node === undefined || app.site !== "home") return [];
+  if (other !== undefined) {
+    const message = `expected shares of one machine, got shares of ${node} and ${other}`;
+    return [appProblem(path, "shared", message, "keep only the directories of one of them")];
+  }
+  if (app.node === node && app.gpu !== true) return [];
+  const [key, found] = app.gpu === true ? ["gpu", "a VM with a GPU"] : ["node", app.node];
+  const message = `expected ${node}, which has its share, got ${found}; other nodes cannot mount that share`;
+  const edit = `remove '${key}', or name directories of another share in 'shared', or none with 'shared: {}',`;
+  return [appProblem(path, key, message, edit)];
+}
+
+/** Checks the shares that applications name, and keeps databases off them. */
 export const appShares: Check = (settings) =>
   completeAppsOf(settings).flatMap((app) => [
     ...problemsOf(app, settings as Exports),
+    ...nodeProblems(app, settings as Exports),
     ...risksOf(app),
   ]);

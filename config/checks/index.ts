@@ -56,6 +56,7 @@ import { publishedPorts } from "./publishedPorts";
 import { quorumMembers } from "./quorumMembers";
 import { readyMade } from "./readyMade";
 import { serverLocations } from "./serverLocations";
+import { shares } from "./shares";
 import { siteSettings } from "./siteSettings";
 import { ownNames } from "./ownNames";
 import { smtp } from "./smtp";
@@ -124,6 +125,7 @@ const inOrder: readonly Check[] = [
   homeAccess,
   appNames,
   appPorts,
+  shares,
   appServices,
   appShares,
   appMounts,

@@ -29,7 +29,7 @@ function placementProblems(settings: PartialSettings): readonly Problem[] {
       return appProblem(path, "node", message, edit);
     }
     const named = homeNodesOf(settings).find(({ node }) => node.name === app.node)?.node;
-    if (named?.machine !== undefined && volumesGiBOf(named) === 0) {
+    if (named?.machine !== undefined && volumesGiBOf(named) === 0 && !app.sharesOn) {
       const message = `expected a node with volumes, got "${app.node ?? ""}", whose 'machine' has neither volumesGiB nor dataDisk`;
       return appProblem(path, "node", message, "choose another node, or add one of these keys");
     }

@@ -1,11 +1,13 @@
 import { isWithin } from "../../catalog/apps/foreignFiles";
 import { isExternal } from "../apps/external";
 import { type AppService, servicesOf } from "../apps/services";
-import { type Exports, sharedDirectoriesOf } from "../apps/shares";
+import { shareKey } from "../apps/machineShares";
+import { type Exports, machineSharesOf, sharedDirectoriesOf } from "../apps/shares";
 import type { AppEntry } from "../checks/appEntries";
+import { restoreVariable } from "../backups/restoreRun";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";
-import { sharedClaimName } from "../sharedVolume";
+import { savedClaimName, sharedClaimName } from "../sharedVolume";
 import { volumeName } from "./appNames";
 import { publishedPortsOf, portText } from "./appPorts";
 import type { App } from "./apps";
@@ -72,9 +74,14 @@ function newShareProblems(
     .filter(({ mountPath }) => !app.copiedToShare?.includes(mountPath))
     .flatMap(({ mountPath: mount, storage, directory }) => {
       const atPath = mounts.filter((one) => one.path === mount);
-      const claim = storage && sharedClaimName(storage);
+      // A restore fills another disk with the files of the same share.
+      const claim =
+        storage && (process.env[restoreVariable] ? savedClaimName : sharedClaimName)(storage);
       if (
-        atPath.some((one) => one.claim === claim && one.directory === directory && !one.isReadOnly)
+        atPath.some(
+          (one) =>
+            claim && one.claim.startsWith(claim) && one.directory === directory && !one.isReadOnly,
+        )
       )
         return [];
       const refuse = (message: string, step: string): Problem => ({
@@ -142,7 +149,11 @@ export const volumeProblems = (
     }
     const bound = kept.find(({ machine }) => machine !== app.volumesOn);
     if (bound !== undefined) {
-      const edit = bound.machine ? `set 'node: ${bound.machine}'` : "set 'node' to a VM";
+      const edit = app.sharesOn
+        ? `use no share of ${app.sharesOn} in its 'shared'`
+        : bound.machine
+          ? `set 'node: ${bound.machine}'`
+          : "set 'node' to a VM";
       return [
         {
           path: `${path}.node`,
@@ -304,6 +315,25 @@ export const accessWarnings = (
       `${aboutApp(app.name)} becomes public: ${opened.join(", ")}. Only the LAN has reached it so far. To keep that, set 'access: home'.`,
     ];
   });
+
+/** The shares of deployed applications that get another disk or machine. */
+export const movedShareWarnings = (
+  deployed: readonly DeployedApp[],
+  exports: Exports,
+): readonly string[] =>
+  machineSharesOf(exports)
+    .filter((share) =>
+      deployed
+        .flatMap(({ mounts = [] }) => mounts)
+        .some(
+          ({ claim }) =>
+            claim.startsWith(savedClaimName(share)) && claim !== sharedClaimName(share),
+        ),
+    )
+    .map(
+      (share) =>
+        `hybrid:${shareKey(share)} gets another disk or machine, and nothing copies its files. If the former disk is lost, run 'hybrid restore' instead, which fills the new one from the backup.`,
+    );
 
 /** The consequences of each removed or edited entry for the data and the logins of its application. */
 export function dataWarnings(

@@ -42,7 +42,7 @@ export interface FailureImpact {
   readonly homePods: PodState;
   /** Applications of the VPS. */
   readonly vpsPods: PodState;
-  /** Applications that cannot move, because their volumes are on a failed machine. Absent without any. */
+  /** Applications that cannot move, because their volumes or shares are on a failed machine. Absent without any. */
   readonly boundApps?: readonly string[];
 }
 
@@ -92,11 +92,11 @@ function largestGroup(
     .reduce((largest, group) => (group.length > largest.length ? group : largest), []);
 }
 
-/** The applications whose volumes are on the disks of these machines. */
+/** The applications whose volumes or shares are on the disks of these machines. */
 const appsOnMachines = (settings: ImpactSettings, names: readonly string[]): readonly string[] =>
   hasVendor(settings, "nobody") && settings.apps !== undefined
-    ? appsIn(settings as Settings).flatMap(({ name, volumesOn = "" }) =>
-        names.includes(volumesOn) ? name : [],
+    ? appsIn(settings as Settings).flatMap(({ name, volumesOn, sharesOn }) =>
+        names.includes(volumesOn ?? sharesOn ?? "") ? name : [],
       )
     : [];
 

@@ -6,6 +6,7 @@ import { kubernetesObject } from "../../config/kubernetes/object";
 import { rootsFor } from "../../config/planning/hostnames";
 import { managedZones } from "../../config/planning/zones/managedZones";
 import type { CoreSettings } from "../../config/schema";
+import { onAnyDisk } from "../../config/apps/machineShares";
 import { sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 import { onSite } from "../../config/siteLabel";
 import { placementOf } from "../../config/planning/placement";
@@ -39,9 +40,10 @@ const fluxValues = (onCore: { readonly nodeSelector: Readonly<Record<string, str
   sourceWatcher: onCore,
 });
 
-/** The class has no provisioner, so each claim needs a volume in advance. Each volume is the whole export. */
-function sharedVolumes(count: number, { sharedStorage }: CoreSettings): readonly PlannedObject[] {
-  if (sharedStorage === undefined) return [];
+/** The class has no provisioner, so each claim needs a volume in advance. Each volume is the whole share. */
+function sharedVolumes(count: number, core: CoreSettings): readonly PlannedObject[] {
+  if (core.sharedStorage === undefined) return [];
+  const sharedStorage = onAnyDisk(core.sharedStorage);
   const exportName = sharedClaimName(sharedStorage);
   return Array.from({ length: count }, (_, index) =>
     kubernetesObject({

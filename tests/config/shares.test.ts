@@ -94,8 +94,8 @@ it.each([
     { ...immich, shared: { "/data": "film:x" } },
     /expected a name in hybrid:shares \(films\), got "film"/,
   ],
-  [{ ...immich, shared: { "/data": "films:x" } }, /expected a writable export/],
-  [{ ...immich, shared: { "/x": "films:../etc" } }, /expected a directory in the export/],
+  [{ ...immich, shared: { "/data": "films:x" } }, /expected a writable share/],
+  [{ ...immich, shared: { "/x": "films:../etc" } }, /expected a directory in the share/],
   [
     { use: "vaultwarden", hostname: "v.example.org", shared: { "/data": "v" } },
     /without a database/,

@@ -117,7 +117,11 @@ export function storageOf(draft: AppDraft): StorageKeys {
         });
         const options = valueAt(compose.content, "volumes", source, "driver_opts");
         if (options !== undefined) {
-          draft.note(service, "volumes", `${target} is a local volume. For NFS, use 'shared'`);
+          draft.note(
+            service,
+            "volumes",
+            `${target} is a local volume. For a share on a machine or a NAS, use 'shared'`,
+          );
         }
       }
     }

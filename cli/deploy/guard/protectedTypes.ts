@@ -38,9 +38,7 @@ export const isSharedAccess = (resource: PlannedResource): boolean =>
 
 /** Describes a volume that the plan replaces or deletes. */
 export const volumeLoss = (resource: PlannedResource): string =>
-  isSharedAccess(resource)
-    ? "the access to an NFS export, whose files stay"
-    : "a volume and its data";
+  isSharedAccess(resource) ? "the access to a share, whose files stay" : "a volume and its data";
 
 /** Describes a protected resource that the plan replaces or deletes; undefined for all others. */
 export function protectedLoss(resource: PlannedResource): string | undefined {

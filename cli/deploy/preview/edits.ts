@@ -309,7 +309,7 @@ export function riskLines({ changes }: PreviewEvents): readonly string[] {
       const isShared = some.some(
         ({ before }) => textAt(before, "spec", "storageClassName") === sharedStorageClass,
       );
-      const kept = isShared ? ". The files on NFS and their earlier backups stay" : "";
+      const kept = isShared ? ". The files in the share and their earlier backups stay" : "";
       return `${subject.name}, ${fate}: ${names.toSorted().join(", ")}${kept}`;
     }),
   );

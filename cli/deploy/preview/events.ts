@@ -17,7 +17,7 @@ const titles: Readonly<Record<string, string>> = {
   HomeAccess: "Home access",
   Vault: "Vault",
   Server: "Backup server",
-  Exports: "Backups of NFS exports",
+  Exports: "Backups of shares",
   EtcdSnapshots: "etcd snapshots",
   GpuInference: "Language models",
   VaultLogin: "Vault",

@@ -75,14 +75,21 @@ export interface ClaimAccess {
   readonly mount?: "read" | "write" | "none";
   /** Default: the claim of the item. */
   readonly claimName?: string;
+  /** The value of `savedDirectoryMark`. */
+  readonly directory?: string;
 }
 
 /** Backs up a claim. It sets no `fsGroup`, for which the kubelet would change the files. */
 export function claimPod(item: Item, access: ClaimAccess) {
-  const { isRoot, mount = "read", claimName = item.name } = access;
+  const { isRoot, mount = "read", claimName = item.name, directory = "." } = access;
   const capabilities = mount === "write" ? [readsAll, "CHOWN", "FOWNER", "FSETID"] : [readsAll];
   // A read-only volume, in place of a read-only mount, could be staged so for its next pod too.
-  const data = { name: "data", mountPath: claimPath(item.name), readOnly: mount === "read" };
+  const data = {
+    name: "data",
+    mountPath: claimPath(item.name),
+    readOnly: mount === "read",
+    ...(directory !== "." && { subPath: directory }),
+  };
   const container = {
     name: "restic",
     image: images.restic,

@@ -38,9 +38,11 @@ def writers($claim):
     else
       ([$users[] | select(isLive)][0]) as $live
       | ([$users[] | writers($name)] | min_by(.rank)) as $writer
-      | (.spec.accessModes | any(endswith("Many"))) as $isShared
+      | .metadata.annotations["__DIRECTORY_MARK__"] as $directory
+      | ($directory == null and (.spec.accessModes | any(endswith("Many")))) as $isShared
       | ($space.metadata.labels["pod-security.kubernetes.io/enforce"] != "restricted" and (($isShared | not) or $writer.user == 0)) as $isRoot
       | {kind: "volumes", name: $name, node: $live.spec.nodeName, tolerations: ($live // $users[0]).spec.tolerations, fsGroup: $writer.fsGroup}
+      + (if ($directory // ".") == "." then {} else {$directory} end)
       + (if $isRoot then {user: 0, group: 0} elif ($writer.user // 0) != 0 then $writer | {user, group, groups} else {} end)
       + {problem: (
           if .spec.volumeMode == "Block" then "a block device has no files. Fix: label the claim __BACKUP_MARK__=false"

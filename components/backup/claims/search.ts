@@ -1,4 +1,9 @@
-import { backupMark, databaseLabel, skippedNamespaces } from "../../../config/backups/claims";
+import {
+  backupMark,
+  databaseLabel,
+  savedDirectoryMark,
+  skippedNamespaces,
+} from "../../../config/backups/claims";
 import { backupSites } from "../../../config/backups/server";
 import { scriptFile } from "../../../config/kubernetes/scriptFile";
 import { placementOf } from "../../../config/planning/placement";
@@ -48,6 +53,7 @@ const [clientLabel = ""] = Object.keys(claimClientLabel);
  */
 export const searchProgram: string = scriptFile(__dirname, "search.jq", {
   BACKUP_MARK: backupMark,
+  DIRECTORY_MARK: savedDirectoryMark,
   SHARED_STORAGE_CLASS: sharedStorageClass,
   CLIENT_LABEL: clientLabel,
   DATABASE_LABEL: databaseLabel,
@@ -89,6 +95,7 @@ export const podProgram = `
 | if $item.kind == "database" then .
   elif $item.user == null then .spec.containers[0].env += [{name: "FINDS_USER", value: "true"}]
   else .spec.securityContext += {runAsUser: $item.user, runAsGroup: ($item.group // ${nobody}), supplementalGroups: ($item.groups // [])} end
+| if $item.directory then .spec.containers[0].volumeMounts[1].subPath = $item.directory else . end
 | .spec.tolerations = ($item.tolerations // [])
 | if $item.node == null then . else .spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms =
     [{matchFields: [{key: "metadata.name", operator: "In", values: [$item.node]}]}] end`;

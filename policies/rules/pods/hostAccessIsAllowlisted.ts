@@ -6,6 +6,7 @@ import {
   isCoreResource,
   isOfVaultWithCsi,
 } from "../../read/ancestry";
+import { shareHostPaths } from "../../../config/apps/machineShares";
 import { nameList } from "../../engine/nameList";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
@@ -74,6 +75,7 @@ function checkPod(
     ...elementReaders(valueAt(podSpec, "volumes")).map((read) => () => {
       const path = valueAt(read(), "hostPath", "path");
       if (path === undefined || isPrivileged || devices.includes(toText(path))) return;
+      if (isOwn && Object.values<unknown>(shareHostPaths).includes(path)) return;
       found(`mounts ${toText(path)} of its node`, "no path of its node");
     }),
     () => {

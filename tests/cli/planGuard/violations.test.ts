@@ -73,7 +73,7 @@ describe("a replacement or deletion", () => {
     ],
     [
       { inputs: { spec: { storageClassName: "shared" } } },
-      "deletes the access to an NFS export, whose files stay",
+      "deletes the access to a share, whose files stay",
     ],
   ])("with %j is reported as '%s'", (more, message) => {
     const type = "kubernetes:core/v1:PersistentVolumeClaim";

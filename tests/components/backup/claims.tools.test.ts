@@ -2,7 +2,7 @@ import { findClaims, reportKeyOf } from "../../../cli/backups/data/claims/search
 import { writerOf } from "../../../cli/backups/data/claims/claimHolder";
 import { inTurns } from "../../../cli/backups/data/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
-import { backupMark } from "../../../config/backups/claims";
+import { backupMark, savedDirectoryMark } from "../../../config/backups/claims";
 import { reportsOf } from "../../../config/backups/reports";
 import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
 import { outputOf } from "../../../config/processes";
@@ -190,5 +190,26 @@ it("runs one Job of a namespace at a time, also after one has failed", async () 
     "end a1",
     "start a2",
     "end a2",
+  ]);
+});
+
+it("reads a share on a machine as root, and only the marked directory", async () => {
+  const share = (name: string, directory?: string): Json =>
+    claim("blog", name, {
+      metadata: {
+        annotations: {
+          [backupMark]: "true",
+          ...(directory && { [savedDirectoryMark]: directory }),
+        },
+      },
+      spec: { accessModes: ["ReadWriteMany"], storageClassName: "shared" },
+    });
+  const items = await search([share("a-nfs"), share("b-whole", "."), share("c-part", "photos")]);
+  const subPathOf = ({ pod: one }: JsonObject): string =>
+    textAt(objectsAt(objectsAt(one, "spec", "containers")[0], "volumeMounts")[1], "subPath");
+  expect(items.map((one) => [one["user"], subPathOf(one)])).toEqual([
+    [undefined, ""],
+    [0, ""],
+    [0, "photos"],
   ]);
 });

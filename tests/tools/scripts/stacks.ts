@@ -68,6 +68,7 @@ export const stacks: Readonly<Record<string, string>> = {
   ),
   "ready-made": readyMade({}),
   "ready-made with services": readyMade({ login, smtp, backup }),
+  share: stackFile({ ...exampleInput("machine"), sharedStorage: { node: "home-0" } }),
   "key holders": stackFile({
     ...exampleInput("vps"),
     vault: { flavor: "vault", unseal: { by: "shamir" } },

@@ -5,6 +5,7 @@ import {
   claimPath,
   listGroupsScript,
 } from "../../../../components/backup/claims/podScripts";
+import { savedDirectoryMark } from "../../../../config/backups/claims";
 import {
   type Json,
   type JsonObject,
@@ -15,7 +16,7 @@ import {
 } from "../../../../config/json";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
 import { volumeClassOf } from "../../../../config/planning/volumeClasses";
-import { claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
+import { annotationOf, claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";
 import { writeFiles } from "../../volumes/writeFiles";
@@ -90,7 +91,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   const writable = async (
     log: Log,
     isNew: boolean,
-    access: Pick<ClaimAccess, "claimName"> & { readonly groups?: readonly number[] },
+    access: Pick<ClaimAccess, "claimName" | "directory"> & { readonly groups?: readonly number[] },
   ) => {
     const { isRoot, securityContext } = writerOf(
       await newestTags(log),
@@ -122,12 +123,13 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     const app = jobs.app(log);
     const claim = await existingClaim(log);
     const isNew = phaseOf(claim) !== "Bound" || isAfterLoss;
+    const directory = annotationOf(claim, savedDirectoryMark) || ".";
     const verifies = !isNew && !isContinued;
     const variables = { SNAPSHOT: backup.id, REQUIRED: "1" };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
     const isExclusive = [valueAt(claim, "spec", "accessModes")].flat().includes("ReadWriteOncePod");
     // For `fsGroup`, the kubelet would change the files.
-    const reader = jobs.template(claimPod(found, { isRoot }), {
+    const reader = jobs.template(claimPod(found, { isRoot, directory }), {
       securityContext: objectAt(
         mergeJson(securityContext, { fsGroup: null, fsGroupChangePolicy: null }),
       ),
@@ -148,7 +150,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
             sizeBytes: backup.sizeBytes,
           });
     const groups = lines.map((line) => Number(line.split(" ")[1]));
-    const template = await writable(log, isNew, { groups });
+    const template = await writable(log, isNew, { groups, directory });
     const target = { template, variables, givesUp: true } as const;
     const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
     return {

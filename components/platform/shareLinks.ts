@@ -1,0 +1,73 @@
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+import { charts } from "../../catalog";
+import { images } from "../../catalog/images";
+import {
+  type MachineShare,
+  onAnyDisk,
+  shareDirectory,
+  shareHostPaths,
+  shareKey,
+  shareLink,
+  shareMountPoint,
+} from "../../config/apps/machineShares";
+import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { scriptFile } from "../../config/kubernetes/scriptFile";
+import { savedClaimName } from "../../config/sharedVolume";
+
+const script = scriptFile(__dirname, "shareLink.sh");
+
+/**
+ * Lets pods use a share only while its disk is mounted. Without the disk, they would get the empty mount point on the
+ * system disk. Its pod is ready exactly while the share is available.
+ */
+export function shareLinker(
+  name: string,
+  share: MachineShare,
+  opts: pulumi.CustomResourceOptions,
+): k8s.apps.v1.DaemonSet {
+  const objectName = share.name === undefined ? "shared-storage" : `share-${share.name}`;
+  const labels = { "app.kubernetes.io/name": savedClaimName(share) };
+  const links = [share, onAnyDisk(share)].map(shareLink);
+  const paths = Object.entries(shareHostPaths);
+  const container = {
+    name: "link",
+    image: images.busybox,
+    command: ["/bin/sh", "-c", script, "sh"],
+    args: [shareMountPoint(share), shareDirectory(share), ...links],
+    readinessProbe: { exec: { command: ["test", "-d", shareLink(share)] }, failureThreshold: 1 },
+    resources: { requests: { cpu: "1m", memory: "4Mi" }, limits: { memory: "64Mi" } },
+    securityContext: containerSecurity({ capabilities: ["DAC_READ_SEARCH"] }),
+    volumeMounts: paths.map(([volume, mountPath]) => ({
+      name: volume,
+      mountPath,
+      // For a disk that Talos mounts later.
+      mountPropagation: "HostToContainer",
+    })),
+  };
+  const spec = {
+    nodeSelector: { "kubernetes.io/hostname": share.node },
+    priorityClassName: "system-node-critical",
+    automountServiceAccountToken: false,
+    securityContext: { runAsUser: 0, seccompProfile: { type: "RuntimeDefault" } },
+    containers: [container],
+    volumes: paths.map(([volume, path]) => ({
+      name: volume,
+      hostPath: { path, type: "DirectoryOrCreate" },
+    })),
+  };
+  const annotations = {
+    // A missing disk must not stop the deployment of everything else.
+    "pulumi.com/skipAwait": "true",
+    "hybrid.cluster/share": shareKey(share),
+    ...(share.filesystem !== undefined && { "hybrid.cluster/filesystem": share.filesystem }),
+  };
+  return new k8s.apps.v1.DaemonSet(
+    `${name}-${objectName}`,
+    {
+      metadata: { name: objectName, namespace: charts.localPath.namespace, annotations },
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+    },
+    opts,
+  );
+}

@@ -1,0 +1,91 @@
+import { shareKey } from "../apps/machineShares";
+import { type Exports, machineSharesOf } from "../apps/shares";
+import { editFix, type Fix, placeholder, removalFix, settingFix } from "../fix";
+import { isUntainted, vendorOf } from "../planning/topology";
+import { machinesWithVolumes } from "../planning/volumeClasses";
+import { formatValue, type Problem } from "../problem";
+import type { Share } from "../sharedStorageSchema";
+import type { ValidParts } from "../validParts";
+import { duplicates } from "./appEntries";
+import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "./check";
+
+/** The machines that can have a share. */
+export const shareNodesOf = (settings: PartialSettings): readonly string[] =>
+  machinesWithVolumes(settings).flatMap((node) => (isUntainted(node) ? (node.name ?? []) : []));
+
+/** A share is on a machine or an NFS export. */
+function formProblems(
+  path: string,
+  share: ValidParts<Share>,
+  settings: PartialSettings,
+): readonly Problem[] {
+  // Only an entry that the schema refuses has undefined values.
+  if (Object.values(share).includes(undefined)) return [];
+  const [node] = shareNodesOf(settings);
+  const missing = (key: string, expected: string, fix: Fix): Problem => ({
+    path: `${path}.${key}`,
+    message: `is missing, expected ${expected}`,
+    cause: "missing",
+    ...fix,
+  });
+  const ofNfs = { server: "address of the NFS server", path: "exported directory" };
+  const written = Object.keys(ofNfs).filter((key) => key in share);
+  if ("node" in share) {
+    const message = "expected none beside 'node', got one; it belongs to an NFS export";
+    return written.map((key) => ({
+      path: `${path}.${key}`,
+      message,
+      ...removalFix(`${path}.${key}`),
+    }));
+  }
+  if ("filesystem" in share || (written.length === 0 && node !== undefined)) {
+    const fix = settingFix(`${path}.node`, node ?? placeholder("machine that has the disk"));
+    return [missing("node", "the machine that has the files", fix)];
+  }
+  return Object.entries(ofNfs)
+    .filter(([key]) => !written.includes(key))
+    .map(([key, text]) =>
+      missing(key, `the ${text}`, settingFix(`${path}.${key}`, placeholder(text))),
+    );
+}
+
+function nodeProblem(path: string, name: string, settings: PartialSettings): Problem {
+  const [other] = shareNodesOf(settings);
+  const { node } = nodesOf(settings).find((one) => one.node.name === name) ?? {};
+  const reason =
+    node === undefined
+      ? "is not in hybrid:nodes"
+      : vendorOf(node) !== "nobody"
+        ? `is a ${node.site === "vps" ? "VPS" : "VM"}`
+        : isUntainted(node)
+          ? "has no partition for volumes"
+          : "runs no applications";
+  return {
+    path,
+    message: `expected a machine of your own that runs applications and has volumes, got ${formatValue(name)}, which ${reason}`,
+    ...(other === undefined
+      ? editFix("replace 'node' and 'filesystem' by 'server' and 'path' of an NFS export")
+      : settingFix(path, other)),
+  };
+}
+
+/** Checks where each share is. */
+export const shares: Check = (settings) => {
+  const { sharedStorage, shares: named = {} } = settings;
+  const onMachines = machineSharesOf(settings as Exports);
+  const disks = onMachines.filter(({ filesystem }) => filesystem !== undefined);
+  return [
+    ...(sharedStorage ? formProblems("sharedStorage", sharedStorage, settings) : []),
+    ...Object.entries(named).flatMap(([name, share]) =>
+      share ? formProblems(`shares.${name}`, share, settings) : [],
+    ),
+    ...onMachines
+      .filter(({ node }) => hasValidRoles(settings) && !shareNodesOf(settings).includes(node))
+      .map((share) => nodeProblem(`${shareKey(share)}.node`, share.node, settings)),
+    ...duplicates(disks, ({ filesystem = "" }) => filesystem).map(([share, earlier]) => ({
+      path: `${shareKey(share)}.filesystem`,
+      message: `expected a disk of its own, got ${formatValue(share.filesystem)}, which hybrid:${shareKey(earlier)} has too`,
+      ...editFix(`remove hybrid:${shareKey(share)}, and use directories of the other share`),
+    })),
+  ];
+};
