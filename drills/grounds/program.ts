@@ -22,6 +22,8 @@ import { bcryptHash, drillSeed, password } from "./secrets";
 const componentTypes = {
   apps: resourceType.app,
   backups: "hybrid:backup:Server",
+  cluster: resourceType.hybridCluster,
+  shareBackups: "hybrid:backup:Exports",
   dns: "hybrid:dns:GaleraDns",
   inference: "hybrid:inference:GpuInference",
   vault: "hybrid:secrets:Vault",

@@ -1,0 +1,9 @@
+import { programDrill } from "../../harness/declaration";
+
+export default programDrill({
+  name: "shares",
+  description:
+    "shares of a machine on a real node: two users, existing files, a missing disk, a new disk",
+  tools: ["real-node", "pulumi", "gateway-api", "weed", "local-path"],
+  programs: ["drills/backups/shares/main.ts"],
+});

@@ -1,0 +1,188 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { machineVolumes } from "../../../catalog/localPath";
+import { shareDirectory, shareLink, shareMountPoint } from "../../../config/apps/machineShares";
+import { backupNamespace } from "../../../config/backups/server";
+import { sharesNamespace } from "../../../config/sharedStorageSchema";
+import { savedClaimName } from "../../../config/sharedVolume";
+import { becomesReady, type Context, shellOf } from "../../grounds/realNode/pods/podDrill";
+import type { RealNodeStage } from "../../grounds/realNode/stage";
+import type { Drill } from "../../harness/drill";
+import { startS3Server } from "../backup/s3Server";
+import { directory, hybrid, nodeName, writeProject } from "../backup/stack";
+import {
+  createDisks,
+  deploy,
+  filesOf,
+  newDisk,
+  oldDisk,
+  onNode,
+  plugIn,
+  reboot,
+  sectionsWith,
+  users,
+} from "./stage";
+
+const apps = Object.keys(users);
+const films = { name: "films", node: nodeName, filesystem: oldDisk };
+const beside = shareDirectory({ node: nodeName });
+
+const inApp = (context: Context, app: string, script: string): Promise<string> =>
+  shellOf(context, app, `deployment/${app}`)(script);
+
+/** Owner, group, mode and size of everything in a directory of the node. */
+const listing = (context: Context, top: string): Promise<string> =>
+  onNode(
+    context,
+    `cd ${top}; busybox find . -mindepth 1 | sort | xargs -r stat -c '%n %u:%g %a %s'`,
+  );
+
+const oldFiles = (context: Context): Promise<string> => listing(context, `${filesOf(oldDisk)}/old`);
+
+/** As the owner has left them on the disk. */
+let existing = "";
+
+/** The API has the state of before a reboot for a while, so only a write shows that a pod runs. */
+async function allWrite(context: Context): Promise<void> {
+  for (const app of apps) {
+    const script = `for one in /data /media /films; do echo ${app} >$one/${app}; done`;
+    await context.eventually(`${app} writes to its volume and both shares`, "", () =>
+      inApp(context, app, script).catch(String),
+    );
+  }
+  context.check("the existing files", await oldFiles(context), existing);
+}
+
+const isAvailable = async ({ stage }: Context): Promise<boolean> =>
+  (await stage.kubectl(
+    ...`get daemonset share-films -n ${machineVolumes.namespace}`.split(" "),
+    "-o=jsonpath={.status.numberReady}",
+  )) === "1";
+
+const hasEvent = async ({ stage }: Context, namespace: string, text: string): Promise<boolean> =>
+  (await stage.kubectl("get", "events", "-n", namespace)).includes(text);
+
+const setup: Drill<RealNodeStage> = {
+  name: "setup",
+  description:
+    "the real provisioner, the links of the shares and the backup server run as rendered",
+  run: async (context) => {
+    await createDisks(context);
+    await reboot(context, undefined, oldDisk);
+    await onNode(
+      context,
+      `cd ${filesOf(oldDisk)}; mkdir -p old/private; echo film >old/film; echo diary >old/private/diary
+      chown -R 1500:1600 old; chmod 700 old/private; chmod 600 old/private/diary`,
+    );
+    existing = await oldFiles(context);
+    await Promise.all([startS3Server(), writeProject(sectionsWith(oldDisk))]);
+    context.stage.giveKeys(directory);
+    await deploy(context, oldDisk);
+    for (const namespace of [backupNamespace, ...apps]) await becomesReady(context, namespace);
+  },
+};
+
+const twoUsers: Drill<RealNodeStage> = {
+  name: "two users",
+  description: "both write, and no existing file changes, also after a restart and a reboot",
+  run: async (context) => {
+    await allWrite(context);
+    context.check(
+      "one reads the existing files and those of the other",
+      await inApp(context, "library", "cat /films/old/film /media/downloader"),
+      "film\ndownloader",
+    );
+    context.check(
+      "the kubelet has applied fsGroup to the provisioner's volume",
+      await inApp(context, "downloader", "stat -c %g /data"),
+      String(users.downloader),
+    );
+    const written = await listing(context, beside);
+    for (const app of apps) await context.stage.kubectl("delete", "pods", "--all", "-n", app);
+    await allWrite(context);
+    await reboot(context, undefined, oldDisk);
+    await allWrite(context);
+    context.check("the files beside the volumes", await listing(context, beside), written);
+  },
+};
+
+const backups: Drill<RealNodeStage> = {
+  name: "backups",
+  description: "the whole disk and one directory are backed up, and that directory is restored",
+  run: async (context) => {
+    await hybrid(context, `backup ${sharesNamespace}`);
+    const claim = savedClaimName({ node: nodeName, directory: "media" });
+    await onNode(context, `echo first >${beside}/outside`);
+    await hybrid(context, "backup jellyfin");
+    await onNode(context, `rm ${beside}/media/library; echo second >${beside}/outside`);
+    await hybrid(context, `app restore jellyfin --volume ${claim} --replace`);
+    context.check(
+      "the deleted file, and one outside the directory",
+      (await onNode(context, `cat ${beside}/media/library ${beside}/outside`)).trim(),
+      "library\nsecond",
+    );
+  },
+};
+
+const missingDisk: Drill<RealNodeStage> = {
+  name: "missing disk",
+  description: "it stops the pods and fails the backup, until it is plugged in",
+  run: async (context) => {
+    await reboot(context, undefined);
+    const refusal = `hostPath type check failed: ${shareLink(films)} is not a directory`;
+    for (const app of apps) await context.stage.kubectl("delete", "events", "--all", "-n", app);
+    for (const app of apps)
+      await context.eventually(`${app} is refused`, true, () => hasEvent(context, app, refusal));
+    await context.eventually("the share is available", false, () => isAvailable(context));
+    await becomesReady(context, backupNamespace);
+    const output = await hybrid(context, `backup ${sharesNamespace}`, 1);
+    context.check("the reason", output.includes("its pod does not start"), true);
+    const running = await inApp(context, "library", "echo runs").catch(() => "stopped");
+    context.check("the application", running, "stopped");
+    context.check("files on the system disk", await listing(context, shareMountPoint(films)), "");
+    await plugIn(context, oldDisk);
+    await allWrite(context);
+    await context.eventually("the share is available", true, () => isAvailable(context));
+  },
+};
+
+const lostDisk: Drill<RealNodeStage> = {
+  name: "lost disk",
+  description: "no container starts again without it, and a new disk gets the files of its backup",
+  run: async (context) => {
+    const { stage } = context;
+    const saved = await listing(context, filesOf(oldDisk));
+    await onNode(context, `umount -l ${shareMountPoint(films)}`);
+    await context.eventually("the share is available", false, () => isAvailable(context));
+    await inApp(context, "library", "kill 1").catch(String);
+    await context.eventually("containerd refuses the container", true, () =>
+      hasEvent(context, "library", "failed to mkdir"),
+    );
+    context.check("files on the system disk", await listing(context, shareMountPoint(films)), "");
+
+    const file = `${directory}/Pulumi.drill.yaml`;
+    writeFileSync(file, readFileSync(file, "utf8").replace(oldDisk, newDisk));
+    await plugIn(context, newDisk);
+    // As Pulumi replaces a claim whose volume has another name.
+    const claim = savedClaimName(films);
+    await stage.kubectl("delete", "pvc", claim, "-n", sharesNamespace);
+    await deploy(context, newDisk);
+    await stage.kubectl(
+      ...`wait pvc/${claim} -n ${sharesNamespace} --for=jsonpath={.status.phase}=Bound`.split(" "),
+    );
+    await hybrid(context, `app restore ${sharesNamespace} --volume ${claim} --replace`);
+    context.check("the files of the new disk", await listing(context, filesOf(newDisk)), saved);
+    for (const app of apps) {
+      await context.eventually(`${app} reads the new disk`, "film", () =>
+        inApp(context, app, "cat /films/old/film").catch(String),
+      );
+    }
+  },
+};
+
+export const drills: readonly Drill<RealNodeStage>[] = [
+  setup,
+  twoUsers,
+  backups,
+  missingDisk,
+  lostDisk,
+];
