@@ -4,6 +4,6 @@ export default programDrill({
   name: "shares",
   description:
     "shares of a machine on a real node: two users, existing files, a missing disk, a new disk",
-  tools: ["real-node", "pulumi", "gateway-api", "weed", "local-path"],
+  tools: ["real-node", "pulumi", "gateway-api", "gofakes3", "local-path"],
   programs: ["drills/backups/shares/main.ts"],
 });

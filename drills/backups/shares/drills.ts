@@ -4,10 +4,11 @@ import { shareDirectory, shareLink, shareMountPoint } from "../../../config/apps
 import { backupNamespace } from "../../../config/backups/server";
 import { sharesNamespace } from "../../../config/sharedStorageSchema";
 import { savedClaimName } from "../../../config/sharedVolume";
+import { DrillBucket } from "../../grounds/cluster/bucket";
 import { becomesReady, type Context, shellOf } from "../../grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../grounds/realNode/stage";
 import type { Drill } from "../../harness/drill";
-import { startS3Server } from "../backup/s3Server";
+import { endpoint } from "../backup/s3Server";
 import { directory, hybrid, nodeName, writeProject } from "../backup/stack";
 import {
   createDisks,
@@ -74,7 +75,10 @@ const setup: Drill<RealNodeStage> = {
       chown -R 1500:1600 old; chmod 700 old/private; chmod 600 old/private/diary`,
     );
     existing = await oldFiles(context);
-    await Promise.all([startS3Server(), writeProject(sectionsWith(oldDisk))]);
+    await Promise.all([
+      new DrillBucket(new URL(endpoint).host).started(),
+      writeProject(sectionsWith(oldDisk)),
+    ]);
     context.stage.giveKeys(directory);
     await deploy(context, oldDisk);
     for (const namespace of [backupNamespace, ...apps]) await becomesReady(context, namespace);

@@ -34,7 +34,7 @@ export const options = {
   ],
   nodes: [{ name: nodeName, labels: onSite("home") }],
   needs: {
-    programs: ["weed", "pulumi", "helm", "local-path-provisioner"],
+    programs: ["gofakes3", "pulumi", "helm", "local-path-provisioner"],
     commands: { curl: "curl", rclone: "rclone" },
   },
 };
@@ -48,7 +48,7 @@ export const users = { library: 1_000, downloader: 2_000 } as const;
 /** Only the claims of Jellyfin are applied: its directory has the backup of the volume that it replaces. */
 export const sectionsWith = (filesystem: string) => ({
   ...exampleInput("machine"),
-  backup: ofBackups.backup,
+  backup: { ...ofBackups.backup, bucket: "drill" },
   sharedStorage: { node: nodeName },
   shares: { films: { node: nodeName, filesystem, backup: true } },
   apps: [
