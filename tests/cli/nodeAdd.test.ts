@@ -1,7 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { eraseCode, type Hardware } from "../../components/machines/own/hardware";
+import { eraseCode, type Hardware, mainboardOf } from "../../components/machines/own/hardware";
+import { machinePatch } from "../../components/talos/machine";
+import type { MachineNode } from "../../config/planning/topology";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import { content, disk, hardware, installed, photos, systemDisk } from "../support/hardware";
@@ -35,6 +37,9 @@ async function add(
 
 const [example, withVm] = [exampleText("machine"), exampleText("one-vm")];
 const full = disk("naa.2", 931, photos);
+const onSystemDisk = ["--disk", "eui.0000000000000001"];
+const machineIn = (text: string): MachineNode["machine"] =>
+  (parseSettings(text, "main").nodes[0] as MachineNode).machine;
 
 describe("hybrid node add", () => {
   it.each([withVm, withVm.replaceAll("\n", "\r\n")])(
@@ -99,6 +104,113 @@ describe("hybrid node add", () => {
     );
     expect(parseSettings(text, "main").nodes).toMatchObject([{ machine: { volumesGiB: 200 } }]);
     expect(text).not.toContain("erase");
+  });
+
+  it.each<[Partial<Hardware>, readonly string[]]>([
+    [{ graphics: ["8086:46d1"] }, ["intel-ucode", "i915"]],
+    [{ graphics: ["8086:64a0", "8086:e20b", "10de:2684"] }, ["intel-ucode", "xe"]],
+    [{ processor: "AMD Ryzen 7", graphics: ["1002:15bf"] }, ["amd-ucode", "amdgpu"]],
+    [
+      { links: hardware().links.map((link) => ({ ...link, driver: "r8169" })) },
+      ["intel-ucode", "realtek-firmware"],
+    ],
+  ])("derives the extensions of %j", async (own, names) => {
+    const { text } = await add(example, "192.168.1.10", own, ...onSystemDisk);
+    expect(machineIn(text).extensions).toEqual(names.map((name) => `siderolabs/${name}`));
+  });
+
+  it("lets a new machine boot through its firmware, and changes no installed one", async () => {
+    const sysctlsOf = (text: string): unknown => {
+      const settings = parseSettings(text, "main");
+      return settings.nodes.map((node) => machinePatch(settings, node).machine.sysctls);
+    };
+    const fresh = await add(example, "192.168.1.10", {}, ...onSystemDisk);
+    expect(sysctlsOf(fresh.text)).toEqual([{ "kernel.kexec_load_disabled": "1" }]);
+    expect(fresh.output).not.toMatch(/empty|data-disk/);
+    expect(fresh.text).not.toContain(hardware().uuid);
+    const reset = { disks: [systemDisk(...installed)], graphics: ["8086:46d1"] };
+    const { text } = await add(example, "192.168.1.10", reset, ...onSystemDisk);
+    expect([sysctlsOf(example), sysctlsOf(text), machineIn(text).extensions]).toEqual([
+      [undefined],
+      [undefined],
+      [],
+    ]);
+  });
+
+  it("does not offer the disk of a share for Talos", async () => {
+    const uuid = "11111111-2222-4333-8444-555555555555";
+    const share = disk("naa.2", 931, { ...content("Films", 930, "ext4"), uuid });
+    const text = `${example}  hybrid:sharedStorage: { node: home-0, filesystem: ${uuid} }\n`;
+    for (const roles of [["--disk"], [...onSystemDisk, "--data-disk"]]) {
+      const result = await add(
+        text,
+        "192.168.1.10",
+        { disks: [systemDisk(), share] },
+        ...roles,
+        "naa.2",
+        "--erase",
+        eraseCode(share),
+      );
+      expect(result).toMatchObject({ code: 2, text });
+      expect(result.output).toContain("is the disk of hybrid:sharedStorage");
+    }
+  });
+
+  it("gives a reset node a disk in place of a dead dataDisk", async () => {
+    const before = example.replace("volumesGiB: 350", "dataDisk: { wwid: naa.1, sizeGiB: 400 }");
+    const disks = [systemDisk(...installed), disk("naa.2", 931)];
+    const { text } = await add(
+      before,
+      "192.168.1.10",
+      { disks },
+      ...onSystemDisk,
+      "--data-disk",
+      "naa.2",
+    );
+    expect(machineIn(text).dataDisk).toEqual({ wwid: "naa.2", sizeGiB: 931 });
+  });
+
+  describe("with encrypted volumes", () => {
+    const encrypted = example.replace(
+      "localPathGiB: 20",
+      "localPathGiB: 20\n      diskEncryption: true",
+    );
+    const recorded = encrypted.replace(
+      "volumesGiB: 350",
+      `volumesGiB: 350\n        mainboard: ${mainboardOf(hardware())}`,
+    );
+    const disks = [systemDisk(...installed, content("u-volumes", 350, "luks"))];
+    const uuid = "4c4c4544-0042-3510-8052-b4c04f4d9999";
+    const links = hardware()
+      .links.slice(0, 1)
+      .map((link) => ({ ...link, mac: "02:00:00:00:00:09" }));
+
+    it.each<[string, string, Partial<Hardware>]>([
+      ["another mainboard", recorded, { disks, uuid }],
+      ["other links, if no mainboard is recorded", encrypted, { disks, uuid, links }],
+    ])("needs a new consent on %s, also in a second run", async (_, before, own) => {
+      const refused = await add(
+        before,
+        "192.168.1.10",
+        own,
+        ...onSystemDisk,
+        "--erase",
+        eraseCode(disks[0] ?? full),
+      );
+      expect(refused).toMatchObject({ code: 2, text: before });
+      expect(refused.stderr).toContain("locked, not lost");
+      const erase = /add --erase (\S+)/.exec(refused.stderr)?.[1] ?? "";
+      const { text } = await add(before, "192.168.1.10", own, ...onSystemDisk, "--erase", erase);
+      expect(machineIn(text)).toMatchObject({ mainboard: mainboardOf({ uuid }), disk: { erase } });
+      expect((await add(text, "192.168.1.10", own, ...onSystemDisk)).stderr).toContain(
+        "locked, not lost",
+      );
+    });
+
+    it("records no mainboard that is not known to open them", async () => {
+      const { code, text } = await add(encrypted, "192.168.1.10", { disks }, ...onSystemDisk);
+      expect([code, machineIn(text).mainboard]).toEqual([0, undefined]);
+    });
   });
 
   it("does not turn a VM into a machine", async () => {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { configureDisks, resetDisks } from "../../simulation/own/disks";
+import { configureDisks, mountsOf, resetDisks, wipeDevices } from "../../simulation/own/disks";
 import {
   emptyMachine,
   labelled,
@@ -9,6 +9,7 @@ import {
   ownMachineId,
   ownMachines,
   putOwnMachine,
+  shareDisk,
 } from "../../simulation/own/machines";
 import { Store } from "../../simulation/store";
 import type { NodeConfiguration } from "../../simulation/talos/configuration";
@@ -90,6 +91,37 @@ describe("Talos on an existing machine", () => {
     configure({ diskSelector: { wwid: "eui.01" } }, { dataVolumes });
     reset();
     expect(labels()).toEqual([["TALOS"], [], ["u-photos"]]);
+  });
+
+  it("mounts the disk of a share by its UUID, and leaves it alone in a reset and an installation", () => {
+    const films = shareDisk("11111111-2222-4333-8444-555555555555");
+    const running = {
+      existingVolumes: [
+        { name: "films", match: `volume.uuid == "${films.partitions[0]?.uuid ?? ""}"` },
+      ],
+    };
+    putOwnMachine(store, { ...own(), disks: [films, ...own().disks] });
+    configure({ diskSelector: { wwid: "eui.01" } }, running);
+    expect(mountsOf(own(), running).map(({ target }) => target)).toEqual(["/var/mnt/films"]);
+    expect(() => {
+      wipeDevices(
+        store,
+        own(),
+        [films.device],
+        running as Partial<NodeConfiguration> as NodeConfiguration,
+      );
+    }).toThrow('in use by volume "e-films"');
+    reset();
+    configure({ diskSelector: { wwid: "eui.01" } }, running);
+    expect(own().disks[0]).toEqual(films);
+  });
+
+  it("does not mount what another mainboard has encrypted", () => {
+    const running = { volumes: [{ ...volume("u-volumes"), isEncrypted: true }] };
+    configure({ diskSelector: { wwid: "eui.01" } }, running);
+    expect(
+      [own(), { ...own(), uuid: "another" }].map((one) => mountsOf(one, running).length),
+    ).toEqual([1, 0]);
   });
 
   it("rejects a reset with a label that it lacks", () => {

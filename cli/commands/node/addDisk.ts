@@ -53,7 +53,7 @@ async function askShare(
   if (!old && name === "sharedStorage") return {};
   if (!old && name !== undefined && dnsLabel.safeParse(name).success) return { name };
   throw new UsageError(
-    `--share: expected a new name of lower-case letters, digits and '-', got ${formatValue(name)}. Fix: add --share <name>${replaces}`,
+    `--share: expected a new name of lower-case letters, digits and '-', a letter first, got ${formatValue(name)}. Fix: add --share <name>${replaces}`,
   );
 }
 

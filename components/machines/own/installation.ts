@@ -344,10 +344,14 @@ export function planInstallation(node: MachineNode, hardware: Hardware): Install
   );
   const { mainboard = mainboardOf(hardware) } = machine;
   const isLocked = unconfirmed.some((one) => one.isLocked);
-  const refusals = [
+  const misplaced = [
     ...strayPartitions(node, hardware, system, data),
     ...volumesRefusals(node, partition),
-    ...spaceRefusals(node, system, atStake("disk", system, hardware, machine).lost),
+  ];
+  const refusals = [
+    ...(misplaced.length > 0
+      ? misplaced
+      : spaceRefusals(node, system, atStake("disk", system, hardware, machine).lost)),
     ...unconfirmed.map(({ key, lost, isLocked: needsMainboard }) => ({
       key: `machine.${key}.erase`,
       cause: `${machine[key]?.erase === undefined ? "is missing" : "is the consent for other contents"}, and the disk has data that would be erased: ${contentsText(lost)}${needsMainboard ? `. ${lockedText(hardware)}` : ""}`,

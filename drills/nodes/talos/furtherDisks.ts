@@ -124,8 +124,11 @@ async function nodeAdd(flags: string, at?: Conversation["at"]): Promise<RunResul
 const codeIn = ({ output }: RunResult, text: string): string =>
   /--format (\S+)/.exec(output.slice(output.lastIndexOf(text)))?.[1] ?? "none";
 
-/** The VM has one processor, which saves time. */
-const stackText = (): string => readFileSync(stackFile, "utf8").replace("cores: 1", "cores: 2");
+/** The VM is smaller than a node must be, which saves time. */
+const stackText = (): string =>
+  readFileSync(stackFile, "utf8")
+    .replace("cores: 1", "cores: 2")
+    .replace(/memoryMiB: \d+/, "memoryMiB: 8192");
 
 const hasOrder = async (node: TalosNode, id = "v1alpha1"): Promise<boolean> =>
   (await node.run(`talosctl get machineconfig ${id} --output yaml`)).includes("hybrid-disk-");

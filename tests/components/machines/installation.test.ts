@@ -1,8 +1,14 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { eraseCode, gibOf, type Hardware } from "../../../components/machines/own/hardware";
+import {
+  eraseCode,
+  gibOf,
+  type Hardware,
+  mainboardOf,
+} from "../../../components/machines/own/hardware";
 import {
   afterReset,
+  atStake,
   planInstallation,
   resetLabels,
 } from "../../../components/machines/own/installation";
@@ -107,6 +113,36 @@ describe("the installation on an existing machine", () => {
       { disks: [systemDisk(...installed, content("u-volumes", 350))] },
       /is not encrypted/,
     ],
+    [
+      "encryption with a UUID that Talos refuses",
+      { ...node, diskEncryption: true },
+      { uuid: "00000000-0000-0000-0000-02a1b2c3d4e5" },
+      /Talos refuses/,
+    ],
+    [
+      "encryption for another mainboard than the recorded one",
+      { ...machineNode({ mainboard: "0000-0000-0000" }), diskEncryption: true },
+      {},
+      /has the mainboard/,
+    ],
+    [
+      "a dataDisk beside the volumes on the disk of Talos",
+      machineNode({ dataDisk: second }),
+      { disks: [systemDisk(...installed, content("u-volumes", 350)), disk("naa.2", 931)] },
+      /cannot move/,
+    ],
+    [
+      "volumes for which a foreign partition leaves no room",
+      node,
+      { disks: [systemDisk(...installed, { ...content("Own", 200), offset: 3 * 2 ** 30 })] },
+      /no room for the partition u-volumes/,
+    ],
+    [
+      "gaps that are large enough only together",
+      node,
+      { disks: [systemDisk(...installed, { ...content("u-volumes", 350), offset: 14 * 2 ** 30 })] },
+      /no room for the partition u-local-path/,
+    ],
     ["ARM", node, { architecture: "arm64" }, /only for x86-64/],
     ["Secure Boot", node, { hasSecureBoot: true }, /Sidero's keys/],
   ])("refuses %s, and wipes nothing", (_, own, found, cause) => {
@@ -130,6 +166,67 @@ describe("the installation on an existing machine", () => {
     expect(eraseCode({ ...full, wwid: "naa.3" })).not.toBe(eraseCode(full));
     expect(eraseCode({ ...full, device: "sdc" })).toBe(eraseCode(full));
   });
+
+  it("binds the consent for an MBR in a USB enclosure to its connection", () => {
+    const mbr = { ...disk("naa.2", 931, content("", 0, "")), transport: "usb", changedAt: "1" };
+    const wipedWith = (erase: string, changedAt: string): readonly string[] =>
+      planInstallation(
+        machineNode({ dataDisk: { ...second, erase } }),
+        hardware({ disks: [systemDisk(), { ...mbr, changedAt }] }),
+      ).wiped;
+    expect([wipedWith(eraseCode(mbr), "1"), wipedWith(eraseCode(mbr), "2")]).toEqual([
+      [mbr.device],
+      [],
+    ]);
+    // The code that earlier releases wrote.
+    expect(wipedWith("6266-44dd-b287", "2")).toEqual([mbr.device]);
+  });
+
+  it.each(["disk", "dataDisk"] as const)(
+    "erases the encrypted volumes on %s only after a consent for that",
+    (key) => {
+      const volumes = content("u-volumes", 350, "luks");
+      const holder =
+        key === "disk" ? systemDisk(...installed, volumes) : disk("naa.2", 931, volumes);
+      const disks = key === "disk" ? [holder] : [systemDisk(), holder];
+      const [old, other] = [
+        hardware({ disks }),
+        hardware({ disks, uuid: "4c4c4544-0042-3510-8052-b4c04f4d9999" }),
+      ];
+      const plan = (on: Hardware, mainboard?: string, erase?: string) => {
+        const wanted = { ...(key === "disk" ? node.machine.disk : second), erase };
+        return planInstallation(
+          { ...machineNode({ mainboard, [key]: wanted }), diskEncryption: true },
+          on,
+        );
+      };
+      expect(plan(old, mainboardOf(old))).toEqual({
+        refusals: [],
+        erased: [],
+        wiped: [],
+        keepsVolumes: true,
+      });
+      expect(plan(other)).toMatchObject({
+        refusals: [],
+        wiped: [],
+        keepsVolumes: true,
+        lock: "unknown",
+      });
+      const locked = plan(other, mainboardOf(old), eraseCode(holder));
+      expect(locked).toMatchObject({
+        refusals: [{ key: `machine.${key}.erase` }],
+        wiped: [],
+        lock: "locked",
+      });
+      expect(JSON.stringify(locked)).not.toContain(other.uuid);
+      const { code } = atStake(key, holder, other, { mainboard: mainboardOf(old) });
+      expect(plan(other, mainboardOf(other), code)).toMatchObject({
+        refusals: [],
+        wiped: [volumes.device],
+        keepsVolumes: false,
+      });
+    },
+  );
 
   it("keeps the volumes over a reset, and needs no consent afterwards", () => {
     const own = ["STATE", "EPHEMERAL", "u-local-path"];
