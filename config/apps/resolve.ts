@@ -13,7 +13,7 @@ import { defaultClusterNetworks } from "../specialNetworks";
 import { type App, defaults, type FeatureExtension, type ResolvedApp } from "./app";
 import { isExternal, withoutPods } from "./external";
 import { rootsOf } from "./roots";
-import { shareNodesOfApp } from "./shares";
+import { shareNodesOfApp } from "./sharedDirectories";
 
 /** The sections that an application depends on. */
 export type ClusterFacts = Partial<

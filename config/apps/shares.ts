@@ -1,48 +1,15 @@
 import { posix } from "node:path";
 import type { Settings } from "../schema";
-import type { Share, SharedStorage } from "../sharedStorageSchema";
+import type { Share } from "../sharedStorageSchema";
 import { sharedClaimName } from "../sharedVolume";
 import type { App } from "./app";
 import { isOnMachine, type MachineShare, shareName } from "./machineShares";
 import { appsIn } from "./resolved";
+import { type Exports, named, sharedDirectoriesOf } from "./sharedDirectories";
 
-/* The shares of a stack, and the directories that applications have in them. */
+/* The shares of a stack, and what is backed up of them. */
 
-export interface Exports {
-  readonly sharedStorage?: SharedStorage | undefined;
-  readonly shares?: Readonly<Record<string, Share>> | undefined;
-}
-
-/** One entry of `shared`. */
-export interface SharedDirectory {
-  readonly mountPath: string;
-  /** The name before the colon. Without `hybrid:shares`, a colon is part of the directory. */
-  readonly share: string | undefined;
-  /** Undefined if the stack lacks it, which the checks refuse. */
-  readonly storage: Share | undefined;
-  readonly directory: string;
-}
-
-/** The checks also pass the invalid entries of `hybrid:shares`, which are undefined. */
-const named = (name: string, share: Share | undefined): Share | undefined =>
-  share?.node === undefined ? share : { ...share, name };
-
-export const sharedDirectoriesOf = (
-  { shared = {} }: Pick<App, "shared">,
-  { sharedStorage, shares }: Exports,
-): readonly SharedDirectory[] =>
-  Object.entries(shared).map(([mountPath, written]) => {
-    const [, share, below = ""] = (shares && /^([a-z\d-]+):\/*(.*)$/.exec(written)) ?? [];
-    if (share === undefined)
-      return { mountPath, share, storage: sharedStorage, directory: written };
-    const storage = Object.hasOwn(shares ?? {}, share) ? shares?.[share] : undefined;
-    return { mountPath, share, storage: named(share, storage), directory: below || "." };
-  });
-
-/** The machines that have its shared directories. The checks allow one. */
-export const shareNodesOfApp = (app: Pick<App, "shared">, exports: Exports): readonly string[] => [
-  ...new Set(sharedDirectoriesOf(app, exports).flatMap(({ storage }) => storage?.node ?? [])),
-];
+export { type Exports, sharedDirectoriesOf };
 
 export const distinctExports = <One extends Share>(all: readonly One[]): readonly One[] => [
   ...new Map(all.map((one) => [sharedClaimName(one), one])).values(),

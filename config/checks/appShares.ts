@@ -1,5 +1,5 @@
 import type { ResolvedApp } from "../apps/app";
-import { type Exports, sharedDirectoriesOf, shareNodesOfApp } from "../apps/shares";
+import { type Exports, sharedDirectoriesOf, shareNodesOfApp } from "../apps/sharedDirectories";
 import { engineOf } from "../backups/databaseServers";
 import { volumeOf } from "../backups/volumeOf";
 import { isOtherServer } from "../backups/databaseWarnings";
