@@ -45,7 +45,7 @@ export const newDisk = "00000000-0000-4000-8000-000000000002";
 
 export const users = { library: 1_000, downloader: 2_000 } as const;
 
-/** Only the claims of Jellyfin are applied: its directory has the backup of the volume that it replaces. */
+/** Jellyfin does not run. Its directory has the backup of the volume that it replaces. */
 export const sectionsWith = (filesystem: string) => ({
   ...exampleInput("machine"),
   backup: { ...ofBackups.backup, bucket: "drill" },
@@ -60,7 +60,16 @@ export const sectionsWith = (filesystem: string) => ({
       volumes: { "/data": 1 },
       shared: { "/media": "media", "/films": "films:." },
     })),
-    { use: "jellyfin", hostname: "tv.example.org", shared: { "/cache": "media" }, skipBackup: [] },
+    {
+      use: "jellyfin",
+      hostname: "tv.example.org",
+      shared: { "/cache": "media" },
+      skipBackup: [],
+      volumes: {},
+      sqlite: [],
+      image: shellImage,
+      stopped: true,
+    },
   ],
 });
 
@@ -130,7 +139,7 @@ export async function deploy({ stage }: Context, filesystem: string): Promise<vo
     ...objectsIn([machineVolumes.namespace], program.objectsOf("cluster")),
     ...(await chartObjects(release)),
     ...program.objectsOf("backups", "shareBackups", "apps").map(impatient),
-  ].filter((one) => one["kind"] !== "Deployment" || textAt(one, "metadata", "name") !== "jellyfin");
+  ];
   await stage.apply(objects.filter((one) => !isStorage(one)));
   for (const object of objects.filter(isStorage))
     await stage.client.apply(object as ApiObject, { manager: "drill" });
