@@ -47,7 +47,7 @@ export function extensionsOf(settings: Settings, node: NodeSettings | "vps"): re
     return [...ofSite, ...node.machine.extensions];
   }
   const gpu = node.gpu === undefined ? [] : nvidiaExtensions(node.gpu.driverBranch);
-  return [...settings.sites.home.extensions, ...gpu];
+  return [...settings.sites.home.extensions, ...gpu, ...(node.extensions ?? [])];
 }
 
 /** The schematic of a node, or of all VPS. */
@@ -59,8 +59,12 @@ export function nodeSchematic(settings: Settings, node: NodeSettings | "vps"): S
 export function imageKind(node: NodeSettings): string {
   if (node.site === "vps") return "vps";
   if (node.machine !== undefined) return `machine-${node.name}`;
-  return node.gpu === undefined ? "home" : `gpu-${node.gpu.driverBranch}`;
+  return `${node.gpu === undefined ? "home" : `gpu-${node.gpu.driverBranch}`}${ownImage(node)}`;
 }
+
+/** Ends the names of the image of a VM with extensions of its own; otherwise empty. */
+export const ownImage = ({ name, extensions = [] }: HomeNodeSettings): string =>
+  extensions.length === 0 ? "" : `-vm-${name}`;
 
 /**
  * The installer image of a platform. The generic `installer` changes the platform to `metal` at the

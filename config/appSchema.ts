@@ -379,7 +379,7 @@ const entry = z.strictObject({
     )
     .optional()
     .describe(
-      "Devices of its `node`, such as `/dev/ttyUSB0`. They make the main container privileged, and need `podSecurity: privileged`.",
+      "Devices of its `node`, such as `/dev/snd/controlC0`. They make the main container privileged, and need `podSecurity: privileged`; `graphics` and `usb` do not.",
     ),
   node: dnsLabel
     .optional()

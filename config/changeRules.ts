@@ -279,6 +279,7 @@ const rules = {
   "nodes[].machine.mainboard": inPlace,
   "nodes[].machine.kexec": inPlace,
   "nodes[].machine.extensions": upgrade,
+  "nodes[].extensions": upgrade,
   "nodes[].cores": atVmStart,
   "nodes[].memoryMiB": atVmStart,
   "nodes[].systemDiskGiB": refused("a VM keeps its system disk", replaceNode),

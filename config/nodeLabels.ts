@@ -5,6 +5,9 @@ import { siteLabelKey } from "./siteLabel";
 /** Name of the GPU resource in Kubernetes, and label of a node with a GPU. */
 export const gpuLabelKey = "nvidia.com/gpu";
 
+/** Domain of the resources for `graphics` and `usb` of applications. */
+export const deviceDomain = "hybrid.cluster";
+
 /** Label that NVIDIA's charts select. Node Feature Discovery would set it, which is not installed. */
 const nvidiaDeviceLabelKey = "feature.node.kubernetes.io/pci-10de.present";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { day, dnsLabel, ipv4, proxmoxNode } from "./formats";
+import { day, dnsLabel, extension, ipv4, proxmoxNode } from "./formats";
 import { machineSchema } from "./planning/machineSchema";
 import { serverTypes } from "./serverTypes";
 import { spelt, texts } from "./spellings";
@@ -128,6 +128,10 @@ const homeNode = z.strictObject({
   cores: z.int().min(2).max(512).describe("Virtual CPUs of a VM, or the threads of a machine."),
   memoryMiB: z.int().min(2_048).max(4_194_304).describe("Memory. That of a VM is fully reserved."),
   systemDiskGiB: z.int().min(20).max(65_536).default(64).describe("System disk of a VM."),
+  extensions: z
+    .array(extension)
+    .optional()
+    .describe("Talos system extensions of this VM, in addition to `sites.home.extensions`."),
   gpu: gpu
     .optional()
     .describe("PCI GPU of this VM. The node runs only workloads that request the GPU."),

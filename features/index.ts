@@ -1,6 +1,7 @@
 import type { Features } from "../config/features/feature";
 import { admission } from "./admission";
 import { buckets } from "./buckets";
+import { devices } from "./devices";
 import { gitlabCi } from "./gitlabCi";
 import { gitops } from "./gitops";
 import { harbor } from "./harbor";
@@ -32,4 +33,5 @@ export const features: Features = {
   selfService,
   remoteAccess,
   gitlabCi,
+  devices,
 };

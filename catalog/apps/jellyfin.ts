@@ -30,21 +30,31 @@ case $status in 204 | 403) ;; *) exit 1 ;; esac
 [ "$(ask Complete -d '')" = 204 ]
 rm ${mark}`;
 
-/** Selects NVENC where no acceleration is selected. Jellyfin adds the defaults to a new file. */
-const transcoding = `file=/config/config/encoding.xml
+/** Edits the stored acceleration. Jellyfin adds the defaults to a new file. */
+const transcoding = (edit: string): string => `file=/config/config/encoding.xml
 tag=HardwareAccelerationType
 mkdir -p /config/config
 [ -s $file ] || echo "<EncodingOptions><$tag>none</$tag></EncodingOptions>" >$file
-sed -i "s|<$tag>none<|<$tag>nvenc<|" $file`;
+sed -i "${edit}" $file`;
+
+/** Replaces no acceleration, and one whose hardware the pod lacks. */
+function accelerationEdit({ gpu, graphics, devices }: EntryFacts["own"]): string | undefined {
+  const off =
+    graphics === false && devices === undefined ? "s/<$tag>\\(vaapi\\|qsv\\)</<$tag>none</;" : "";
+  if (gpu === true) return `${off}s|<$tag>none<|<$tag>nvenc<|`;
+  if (graphics !== true) return off || undefined;
+  return "s/<$tag>\\(none\\|nvenc\\)</<$tag>vaapi</;s|/dev/dri/renderD[0-9]*<|/dev/dri/renderD128<|";
+}
 
 function setupSteps({ own, files }: EntryFacts) {
-  const { image, port, gpu } = own;
+  const { image, port } = own;
   // Another image may lack curl, and has other paths.
   if (typeof image === "string" && !image.includes("jellyfin/jellyfin")) return [];
   const script = administrator(typeof port === "number" ? port : 8096);
   const hasOwnFile = files.some((path) => path.endsWith("/encoding.xml"));
+  const edit = hasOwnFile ? undefined : accelerationEdit(own);
   return [
-    ...(gpu === true && !hasOwnFile ? [{ name: "transcoding", script: transcoding }] : []),
+    ...(edit === undefined ? [] : [{ name: "transcoding", script: transcoding(edit) }]),
     { name: "installation", script: markIfNew, memoryLimitMiB: 64 },
     { name: "administrator", when: "beforeRoute", script },
   ];

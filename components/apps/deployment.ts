@@ -12,14 +12,15 @@ import {
   switchToRecreate,
 } from "./deploymentHooks";
 
-const hasVolumes = (app: App): boolean => Object.keys(app.volumes).length > 0;
+const hasVolumeOrDevice = (app: App): boolean =>
+  Object.keys(app.volumes).length > 0 || app.extension?.devices !== undefined;
 
 /**
  * With a volume, the new pod could wait for the old one on another node for ever. Two pods cannot share a device
  * or the key of a VPN.
  */
 export const deploymentStrategy = (app: App): k8s.types.input.apps.v1.DeploymentStrategy =>
-  hasVolumes(app) || app.vpn !== undefined || (app.devices ?? []).length > 0
+  hasVolumeOrDevice(app) || app.vpn !== undefined || (app.devices ?? []).length > 0
     ? { type: "Recreate" }
     : // The defaults of Kubernetes. An update to `Recreate` removes them only if the program has set them.
       { type: "RollingUpdate", rollingUpdate: { maxSurge: "25%", maxUnavailable: "25%" } };
@@ -80,7 +81,7 @@ export function appDeployment(
 ): k8s.apps.v1.Deployment {
   const options = { ...opts, ...deploymentOptions(app) };
   const provider = ClusterProvider.of(opts);
-  if (provider === undefined || !hasVolumes(app)) {
+  if (provider === undefined || !hasVolumeOrDevice(app)) {
     return new k8s.apps.v1.Deployment(name, args, options);
   }
   const prepare = resourceHook(`${name}-prepare`, ({ newInputs }) =>

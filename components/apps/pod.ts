@@ -37,11 +37,15 @@ function mainContainer(app: App): Container {
   const { cpuCores, memoryMiB, memoryLimitMiB, healthHost = false, devices = [] } = app;
   const main = mainContainerOf(app);
   const { requests, limits } = memory(memoryMiB, memoryLimitMiB);
+  const ofPlugin = Object.fromEntries((app.extension?.devices ?? []).map((name) => [name, "1"]));
   const port = probedPort(app);
   const host = healthHost === true ? app.hostnames[0] : healthHost || undefined;
   return {
     ...baseContainer(app, main),
-    resources: { requests: { ...requests, cpu: `${Math.round(cpuCores * 1000)}m` }, limits },
+    resources: {
+      requests: { ...requests, cpu: `${Math.round(cpuCores * 1000)}m` },
+      limits: { ...limits, ...ofPlugin },
+    },
     ...(port !== undefined && { ports: [{ containerPort: port }], lifecycle: drainDelay }),
     ...probes({ ...main, port, host }, app.startSeconds),
     // Only a privileged container may open a device that it mounts.

@@ -14,6 +14,7 @@ import {
   diskImageUrl,
   imageKind,
   nodeSchematic,
+  ownImage,
   type Schematic,
   snapshotSelector,
 } from "../schematic";
@@ -119,7 +120,7 @@ export function bootImages(
         datastoreId: settings.sites.home.proxmox.imageDatastore,
         contentType: "import",
         url: diskImageUrl("nocloud", schematic.id, talosVersion),
-        fileName: `talos-${talosVersion}-${schematic.id.slice(0, 12)}${suffix}.qcow2`,
+        fileName: `talos-${talosVersion}-${schematic.id.slice(0, 12)}${ownImage(node)}${suffix}.qcow2`,
         // Do not download the image again if its size at the factory changes.
         overwrite: false,
         // Adopts the file of an interrupted run. The name contains version and schematic, so it is the same image.

@@ -1,3 +1,4 @@
+import { ownValue } from "../../config/json";
 import { patchesFor } from "../../config/planning/nodePatches";
 import type { NodeSettings, Settings } from "../../config/schema";
 import type { MtuChain } from "../../config/planning/mtuChain";
@@ -78,9 +79,10 @@ export const nodeDocuments = (
   ...machineDocuments(settings, node, mtu),
   ...staticHosts(settings, node),
   ...shareDisks(settings, node),
-  ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {} } }) => [
+  ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {}, nodePatches = {} } }) => [
     ...(talosPatches.all ?? []),
     ...(talosPatches[node.role] ?? []),
+    ...[ownValue(nodePatches, node.name) ?? []].flat(),
   ]),
   ...patchesFor(node, settings.talosPatches),
 ];

@@ -80,7 +80,9 @@ export async function pendingSchematics(
         ? "talosPatches"
         : isOwnMachine(node)
           ? `nodes[${index}].machine.extensions`
-          : `sites.${node.site}.extensions`,
+          : "extensions" in node
+            ? `nodes[${index}].extensions`
+            : `sites.${node.site}.extensions`,
       change: `${node.name} (${shortSchematic(old)} to ${shortSchematic(wanted)})`,
     };
   });

@@ -29,7 +29,8 @@ function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): 
     )
     .flatMap(({ node }) => node.name ?? []);
   if (gpu && names.length === 0) {
-    const edit = "add 'gpu' to a home node (docs/inference.md), or remove 'gpu'";
+    const edit =
+      "for NVIDIA, add 'gpu' to a VM (docs/inference.md). For Intel or AMD, replace 'gpu' by 'graphics: true'";
     return refuse("gpu", "expected false, got true; no node has a GPU", edit);
   }
   // Another check reports a site without nodes.
@@ -58,12 +59,16 @@ function deviceProblems({ path, app }: AppEntry<App>): readonly Problem[] {
     .find((one) => deviceIn.has(one));
   if (directory !== undefined) {
     const message = `expected devices, got the directory ${formatValue(directory)}; the pod would not start`;
-    const edit = `name each device, such as ${directory}/${deviceIn.get(directory) ?? ""},`;
+    const edit =
+      directory === "/dev/dri"
+        ? "replace it by 'graphics: true'"
+        : `name each device, such as ${directory}/${deviceIn.get(directory) ?? ""},`;
     return [appProblem(path, "devices", message, edit)];
   }
   if ((app.devices ?? []).length === 0 || app.podSecurity === "privileged") return [];
   const message = `expected "privileged" beside 'devices', got "${app.podSecurity}"; only a privileged container can open a device, and it controls its node`;
-  const edit = "set 'podSecurity: privileged' if you trust the image, or remove 'devices',";
+  const edit =
+    "replace 'devices' by 'graphics: true', or by 'usb' for a serial stick (docs/devices.md). For another device, set 'podSecurity: privileged' if you trust the image,";
   return [appProblem(path, "podSecurity", message, edit)];
 }
 

@@ -57,8 +57,8 @@ export const extensions: Check = (settings) => {
       hasIt: (node: TopologyNode) => node.site === site,
     })),
     ...homeNodesOf(settings).map(({ path, node: own }) => ({
-      list: `${path}.machine.extensions`,
-      names: own.machine?.extensions,
+      list: `${path}${own.machine ? ".machine" : ""}.extensions`,
+      names: own.machine?.extensions ?? own.extensions,
       hasIt: (node: TopologyNode) => node === own,
     })),
   ];

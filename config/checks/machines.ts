@@ -24,6 +24,11 @@ const unsupportedKeys: readonly (readonly [RegExp, string])[] = [
 const onVps =
   "expected only at home, got it on the site vps; the program orders each VPS at Hetzner, behind a firewall that it manages";
 
+const onMachine: Readonly<Record<string, string>> = {
+  gpu: "; for Intel or AMD graphics, give the application 'graphics: true'",
+  extensions: "; list them in 'machine.extensions'",
+};
+
 function keyProblems(node: Readonly<Record<string, unknown>>, entry: string): readonly Problem[] {
   const { site, machine, vmId } = node;
   const atHome = String(site).toLowerCase() === "home";
@@ -47,10 +52,13 @@ function keyProblems(node: Readonly<Record<string, unknown>>, entry: string): re
     })),
   ];
   return [
-    ...["vmId", "host", "systemDiskGiB", "gpu"]
+    ...["vmId", "host", "systemDiskGiB", "gpu", "extensions"]
       .filter((key) => node[key] !== undefined)
       .map((key) =>
-        remove(key, `expected only for a VM, got ${formatValue(node[key])} beside 'machine'`),
+        remove(
+          key,
+          `expected only for a VM, got ${formatValue(node[key])} beside 'machine'${onMachine[key] ?? ""}`,
+        ),
       ),
     ...keys.flatMap(({ key, path }) =>
       unsupportedKeys.flatMap(([name, reason]) =>

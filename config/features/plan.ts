@@ -203,6 +203,8 @@ export interface Plan {
   readonly talosPatches?: Readonly<
     Partial<Record<"all" | "controlplane" | "worker", readonly object[]>>
   >;
+  /** The same for single nodes, by their names. */
+  readonly nodePatches?: Readonly<Record<string, object>>;
   /** Merged into the values of Cilium. A change restarts its agents, one at a time. */
   readonly ciliumValues?: ChartValues;
   /** By upstream registry, a mirror that the nodes try after those of the stack file. */
@@ -268,6 +270,8 @@ export interface AppExtension extends Variables {
   /** Created in the namespace of the application before its pods, such as an ExternalSecret. */
   readonly objects?: readonly PlannedObject[];
   readonly proxy?: AppProxy;
+  /** Resources of a device plugin. The main container gets one of each, and an update stops the old pod first. */
+  readonly devices?: readonly string[];
   /** The private roots of `hosts` in canonical PEM. A ready-made application trusts them. */
   readonly roots?: string;
 }

@@ -29,6 +29,7 @@ export function mergedExtension(
         .filter(([name]) => !ownVariables.includes(name)),
     );
   const hosts = extensions.flatMap((one) => one.hosts ?? []);
+  const devices = extensions.flatMap((one) => one.devices ?? []);
   const proxy = extensions.find((one) => one.proxy !== undefined)?.proxy;
   return {
     env: variables(({ env }) => env),
@@ -36,6 +37,7 @@ export function mergedExtension(
     egress: extensions.flatMap(({ egress = [] }) => egress),
     ...(hosts.length > 0 && { hosts }),
     objects: extensions.flatMap(({ objects = [] }) => objects),
+    ...(devices.length > 0 && { devices }),
     ...(proxy && { proxy }),
   };
 }

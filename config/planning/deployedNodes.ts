@@ -88,9 +88,14 @@ export const patchValue = (
 export const clusterNameOf = ({ generatedConfiguration }: DeployedNode): string | undefined =>
   /^ +clusterName: "?([\w-]+)/m.exec(generatedConfiguration)?.[1];
 
+/** The patches among the inputs or outputs of a machine config. */
+export function patchesOf(configuration: Json): readonly Json[] {
+  const texts = valueAt(configuration, "configPatches");
+  return (isList(texts) ? texts : []).map((text) => parse(templateText(text)) as Json);
+}
+
 function commonOf(name: string, configuration: JsonObject): Omit<Common, "role"> {
-  const texts = configuration["configPatches"];
-  const patches = (isList(texts) ? texts : []).map((text) => parse(templateText(text)) as Json);
+  const patches = patchesOf(configuration);
   const volume = patches.find(
     (patch) =>
       textAt(patch, "kind") === "UserVolumeConfig" &&

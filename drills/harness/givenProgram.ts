@@ -15,18 +15,21 @@ export function isProgram(file: string): boolean {
  * A pinned program that no registry has. The caller gives a directory with the program and its chart.
  *
  * @param variable names that directory
+ * @param needsChart false for a program that has none
  * @throws CannotRunError without it
  */
 export function givenProgram(
   variable: string,
   name: string,
   version: string,
+  needsChart = true,
 ): { readonly program: string; readonly chart: string } {
   const directory = process.env[variable] ?? "";
   const [program, chart] = [path.join(directory, name), path.join(directory, "chart")];
-  const hasChart = statSync(path.join(chart, "Chart.yaml"), { throwIfNoEntry: false });
+  const hasChart =
+    !needsChart || statSync(path.join(chart, "Chart.yaml"), { throwIfNoEntry: false });
   if (path.isAbsolute(directory) && isProgram(program) && hasChart) return { program, chart };
   throw new CannotRunError(
-    `${variable}: expected a directory with ${name} ${version} and its chart, got '${directory}'. Fix: set it to the absolute path of a directory with the program '${name}' and the folder 'chart'`,
+    `${variable}: expected a directory with ${name} ${version}${needsChart ? " and its chart" : ""}, got '${directory}'. Fix: set it to the absolute path of a directory with the program '${name}'${needsChart ? " and the folder 'chart'" : ""}`,
   );
 }

@@ -11,6 +11,7 @@ import { Forwarders } from "../controlPlane/forwarders";
 import { type TimingProfile, timings } from "../controlPlane/timing";
 import { runControllers } from "../kubernetes/controllers";
 import { WatchedClient } from "../kubernetes/watchedClient";
+import { devicePlugins } from "../nodes/devicePlugins";
 import { Kubelets } from "../nodes/kubelets";
 import { realTasksOf } from "../nodes/realPods";
 import { simulatedPods } from "../nodes/simulatedPods";
@@ -165,7 +166,7 @@ export class Supervisor {
     const { signal: ending } = controllers;
     const pods = simulatedPods(realTasksOf(directory));
     Promise.all([
-      runControllers(client, [pods], { signal: ending, say }),
+      runControllers(client, [pods, devicePlugins], { signal: ending, say }),
       runOperators?.(client, ending),
     ]).catch((error: unknown) => {
       say(`the simulated pods have stopped working: ${messageOf(error)}`);

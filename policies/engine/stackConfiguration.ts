@@ -72,6 +72,8 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     const gateway = shape.gateway.safeParse(section("gateway")).data;
     for (const [rule, values] of Object.entries(topologySettings({ nodes, cluster, gateway })))
       set(rule, values);
+    const ownSchematics = nodes.flatMap((node) => ("extensions" in node ? node.name : []));
+    if (ownSchematics.length > 0) set("schematics-fit-their-nodes", { ownSchematics });
   }
 
   const apiKeySeconds = valueAt(section("vault"), "refresh", "apiKeySeconds");

@@ -12,6 +12,7 @@ import {
   seconds,
   userOf,
 } from "./container";
+import { devicesOf } from "./devices";
 import type { AppDraft } from "./draft";
 import { environmentOf } from "./environment";
 import { fillStepOf, handedOverBy } from "./imageFiles";
@@ -197,6 +198,7 @@ export function entryOf(draft: AppDraft): Entries {
     user: users.get(main),
     podSecurity: isPrivileged ? "privileged" : hasRoot ? "baseline" : undefined,
     capabilities: capabilitiesOf(main),
+    ...devicesOf(draft),
     replicas: replicas > 1 ? replicas : undefined,
     stopped: replicas === 0 ? true : undefined,
     ...memoryOf(draft, main),

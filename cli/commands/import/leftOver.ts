@@ -25,7 +25,7 @@ const reasons: Readonly<Record<string, string>> = {
   "deploy.resources.limits.cpus": "applications have no CPU limit",
   "deploy.resources.reservations.cpus": "set 'cpuCores'",
   "deploy.resources.reservations.devices": "set 'gpu: true' if a node has a GPU",
-  devices: "set 'devices', 'node' and 'podSecurity: privileged' (docs/apps.md)",
+  devices: "only the main container of an application gets devices",
   dns: "pods use the DNS of the cluster",
   extends: "it is in another file. Import the output of 'docker compose config'",
   extra_hosts: "use the address itself, and list it in 'egress'",
@@ -94,7 +94,9 @@ export function noteLeftOver(draft: AppDraft, service: Service): readonly string
     (key === "security_opt" && isConfined) ||
     (key === "privileged" && valueAt(written, key) === "false");
   const keys = keysOf(written);
-  for (const key of keys.filter((one) => !carried.includes(one) && !isManaged(one))) {
+  const isCarried = (key: string): boolean =>
+    carried.includes(key) || (key === "devices" && service === draft.pod.main);
+  for (const key of keys.filter((one) => !isCarried(one) && !isManaged(one))) {
     draft.note(service, key, ownValue(reasons, key) ?? "an application has no such setting");
   }
   notePaths(draft, service);

@@ -5,6 +5,7 @@ import { valueAt } from "../../../config/values";
 import { shellWord } from "../../base/terminal/shell";
 import { dataDirectoryOf } from "./container";
 import { variablesOfSecretFile } from "./databaseLogin";
+import { otherDevice } from "./devices";
 import type { AppDraft } from "./draft";
 import { isBelow, isOfHost, toDnsLabel, servicesOfPod, takeName } from "./pods";
 import { variableNameOf } from "./secrets";
@@ -27,7 +28,7 @@ const volumeGiB = 10;
 function hostReason({ source }: Mount): string {
   if (/localtime|timezone/.test(source)) return "set the variable TZ in its place";
   if (source.endsWith("docker.sock")) return "the nodes do not run Docker";
-  if (source.startsWith("/dev/")) return "list it in 'devices', with 'node' (docs/apps.md)";
+  if (source.startsWith("/dev/")) return otherDevice;
   return "an application cannot mount the files of its node";
 }
 

@@ -3,11 +3,13 @@ import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
 import type { GatePhase } from "../../../components/gate/gateRequest";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import type { Json } from "../../../config/json";
+import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { deviceDomain } from "../../../config/nodeLabels";
 import { shellWord } from "../../base/terminal/shell";
 import { NotYet, type WaitOptions } from "../../base/wait";
 import {
+  conditionOf,
   findNamed,
   isActive,
   isCordoned,
@@ -43,10 +45,14 @@ export const nodeProblems = (names: readonly string[], nodes: readonly Json[]): 
     return isCordoned(node) ? [`node ${name} is cordoned`] : [];
   });
 
-/** Pods that are not ready, except for those of Jobs and of tenants. */
+/** Pods that are not ready, except for those of Jobs and of tenants, and those whose driver an upgrade may install. */
 export const podProblems = (pods: readonly Json[]): readonly string[] =>
   pods
     .filter((pod) => isActive(pod) && !isOfJob(pod) && !isOfTenant(pod) && !isReady(pod))
+    .filter(
+      (pod) =>
+        !textAt(conditionOf(pod, "PodScheduled"), "message").includes(`${deviceDomain}/graphics`),
+    )
     .map((pod) => `pod ${qualifiedName(pod)} is not ready`);
 
 /**

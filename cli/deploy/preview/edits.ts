@@ -1,6 +1,9 @@
+import { isDeepStrictEqual } from "node:util";
+import { imageIn } from "../../../components/talos/versions";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import { imageVersion } from "../../../config/apps/version";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
+import { patchesOf } from "../../../config/planning/deployedNodes";
 import { diskName } from "../../../config/planning/machineSchema";
 import { locationOf } from "../../../config/nodeLabels";
 import { sum } from "../../../config/planning/sum";
@@ -9,6 +12,7 @@ import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { toStrings } from "../../../config/values";
+import { minorDistance, tagOf } from "../../../config/versions";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { restartsBy } from "../guard/restarts";
@@ -265,6 +269,19 @@ export function publicLines({
   ];
 }
 
+/** Before 1.14, Talos reboots to apply udev rules and files. */
+function reboots({ type, before, after }: PreviewedChange): boolean {
+  if (type !== resourceType.configurationApply) return false;
+  const [old = [], next = []] = [before, after].map(patchesOf);
+  const version = tagOf(imageIn(next, "machine", "install"));
+  const differs = (key: string): boolean => {
+    const values = (patches: readonly Json[]) =>
+      patches.flatMap((one) => valueAt(one, "machine", key) ?? []);
+    return !isDeepStrictEqual(values(old), values(next));
+  };
+  return minorDistance("v1.14.0", version) < 0 && ["udev", "files"].some(differs);
+}
+
 export function restartLines({ changes }: PreviewEvents): readonly string[] {
   const updates = changes.filter(
     ({ operation }) => operation === "update" || operation === "replace",
@@ -289,10 +306,15 @@ export function restartLines({ changes }: PreviewEvents): readonly string[] {
   };
   const namesOf = (some: readonly PreviewedChange[]) => bySubject(some).map(([{ name }]) => name);
   const certain = namesOf(updates.filter(restarts));
-  const possible = namesOf(updates.filter(mayRestart)).filter((name) => !certain.includes(name));
-  return [certain.join(", "), possible.length > 0 ? `perhaps ${possible.join(", ")}` : ""].filter(
-    Boolean,
+  const nodes = namesOf(updates.filter(reboots));
+  const possible = namesOf(updates.filter(mayRestart)).filter(
+    (name) => ![...certain, ...nodes].includes(name),
   );
+  return [
+    ...nodes.map((name) => `${name} reboots, which stops its applications for some minutes`),
+    certain.join(", "),
+    possible.length > 0 ? `perhaps ${possible.join(", ")}` : "",
+  ].filter(Boolean);
 }
 
 /** Each resource that is replaced or deleted. */

@@ -1,5 +1,6 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { deviceDomain } from "../../../config/nodeLabels";
 import {
   claimNamesOf,
   conditionOf,
@@ -93,6 +94,27 @@ function claimCause(context: StatusContext, pod: Json): Cause | undefined {
   return undefined;
 }
 
+/** @param message of the scheduler, or of the runtime for a device that was unplugged afterwards */
+export function deviceCause(
+  { settings }: Pick<StatusContext, "settings">,
+  nodeName: string,
+  message: string,
+): Cause | undefined {
+  const says = (name: string, path: string): boolean =>
+    message.includes(`Insufficient ${deviceDomain}/${name}`) || message.includes(`stat ${path}`);
+  const isStick = says("usb", "/dev/serial/");
+  if (!isStick && !says("graphics", "/dev/dri/")) return undefined;
+  const node = settings.nodes.find(({ name }) => name === nodeName);
+  const list = `talosctl -n ${node?.site === "home" ? node.address : "<node>"} ls /dev/serial/by-id`;
+  return {
+    kind: "device",
+    cause: `its ${isStick ? "USB stick" : "graphics device"} is missing on ${nodeName}`,
+    next: isStick
+      ? `plug it in, and compare 'usb' with: ${list}`
+      : "after a new extension: hybrid upgrade. Otherwise: docs/devices.md#a-device-is-missing",
+  };
+}
+
 function roomCause(context: StatusContext, pod: Json, detail: string): Cause | undefined {
   const { entry } = context;
   const lower = (key: string): string =>
@@ -153,7 +175,8 @@ export function unscheduledCause(context: StatusContext, pod: Json): Cause | und
     return { kind: "volume", cause, detail, next: `kubectl -n ${namespaceOf(pod)} describe pvc` };
   }
   const other: Cause = { kind: "node", cause: "it matches no node", next: describePod(pod) };
-  return (working.length > 0 ? roomCause(context, pod, detail) : undefined) ?? other;
+  if (full === undefined) return other;
+  return deviceCause(context, full, detail) ?? roomCause(context, pod, detail) ?? other;
 }
 
 /** The most telling of several causes. */

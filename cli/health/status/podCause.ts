@@ -26,6 +26,7 @@ import { imageCause } from "./imageCause";
 import {
   type Cause,
   describePod,
+  deviceCause,
   firstCause,
   isOnLostNode,
   lostNodeCause,
@@ -159,7 +160,8 @@ function waitingCause(context: StatusContext, container: Container): Cause | und
   }
   const cause = `${subjectOf(context, container)} cannot be started`;
   const next = correctOr(context, describePod(pod));
-  return secretCause(context, pod, detail) ?? { kind: "refused", cause, detail, next };
+  const known = secretCause(context, pod, detail) ?? deviceCause(context, nodeNameOf(pod), detail);
+  return known ?? { kind: "refused", cause, detail, next };
 }
 
 function memoryCause(context: StatusContext, container: Container): Cause {
@@ -373,7 +375,7 @@ function patienceSeconds(
     .in(namespaceOf(pod), "pods")
     .some((one) => isDeleted(one) && !isOnLostNode(cluster, one));
   const isNewVolume = kind === "volume" && detail !== "";
-  return mayMakeRoom || isNewVolume ? settlingSeconds : 0;
+  return mayMakeRoom || isNewVolume || kind === "device" ? settlingSeconds : 0;
 }
 
 function pendingCause(context: StatusContext, pod: Json): Cause {

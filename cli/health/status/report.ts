@@ -31,6 +31,7 @@ export type ProblemKind =
   | "room"
   | "node"
   | "volume"
+  | "device"
   | "database"
   | "secret"
   | "unready"

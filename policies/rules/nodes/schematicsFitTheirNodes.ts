@@ -1,6 +1,7 @@
 import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
 import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";
+import { nameList } from "../../engine/nameList";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 
@@ -17,12 +18,12 @@ export const schematicsFitTheirNodes = programRule(
     severity: "critical",
     remediationSteps:
       "use `hcloud-installer` for VPS, `nocloud-installer` for VMs and `metal-installer` for existing machines, with one schematic for each kind of node.",
-    thresholds: {},
+    thresholds: { ownSchematics: nameList("Names of VMs that have extensions of their own.") },
   },
-  (program, _settings, report) => {
+  (program, { ownSchematics }, report) => {
     const schematics = new Map<string, { readonly subject: string; readonly schematic: string }>();
     collectUnknowns(
-      programMachines(program).map(({ subject, urn, site, setting }) => () => {
+      programMachines(program).map(({ name, subject, urn, site, setting }) => () => {
         const installer = installerOf(setting(undefined, ...installImage));
         // `nodes-run-one-talos-version` reports it.
         if (installer === undefined) return;
@@ -35,7 +36,7 @@ export const schematicsFitTheirNodes = programRule(
           report({ subject, actual, expected: `${platform} on site ${place}`, urn });
         }
         // Each existing machine has the extensions for its own hardware.
-        if (isOwn) return;
+        if (isOwn || ownSchematics.includes(name)) return;
         const kind = `${place}${label("nvidia.com/gpu") === "true" ? " with a GPU" : ""}`;
         const { schematic } = installer;
         const other = schematics.get(kind);

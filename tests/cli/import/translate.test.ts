@@ -320,3 +320,20 @@ services:
     undefined,
   ]);
 });
+
+it("gives graphics and sticks their keys, and reports each other device", async () => {
+  const stick = "/dev/serial/by-id/usb-Nabu_Casa_00:12:4b-if00";
+  const list = [
+    "/dev/dri:/dev/dri:rwm",
+    `${stick}:/dev/ttyACM0`,
+    "/dev/ttyUSB0",
+    { source: `${stick}1` },
+  ];
+  const { apps, text } = await service(`devices: ${JSON.stringify(list)}`);
+  expect(apps[0]).toMatchObject({ graphics: true, usb: [stick, `${stick}1`] });
+  const notes = text.replaceAll(/\n\s*#\s*/g, " ");
+  expect(notes).toContain(`replace /dev/ttyACM0 by ${stick}`);
+  expect(notes).toContain("/dev/ttyUSB0: set 'graphics' or 'usb'");
+  expect(notes).not.toContain("only the main container");
+  expect(Object.keys((await service("")).apps[0] ?? {})).not.toContain("usb");
+});

@@ -25,6 +25,16 @@ it("waits for the owner's pods only", () => {
   ]);
 });
 
+it("does not wait for a pod that lacks the graphics, whose driver the upgrade installs", () => {
+  const lacking = (resource: string): Json => ({
+    metadata: { name: "web", namespace: resource },
+    status: {
+      conditions: [{ type: "PodScheduled", message: `1 Insufficient hybrid.cluster/${resource}.` }],
+    },
+  });
+  expect(podProblems(["graphics", "usb-0"].map(lacking))).toEqual(["pod usb-0/web is not ready"]);
+});
+
 it("refuses no drain for the pods of a tenant, or for the room that they take", () => {
   const nodes = ["a", "b"].map((name) => ({
     metadata: { name },

@@ -58,8 +58,8 @@ describe.each(exampleNames)("the example %s", (name) => {
 
   it.each(Object.entries(features))("gives each pod of the feature %s a node", (key, feature) => {
     const map = clusterMap(stack(name, exampleSections(features, feature)));
-    // The scan is a job, the pods of tenants are not in the stack file, and the runner needs its application.
-    const hasPods = !["scan", "tenants", "gitlabCi"].includes(key);
+    // The scan is a job, the pods of tenants are not in the stack file, and the others need an application.
+    const hasPods = !["scan", "tenants", "gitlabCi", "devices"].includes(key);
     expect(map.workloads.some(({ section }) => section === key)).toBe(hasPods);
     expect(scenariosOf(map)[0]?.workloads.filter(({ state }) => state !== "up")).toEqual([]);
   });

@@ -257,6 +257,29 @@ describe("an application", () => {
     ],
     [
       "down",
+      unscheduled("0/5 nodes are available: 1 Insufficient hybrid.cluster/usb-0a1b2c3d."),
+      "its USB stick is missing on",
+      "ls /dev/serial/by-id",
+      fails,
+    ],
+    [
+      "down",
+      unscheduled("0/5 nodes are available: 1 Insufficient hybrid.cluster/graphics."),
+      "its graphics device is missing on",
+      "hybrid upgrade",
+      fails,
+    ],
+    [
+      "down",
+      failing(
+        waiting("CreateContainerError", "lstat /dev/serial/by-id/usb-a: no such file or directory"),
+      ),
+      "its USB stick is missing on",
+      "plug it in",
+      fails,
+    ],
+    [
+      "down",
       unscheduled("0/5 nodes are available: 2 Insufficient cpu."),
       "no room",
       "lower cpuCores",

@@ -1,0 +1,8 @@
+import { programDrill } from "../../drills/harness/declaration";
+
+export default programDrill({
+  name: "devices",
+  description: "the plugin of DEVICE_PLUGIN gives stand-in devices to restricted pods that ask",
+  tools: ["real-node"],
+  programs: ["features/devices/drill/main.ts"],
+});
