@@ -170,7 +170,7 @@ const devices: Drill<RealNodeStage> = {
       const peak = await node.run(
         "sh",
         "-c",
-        'grep VmHWM "/proc/$(busybox pgrep -f ^/generic-device)/status"',
+        "grep VmHWM $(grep -ls ^Name:.generic-device /proc/[0-9]*/status)",
       );
       context.measure("memory of the plugin", peak.replaceAll(/\s+/g, " "));
     });
