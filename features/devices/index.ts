@@ -14,6 +14,7 @@ export const devices: Feature<Devices, DeviceKeys> = {
   privileges: { namespaces: [namespace], privileged: [`${namespace}/${namespace}`] },
   appKeys,
   changes: {
+    devices: { kind: "in place" },
     "apps[].graphics": {
       kind: "in place",
       note: "Jellyfin keeps VA-API selected if you remove the key, and deselects it with `false`.",

@@ -14,6 +14,7 @@ import { planFaults } from "../../../tests/features/planFaults";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack, type Sections } from "../../../tests/support/featureExamples";
 import type { Request } from "../../../tests/support/recordProgram";
+import { settingsInput } from "../../../tests/support/settings";
 import { devices } from "..";
 
 const stick = "/dev/serial/by-id/usb-ITead_Sonoff_0080d1c5-if00-port0";
@@ -319,6 +320,14 @@ describe("Jellyfin", () => {
     const result = readFileSync(file, "utf8");
     rmSync(directory, { recursive: true });
     expect(result).toBe(expected);
+  });
+
+  it("keeps the script that is deployed with `gpu`, so that its pod does not restart", () => {
+    const apps = [{ use: "jellyfin", gpu: true }];
+    const [jellyfin] = appsIn(validate(settingsInput({ apps }), features).settings ?? {});
+    expect(jellyfin?.setup?.[0]?.script).toMatch(
+      /\nsed -i "s\|<\$tag>none<\|<\$tag>nvenc<\|" \$file$/,
+    );
   });
 
   it("keeps its settings without the key, and with `devices`", () => {
