@@ -75,7 +75,7 @@ export interface AppArgs {
  * The option `transformations` can change each of these objects.
  */
 export class App extends pulumi.ComponentResource {
-  /** URLs of its host names. */
+  /** URLs of its host names, then its address in the LAN. */
   public readonly urls: readonly string[];
 
   public constructor(name: string, args: AppArgs, opts?: pulumi.ComponentResourceOptions) {
@@ -203,7 +203,10 @@ export class App extends pulumi.ComponentResource {
       ...child,
       dependsOn: resolver?.then((all) => [...needs, ...all]) ?? needs,
     };
-    this.urls = app.port === undefined ? [] : hostnames.map((hostname) => `https://${hostname}`);
+    this.urls =
+      app.port === undefined
+        ? []
+        : hostnames.map((one) => `https://${one}`).concat(app.lanUrl ?? []);
     this.registerOutputs({ urls: this.urls, generatedSecrets: generatedVariables(app) });
     if (scalesToZero(app)) {
       const service = knativeService(`${name}-server`, app, configuration, afterNeeds);

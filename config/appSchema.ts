@@ -259,7 +259,9 @@ const entry = z.strictObject({
       ),
     )
     .optional()
-    .describe("TCP and UDP ports besides the HTTP port."),
+    .describe(
+      "TCP and UDP ports besides the HTTP port. With `access: home`, publishing the HTTP port gives the address `http://<node>:<port>` (docs/home-access.md#without-a-domain).",
+    ),
   hostname: z
     .union([dnsName, z.array(dnsName).min(1)], "a host name or a list of them")
     .optional()

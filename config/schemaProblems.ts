@@ -136,7 +136,12 @@ function fixFor(issue: Issue, subject: Subject, path: string): Fix {
   const { root, input } = subject;
   const ofCompose =
     issue.path[0] === "apps" &&
-    composeValueEdit(issue.path[2], valueAtPath(input, issue.path), path);
+    composeValueEdit(
+      issue.path[2],
+      valueAtPath(input, issue.path),
+      path,
+      valueAtPath(input, [...issue.path.slice(0, 2), "access"]),
+    );
   if (ofCompose) return editFix(ofCompose);
   const exact =
     stopFix(issue.path, valueAtPath(input, issue.path)) ??

@@ -20,6 +20,7 @@ export const element: ReadyMade = {
       impact: "a crafted link can log a user out",
     },
   ],
+  lanObstacle: () => "needs HTTPS: browsers give its encryption only to a secure page",
   missing: (facts) =>
     serverOf(facts) !== undefined || facts.files.includes(configFile)
       ? []

@@ -51,6 +51,8 @@ export interface EntryFacts extends AppFacts {
   readonly name: string;
   /** The owner's entry. */
   readonly own: Values<unknown>;
+  /** Whether clients reach its HTTP port without a proxy. Without a host name, `HYBRID_URL` is that address. */
+  readonly hasLanAddress?: boolean;
   /** Names of the owner's `env` and `secrets`. */
   readonly variables: readonly string[];
   /** Whether it has a database, and so its variables. */
@@ -147,8 +149,10 @@ export interface ReadyMade {
   readonly identity?: Values<string>;
   /** Variables that make it trust a private authority, besides those of `roots.ts`. */
   readonly rootVariables?: Values<string>;
-  /** Whether it needs its own URL. */
+  /** Whether it needs its own URL: a host name, or an address in the LAN. */
   readonly needsHostname?: boolean;
+  /** Why it does not work at `http://<node>:<port>`. Completes "<title> …". */
+  lanObstacle?(facts: EntryFacts): string | undefined;
   /** Completes "anyone could …". A public host name is then refused, unless the proxy of the login is in front. */
   readonly openToStrangers?: string;
   /** Why it cannot have `scaleToZero`, where its keys do not tell: a clause without a full stop. */
@@ -184,6 +188,12 @@ export interface ReadyMade {
 /** The first other application of the stack file with this `use`. */
 export const siblingOf = ({ siblings }: EntryFacts, use: string): Sibling | undefined =>
   siblings.find((sibling) => sibling.use === use);
+
+/** The `lanObstacle` of a program that works at a host name or at an address, but not at both. */
+export const besideHostname =
+  (reason: string) =>
+  ({ hostname }: EntryFacts): string | undefined =>
+    hostname === undefined ? undefined : `${reason} once it has a host name`;
 
 /** Whether an entry of the stack file has `scaleToZero`, in any spelling. */
 export const sleeps = ({ own }: Pick<Sibling, "own">): boolean =>

@@ -1,4 +1,4 @@
-import { type EntryFacts, type ReadyMade, untilStopped } from "./entry";
+import { besideHostname, type EntryFacts, type ReadyMade, untilStopped } from "./entry";
 
 /* Without a database and a login, these are the settings of the first releases: an existing Gitea depends on them. */
 
@@ -29,6 +29,13 @@ function variablesOf(facts: EntryFacts): Record<string, string> {
       GITEA__server__ROOT_URL: `https://${hostname}/`,
       GITEA__server__DOMAIN: hostname,
       GITEA__server__SSH_DOMAIN: hostname,
+    }),
+    ...(facts.hasLanAddress && {
+      GITEA__server__ROOT_URL: "$(HYBRID_URL)/",
+      GITEA__server__DOMAIN: "$(HYBRID_HOSTNAME)",
+      GITEA__server__SSH_DOMAIN: "$(HYBRID_HOSTNAME)",
+      // The app.ini of older images trusts every address.
+      GITEA__security__REVERSE_PROXY_TRUSTED_PROXIES: "$(HYBRID_PROXY_CIDR)",
     }),
     ...(database && {
       GITEA__database__DB_TYPE: "postgres",
@@ -140,6 +147,7 @@ export const gitea: ReadyMade = {
     groups.length === 1
       ? undefined
       : { reason: "Gitea can require only one group", edit: "list one group in 'groups'" },
+  lanObstacle: besideHostname("sends its cookies only over HTTPS"),
   firstLogin: { user: administrator, secret: "ADMIN_PASSWORD", path: "/user/login" },
   volumesAreReplaced: true,
   // Each start deletes what is older than three days.

@@ -129,6 +129,8 @@ export const gitlab: ReadyMade = {
     variables: { runner: "GITLAB_POST_RECONFIGURE_SCRIPT", registry: "GITLAB_OMNIBUS_CONFIG" },
   },
   needsHostname: true,
+  lanObstacle: () =>
+    "needs HTTPS and a lasting host name: its runner, its registry and its Web IDE use that name",
   firstLogin: { user: "root", secret: "GITLAB_ROOT_PASSWORD" },
   missing: (facts) => {
     const { routes } = facts.own;

@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { besideHostname, type ReadyMade } from "./entry";
 
 /** The schema has the account guacadmin with a known password. One transaction creates it and changes that. */
 const database = String.raw`psql --no-psqlrc --quiet --set ON_ERROR_STOP=1 --single-transaction --file - <<'SQL'
@@ -20,6 +20,7 @@ export const guacamole: ReadyMade = {
   database: "postgres",
   // Its OIDC extension has only the implicit flow, and its header extension no groups.
   login: "proxy",
+  lanObstacle: besideHostname("believes the X-Forwarded-For of each private address"),
   firstLogin: { user: "guacadmin", secret: "ADMIN_PASSWORD" },
   missing: ({ own }) =>
     own["egress"] === undefined
@@ -33,7 +34,7 @@ export const guacamole: ReadyMade = {
       : [],
   example: { egress: ["192.168.1.20:3389"] },
   staysAwake: () => "Knative would end each remote session after five minutes",
-  settings: () => ({
+  settings: ({ hasLanAddress }) => ({
     image: "docker.io/guacamole/guacamole:1.6.0",
     site: "home",
     port: 8080,
@@ -41,7 +42,7 @@ export const guacamole: ReadyMade = {
       WEBAPP_CONTEXT: "ROOT",
       GUACD_HOSTNAME: "127.0.0.1",
       // Otherwise, five wrong passwords ban the address of the Gateway, and so everyone.
-      REMOTE_IP_VALVE_ENABLED: "true",
+      ...(!hasLanAddress && { REMOTE_IP_VALVE_ENABLED: "true" }),
       POSTGRESQL_HOSTNAME: "$(PGHOST)",
       POSTGRESQL_PORT: "$(PGPORT)",
       POSTGRESQL_DATABASE: "$(PGDATABASE)",

@@ -41,9 +41,14 @@ const smtp = ({ security }: Relay) => ({
 });
 
 /** No variable configures the login or mail. */
-const configuration = ({ hostname, login }: EntryFacts, relay: Relay | undefined): string =>
+const configuration = (
+  { hostname, hasLanAddress, login }: EntryFacts,
+  relay: Relay | undefined,
+): string =>
   JSON.stringify({
-    ...(hostname !== undefined && { server: { externalDomain: "$(HYBRID_URL|json)" } }),
+    ...((hostname !== undefined || hasLanAddress) && {
+      server: { externalDomain: "$(HYBRID_URL|json)" },
+    }),
     ...(login && { oauth }),
     ...(relay && { notifications: { smtp: smtp(relay) } }),
   }).replace('"$(SMTP_PORT)"', "$(SMTP_PORT)");

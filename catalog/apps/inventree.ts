@@ -62,6 +62,8 @@ export const inventree: ReadyMade = {
   database: "postgres",
   login: { mode: "oidc", redirects: ["/accounts/sso/login/callback/"] },
   needsHostname: true,
+  lanObstacle: () =>
+    "needs a host name, which joins its pages with its styles and uploads on a second port",
   firstLogin: { user: "admin", secret: "INVENTREE_ADMIN_PASSWORD" },
   // `invoke update` collects the static files with `--clear`.
   cleans: {

@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { besideHostname, type ReadyMade } from "./entry";
 import { clusterModels } from "./modelApi";
 
 const configFile = "/etc/litellm/config.yaml";
@@ -50,6 +50,7 @@ export const liteLlm: ReadyMade = {
   database: "postgres",
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),
   login: { mode: "oidc", redirects: ["/sso/callback"] },
+  lanObstacle: besideHostname("returns each login to HTTPS"),
   firstLogin: {
     user: "admin",
     secret: "UI_PASSWORD",

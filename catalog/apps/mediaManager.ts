@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { besideHostname, type ReadyMade } from "./entry";
 import { keysOf, type MediaAddress, mediaDirectories, mediaSiblings, sharedMedia } from "./media";
 
 /** No setting closes the registration, and a registered user becomes verified by changing the own address. */
@@ -59,6 +59,7 @@ export const mediaManager: ReadyMade = {
   database: "postgres",
   login: { mode: "oidc", redirects: ["/api/v1/auth/oauth/callback"] },
   needsHostname: true,
+  lanObstacle: besideHostname("returns each login to HTTPS"),
   firstLogin: {
     user: administrator,
     secret: "ADMIN_PASSWORD",

@@ -1,4 +1,4 @@
-import { type ReadyMade, type Relay, untilStopped } from "./entry";
+import { besideHostname, type ReadyMade, type Relay, untilStopped } from "./entry";
 import { systemFiles } from "./foreignFiles";
 import { rootFiles } from "./roots";
 
@@ -110,8 +110,8 @@ const mailVariables = ({ security, from }: Relay): Record<string, string> => ({
  * Debian's default site, with the scheme of Apache's own redirects, such as that of /.well-known/caldav. The host is
  * that of the request. A virtual host does not inherit the scheme of a global `ServerName`.
  */
-const site = `<VirtualHost *:80>
-  ServerName https://nextcloud
+const site = (scheme: string): string => `<VirtualHost *:80>
+  ServerName ${scheme}://nextcloud
   DocumentRoot /var/www/html
   ErrorLog \${APACHE_LOG_DIR}/error.log
   CustomLog \${APACHE_LOG_DIR}/access.log combined
@@ -137,6 +137,7 @@ export const nextcloud: ReadyMade = {
   // It ships its own public roots.
   rootVariables: { NC_default_certificates_bundle_path: rootFiles.all },
   needsHostname: true,
+  lanObstacle: besideHostname("sends its cookies only over HTTPS"),
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", path: "/login?direct=1" },
   dataDirectories: ["/var/www/html/data"],
   shareRisk: (path) =>
@@ -147,16 +148,16 @@ export const nextcloud: ReadyMade = {
           edit: "keep your own files out of it (docs/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
         }
       : undefined,
-  settings: ({ login, relay, own, files }) => ({
+  settings: ({ login, relay, own, files, hasLanAddress }) => ({
     image: "docker.io/library/nextcloud:34.0.6-apache",
     site: "home",
     port: 80,
     cache: "valkey",
     env: {
-      TRUSTED_HOSTNAMES: [own["hostname"]].flat().join(" "),
+      TRUSTED_HOSTNAMES: hasLanAddress ? "$(HYBRID_HOSTNAME)" : [own["hostname"]].flat().join(" "),
       // The image upgrades as www-data with root's HOME. libpq refuses TLS if it cannot look for a certificate there.
       HOME: "/var/www",
-      OVERWRITEPROTOCOL: "https",
+      OVERWRITEPROTOCOL: hasLanAddress ? "http" : "https",
       OVERWRITECLIURL: "$(HYBRID_URL)",
       // Apache would believe the X-Real-IP of any client.
       APACHE_DISABLE_REWRITE_IP: "1",
@@ -170,7 +171,9 @@ export const nextcloud: ReadyMade = {
     ...(relay && { smtp: true }),
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
     ...(!files.some((path) => path.startsWith("/etc/apache2/sites-")) && {
-      files: { "/etc/apache2/sites-available/000-default.conf": site },
+      files: {
+        "/etc/apache2/sites-available/000-default.conf": site(hasLanAddress ? "http" : "https"),
+      },
     }),
     setup: [
       // Copies the program into the volume, and upgrades an installation.
@@ -194,6 +197,6 @@ export const nextcloud: ReadyMade = {
     memoryLimitMiB: 2048,
     startSeconds: 900,
     health: "/status.php",
-    healthHost: true,
+    healthHost: hasLanAddress ? "localhost" : true,
   }),
 };

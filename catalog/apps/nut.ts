@@ -1,4 +1,4 @@
-import type { EntryFacts, ReadyMade } from "./entry";
+import { besideHostname, type EntryFacts, type ReadyMade } from "./entry";
 
 /* NUT is the main container, because only that one gets `devices`. PeaNUT serves the HTTP port beside it. */
 
@@ -54,6 +54,7 @@ export const nut: ReadyMade = {
   login: "proxy",
   // In PeaNUT 6.0, its own login does not cover all requests of its pages.
   openToStrangers: "switch off the UPS",
+  lanObstacle: besideHostname("sends its cookies only over HTTPS"),
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", isReplacedByLogin: true },
   example: { env: { UPS_ADDRESS: "192.168.1.5" } },
   missing: (facts) =>

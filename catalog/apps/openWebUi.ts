@@ -1,4 +1,4 @@
-import { type EntryFacts, type ReadyMade, siblingOf, sleeps } from "./entry";
+import { besideHostname, type EntryFacts, type ReadyMade, siblingOf, sleeps } from "./entry";
 import { clusterModels, namesOf } from "./modelApi";
 import { searxngUrl } from "./searxng";
 
@@ -60,6 +60,7 @@ export const openWebUi: ReadyMade = {
       edit: `add ${adminGroup} to 'groups'`,
     };
   },
+  lanObstacle: besideHostname("sends its cookies only over HTTPS"),
   firstLogin: { user: administrator, secret: "WEBUI_ADMIN_PASSWORD" },
   staysAwake: (facts) =>
     isStateless(facts)
@@ -88,6 +89,13 @@ export const openWebUi: ReadyMade = {
             .map((name) => `https://${String(name)}`)
             .join(";"),
           WEBUI_SESSION_COOKIE_SECURE: "true",
+        }),
+        ...(facts.hasLanAddress && {
+          // The first start stores it, and it would outlast a later host name. Without it, the request's address counts.
+          WEBUI_URL: "",
+          CORS_ALLOW_ORIGIN: "$(HYBRID_URL)",
+          // The image trusts every address.
+          FORWARDED_ALLOW_IPS: "$(HYBRID_PROXY_CIDR)",
         }),
         ENABLE_OLLAMA_API: String(variables.some((name) => name.startsWith("OLLAMA_BASE_URL"))),
         // The image's is that of root.

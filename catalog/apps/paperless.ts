@@ -54,7 +54,8 @@ export const paperless: ReadyMade = {
         // Probes and the setup step connect by address. The Gateway routes only its host names.
         PAPERLESS_ALLOWED_HOSTS: "*",
         PAPERLESS_PROXY_SSL_HEADER: '["HTTP_X_FORWARDED_PROTO", "https"]',
-        PAPERLESS_ALLAUTH_TRUSTED_PROXY_COUNT: "1",
+        // A client without a proxy could forge its address, and so evade the limit of failed logins.
+        PAPERLESS_ALLAUTH_TRUSTED_PROXY_COUNT: facts.hasLanAddress ? "0" : "1",
         PAPERLESS_REDIS: "$(REDIS_URL)",
         PAPERLESS_DBENGINE: "postgresql",
         PAPERLESS_DBHOST: "$(PGHOST)",

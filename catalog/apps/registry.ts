@@ -6,6 +6,7 @@ export const registry: ReadyMade = {
   purpose: "container images, and a cache for the nodes",
   repositories: ["docker.io/library/registry"],
   releasedTogether: settings.containers.map(({ name }) => name),
+  lanObstacle: () => "needs HTTPS and a lasting host name: nodes pull by that name",
   firstLogin: {
     note: "The user is admin. Its password is the stack output registryPassword: docs/registry.md#your-images.",
   },

@@ -96,6 +96,8 @@ export const synapse: ReadyMade = {
       "Every user ID has the server name, and Synapse refuses to start on a database of another one.",
   },
   needsHostname: true,
+  lanObstacle: () =>
+    "needs a lasting host name: it is part of each user id, and other servers connect to it",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", note: "Log in with a Matrix client." },
   settings: (facts) => ({
     image: "ghcr.io/element-hq/synapse:v1.163.2",

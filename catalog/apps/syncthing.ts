@@ -11,7 +11,7 @@ export const syncthing: ReadyMade = {
   tested: "2.0.15: a file between two",
   login: "proxy",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
-  settings: ({ hostname }) => ({
+  settings: ({ hostname, hasLanAddress = false }) => ({
     image: "docker.io/syncthing/syncthing:2.1.3",
     site: "home",
     port: 8384,
@@ -19,7 +19,7 @@ export const syncthing: ReadyMade = {
     ports: ["tcp", "udp"].map((protocol) => ({
       port: 22_000,
       protocol,
-      publish: hostname !== undefined,
+      publish: hostname !== undefined || hasLanAddress,
     })),
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
     setup: [{ name: "password", script: password }],

@@ -48,6 +48,7 @@ export const vaultwarden: ReadyMade = {
   login: { mode: "oidc", redirects: ["/identity/connect/oidc-signin"] },
   reads: ["DATABASE_URL"],
   needsHostname: true,
+  lanObstacle: () => "needs HTTPS: browsers give its encryption only to a secure page",
   firstLogin: {
     secret: "ADMIN_TOKEN",
     path: "/admin",

@@ -3,7 +3,7 @@ import type { ReadyMade } from "../../catalog/apps/entry";
 import { imageVersion } from "../../config/apps/version";
 import type { AppSettings } from "../../config/appSchema";
 import { completeAppIn, sidecarsOf } from "../../config/planning/apps";
-import { loginModeOf } from "../../config/planning/readyMadeSettings";
+import { factsOf, loginModeOf } from "../../config/planning/readyMadeSettings";
 import { withTable } from "./markdownTable";
 
 export const readyMadePage = "docs/ready-made.md";
@@ -25,6 +25,7 @@ function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
       .join(", "),
     database === undefined ? "" : "yes",
     openToStrangers === undefined ? (mode ?? "") : withoutLogin,
+    entry.lanObstacle?.(factsOf({ use }, {})) === undefined ? String(app.port) : "needs a domain",
     tested,
   ];
 }
@@ -41,6 +42,7 @@ export const withReadyMadeTable = (): string =>
       "volumes, GiB",
       "PostgreSQL",
       "login",
+      "port in the LAN",
       "tested",
     ],
     Object.entries<ReadyMade>(readyMadeEntries)

@@ -7,7 +7,13 @@ import {
   podLabelsOf,
   serviceOf,
 } from "../../config/apps/external";
-import { type AppPort, eachPort, pathRoutesOf, portsOf } from "../../config/planning/appPorts";
+import {
+  type AppPort,
+  eachPort,
+  pathRoutesOf,
+  portsOf,
+  portText,
+} from "../../config/planning/appPorts";
 import { type App, frontPort } from "../../config/planning/apps";
 import { isHomeOnly } from "../../config/planning/homeAccess";
 import { onHomeAddresses } from "../home/proxy";
@@ -52,7 +58,9 @@ export function appServices(
   const http =
     port === undefined ? [] : [{ name: "http", port: 80, targetPort: port, protocol: "TCP" }];
   const singlePorts = portsOf(app).flatMap(eachPort);
-  const ports = [...http, ...singlePorts.map((one) => servicePort(one, one.port))];
+  // A published HTTP port 80 would be there twice.
+  const others = singlePorts.filter((one) => app.port !== 80 || portText(one) !== "80/tcp");
+  const ports = [...http, ...others.map((one) => servicePort(one, one.port))];
   if (ports.length === 0) return;
   const hasProxyPod = isExternal(app) && app.extension?.proxy !== undefined;
   const service = createService("service", serviceOf(app), {

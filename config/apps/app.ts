@@ -40,6 +40,8 @@ export type App = Omit<
     readonly image: string;
     readonly site: "vps" | "home";
     readonly hostnames: readonly string[];
+    /** `http://<node>:<port>`, if it has `access: home` and publishes its HTTP port. */
+    readonly lanUrl?: string;
     readonly memoryLimitMiB: number;
     readonly clusterNetworks: typeof defaultClusterNetworks;
     /** The existing machine whose disk has its volumes. */

@@ -40,6 +40,7 @@ export function composeValueEdit(
   key: PropertyKey | undefined,
   written: unknown,
   path: string,
+  access?: unknown,
 ): string | undefined {
   const [first] = [written].flat();
   if (typeof first !== "string") return undefined;
@@ -49,8 +50,8 @@ export function composeValueEdit(
   const [, outer, port, protocol] = /^(?:[\d.]+:)?(\d+):(\d+)(?:\/(\w+))?$/.exec(first) ?? [];
   if (key !== "ports" || port === undefined) return undefined;
   const entry = `{"port":${port},${protocol === "udp" ? '"protocol":"udp",' : ""}"publish":${outer ?? ""}}`;
-  const published = `write ${entry} in place of "${first}", which opens the port ${outer ?? ""} to the whole internet`;
-  return protocol === "udp"
+  const published = `write ${entry} in place of "${first}", which opens the port ${outer ?? ""} to ${access === "home" ? "the LAN" : "the whole internet"}`;
+  return protocol === "udp" || access === "home"
     ? published
     : `for a web page, replace hybrid:${path} by 'port: ${port}' and a 'hostname', which gets HTTPS. For another protocol, ${published}`;
 }

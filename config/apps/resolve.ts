@@ -12,6 +12,7 @@ import { smtpExtension, smtpOf } from "../smtp";
 import { defaultClusterNetworks } from "../specialNetworks";
 import { type App, defaults, type FeatureExtension, type ResolvedApp } from "./app";
 import { isExternal, withoutPods } from "./external";
+import { httpUrl, lanNodesOf, webPortOf } from "./lanAddress";
 import { rootsOf } from "./roots";
 import { shareNodesOfApp } from "./sharedDirectories";
 
@@ -131,6 +132,9 @@ export function resolveApp(
   const volumesOn =
     Object.keys(app.volumes).length > 0 && app.gpu !== true && machineOfApp(cluster, app);
   if (volumesOn) Object.assign(app, { volumesOn });
+  const webPort = app.access === "home" ? webPortOf(app) : undefined;
+  const [lanNode] = webPort === undefined ? [] : lanNodesOf(cluster, app);
+  if (webPort && lanNode) Object.assign(app, { lanUrl: httpUrl(lanNode.address, webPort) });
   const extensions = extend(app);
   const roots = rootsOf(own, cluster.certificates?.acme?.ca, extensions);
   return {

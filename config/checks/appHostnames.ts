@@ -1,12 +1,17 @@
+import type { AppSettings } from "../appSchema";
 import { editFix } from "../fix";
 import { featureHostnames } from "../planning/apps";
+import { terminatesTls } from "../planning/gatewayListeners";
+import { isHomeOnly } from "../planning/homeAccess";
 import { managedZones } from "../planning/zones/managedZones";
 import { isWithin } from "../planning/zones/names";
 import { parseZones } from "../planning/zones/parseZones";
 import { type Problem, formatValue } from "../problem";
+import type { Settings } from "../schema";
 import { privateDomains } from "../specialNetworks";
 import { appProblem, appsOf } from "./appEntries";
 import type { Check } from "./check";
+import { lanEdit } from "./lanAddress";
 
 /** Why Let's Encrypt certifies no such name; undefined for a name in a public domain. */
 export function privateNameMessage(name: string): string | undefined {
@@ -29,6 +34,7 @@ export const appHostnames: Check = (settings) => {
     hostname: string,
     user: string,
     problem: (message: string, edit: string) => Problem,
+    app?: AppSettings,
   ): readonly Problem[] => {
     const earlier = users.get(hostname);
     if (earlier !== undefined) {
@@ -37,13 +43,18 @@ export const appHostnames: Check = (settings) => {
     }
     users.set(hostname, user);
     const message = privateNameMessage(hostname);
-    if (message === undefined || settings.certificates?.acme !== undefined) return [];
-    return [
-      problem(
-        message,
-        `choose a name below ${managedZones(settings.dns ?? {})[0] ?? "a domain that you own"}`,
-      ),
+    const managed = managedZones(settings.dns ?? {});
+    // `homeAccess` refuses a name of the LAN outside the zones.
+    const isRequested = isHomeOnly(app)
+      ? managed.some((zone) => isWithin(hostname, zone))
+      : terminatesTls(settings.gateway as Settings["gateway"] | undefined);
+    if (message === undefined || settings.certificates?.acme !== undefined || !isRequested)
+      return [];
+    const ways = [
+      `choose a name below ${managed[0] ?? "a domain that you own"}`,
+      (app && lanEdit(app, settings)) ?? [],
     ];
+    return [problem(message, ways.flat().join("; or, "))];
   };
   return [
     ...featureHostnames(settings).flatMap(({ key, hostname }) =>
@@ -57,8 +68,11 @@ export const appHostnames: Check = (settings) => {
       [app.hostname ?? []]
         .flat()
         .flatMap((hostname) =>
-          problemsOf(hostname, `${path}.hostname`, (message, edit) =>
-            appProblem(path, "hostname", message, edit),
+          problemsOf(
+            hostname,
+            `${path}.hostname`,
+            (message, edit) => appProblem(path, "hostname", message, edit),
+            app,
           ),
         ),
     ),

@@ -1,3 +1,4 @@
+import { webItemOf } from "../apps/lanAddress";
 import {
   eachPort,
   featurePortsOf,
@@ -12,16 +13,18 @@ import { topologyOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
 import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
+import { webPortProblems } from "./lanAddress";
 import { clusterServiceOn } from "./publishedPorts";
 
 /**
  * Rejects duplicate ports. The Service exposes the HTTP port as port 80. Its own number may be listed for `calls`,
- * but not published: that would bypass TLS and the login.
+ * or published alone, which `webPortProblems` judges.
  */
 function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
   const http = app.port === undefined ? [] : [...new Set([`${app.port}/tcp`, "80/tcp"])];
-  const seen = new Set(app.port === undefined ? [] : ["80/tcp"]);
-  return portsOf(app).flatMap((range) => {
+  const web = webItemOf(app.port, app.ports);
+  const seen = new Set(web !== undefined ? http : app.port === undefined ? [] : ["80/tcp"]);
+  return portsOf({ ports: app.ports?.filter((one) => one !== web) }).flatMap((range) => {
     const ports = eachPort(range).map(portText);
     const port = ports.find(
       (one) => seen.has(one) || (range.publicPort !== undefined && http.includes(one)),
@@ -113,6 +116,7 @@ export const appPorts: Check = (settings) => {
   return [
     ...all.flatMap(rangeProblems),
     ...entries.flatMap(repeatedPorts),
+    ...entries.flatMap((one) => webPortProblems(one, settings)),
     ...taken,
     ...all.flatMap(routeProblems),
   ];

@@ -10,7 +10,9 @@ import { isWithin } from "../planning/zones/names";
 import { formatValue, type Problem } from "../problem";
 import { loopbackNetworks, privateNetworks } from "../specialNetworks";
 import { type AppEntry, appProblem, appsOf } from "./appEntries";
+import { privateNameMessage } from "./appHostnames";
 import { type Check, type PartialSettings, runsWorkloadsAtHome } from "./check";
+import { lanEdit } from "./lanAddress";
 
 /** The limit of Let's Encrypt. */
 const maximumCertificateNames = 100;
@@ -52,19 +54,22 @@ function placeOf({ path, app }: AppEntry, settings: PartialSettings): readonly P
   return [{ path: `${path}.site`, message, ...settingFix(`${path}.site`, "home") }];
 }
 
+const isUncertifiable = (name: string, { certificates }: PartialSettings): boolean =>
+  certificates?.acme === undefined && privateNameMessage(name) !== undefined;
+
 /** No authority reaches the home proxy, so only a DNS-01 challenge proves its names. */
-function certificateOf({ path, app }: AppEntry, { dns = {} }: PartialSettings): readonly Problem[] {
-  const zones = managedZones(dns);
+function certificateOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {
+  const zones = managedZones(settings.dns ?? {});
   const [zone] = zones;
-  const edit =
+  const editFor = (hostname: string): string =>
     zone === undefined
-      ? "add hybrid:dns.provider with the zone of this name (docs/dns.md), or remove 'hostname'"
+      ? `${isUncertifiable(hostname, settings) ? "choose a name below a domain that you own, and " : ""}add hybrid:dns.provider with the zone of this name (docs/dns.md); or, ${lanEdit(app, settings) ?? "remove 'hostname'"}`
       : `choose a name below ${zone}`;
   return homeHostnames([app])
     .filter((hostname) => !zones.some((one) => isWithin(hostname, one)))
     .map((hostname) => {
       const message = `expected a name in a zone of hybrid:dns, got ${formatValue(hostname)}; with 'access: home', only a DNS-01 challenge can get its certificate`;
-      return appProblem(path, "hostname", message, edit);
+      return appProblem(path, "hostname", message, editFor(hostname));
     });
 }
 
@@ -76,7 +81,8 @@ function proxyProblems(settings: PartialSettings, names: readonly string[]): rea
     return [{ path, message, ...removalFix(path) }];
   });
   const { entry, homeEntry } = topologyOf(settings);
-  if (homeEntry.length > 0 && entry.site === "home" && entry.mode === "hostNetwork") {
+  const isServed = names.some((name) => !isUncertifiable(name, settings));
+  if (isServed && homeEntry.length > 0 && entry.site === "home" && entry.mode === "hostNetwork") {
     const path = "gateway.address";
     const lan = homeSiteOf(settings)?.lanCidr ?? "the home network";
     problems.push({

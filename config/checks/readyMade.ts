@@ -5,6 +5,7 @@ import { formatValue, type Problem } from "../problem";
 import { valueAt } from "../values";
 import { type AppEntry, appProblem, appsOf } from "./appEntries";
 import { type Check, type PartialSettings, runsWorkloadsAtHome } from "./check";
+import { lanEdit } from "./lanAddress";
 
 function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {
   const entry = entryOf(app);
@@ -12,11 +13,12 @@ function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonl
   const { title, openToStrangers } = entry;
   const facts = factsOf(app, settings);
   const missing = [...(entry.missing?.(facts) ?? [])];
-  if (entry.needsHostname && facts.hostname === undefined) {
+  if (entry.needsHostname && facts.hostname === undefined && !facts.hasLanAddress) {
+    const inLan = lanEdit(app, settings);
     missing.push({
       key: "hostname",
       expected: `the host name of ${title}, which needs its own URL`,
-      edit: `add 'hostname', such as ${app.name}.example.org,`,
+      edit: `add 'hostname', such as ${app.name}.example.org${inLan ? `; or, ${inLan}` : ","}`,
     });
   }
   const problems = missing.map(({ key, expected, edit }): Problem => ({

@@ -26,11 +26,11 @@ const texts = (env: AppContainer["env"] = {}): readonly Variable[] =>
 
 /** The variables that a container gets only if it refers to them. A setup step always has them. */
 export function builtInVariables(app: App): readonly Variable[] {
-  const { name, hostnames, clusterNetworks } = app;
+  const { name, hostnames, clusterNetworks, lanUrl = `http://${serviceOf(app)}.${name}` } = app;
   const [hostname] = hostnames;
   return texts({
-    HYBRID_URL: hostname === undefined ? `http://${serviceOf(app)}.${name}` : `https://${hostname}`,
-    HYBRID_HOSTNAME: hostname ?? `${serviceOf(app)}.${name}`,
+    HYBRID_URL: hostname === undefined ? lanUrl : `https://${hostname}`,
+    HYBRID_HOSTNAME: hostname ?? lanUrl.replaceAll(/^http:\/\/|:\d+$/g, ""),
     // Knative's last proxy runs in the pod.
     HYBRID_PROXY_CIDR: scalesToZero(app) ? "127.0.0.1/32" : clusterNetworks.podCidr,
   });

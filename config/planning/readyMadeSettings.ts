@@ -2,6 +2,7 @@ import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
 import { cleanedPartsOf, foreignFilesStep } from "../../catalog/apps/foreignFiles";
 import { homeSiteOf } from "../absentKeys";
+import { webItemOf } from "../apps/lanAddress";
 import { withOwnVersion } from "../apps/ownVersion";
 import type { AppSettings } from "../appSchema";
 import { cleanForm } from "../cleanForm";
@@ -60,7 +61,7 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
   const mode = loginModeOf(own["login"]);
   const groups = listOf(valueAt(own, "login", "groups")).map((one) => String(one).trim());
   const relay = own["smtp"] === false ? undefined : relayOf(valueAt(cluster, "smtp"));
-  return {
+  const facts: EntryFacts = {
     name,
     hostname,
     own,
@@ -83,6 +84,9 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
       .map((other) => identityOf(mapOf(other)))
       .filter((other) => other.name !== name),
   };
+  if (own["ports"] === undefined) return facts;
+  const port = own["port"] ?? entryOf(own)?.settings(facts)["port"];
+  return webItemOf(port, own["ports"]) === undefined ? facts : { ...facts, hasLanAddress: true };
 }
 
 /**
@@ -153,6 +157,12 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
     const all = [...listOf(settings[key]), ...listOf(mine[key])];
     return [...new Map(all.map((one) => [nameOf(one), one])).values()];
   };
+  const portOf = (one: unknown): string =>
+    JSON.stringify([valueAt(one, "port"), valueAt(one, "protocol") ?? "tcp"]);
+  const addedPorts = (key: string): readonly unknown[] => [
+    ...listOf(mine[key]),
+    ...listOf(settings[key]).filter((one) => !listOf(mine[key]).map(portOf).includes(portOf(one))),
+  ];
   const added = (keys: readonly string[], join: (key: string) => unknown): Keys =>
     Object.fromEntries(keys.filter((key) => key in settings).map((key) => [key, join(key)]));
   return {
@@ -161,5 +171,7 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
     ...added(["env", "secrets"], (key) => keptVariables(settings[key], mine[key], facts)),
     ...added(maps, addedMap),
     ...added(["calls", "containers", "setup"], addedList),
+    // The request for an address closes no other port.
+    ...added(facts.hasLanAddress ? ["ports"] : [], addedPorts),
   };
 }

@@ -72,7 +72,7 @@ it.each<Case>([
   [{ cacheMiB: 512 }, /add 'cache: valkey'/, { cache: "valkey" }],
   [{ ...data, cache: "valkey", cacheDirectory: "/queue" }, /^cacheDirectory: .*one of 'volumes'/, { cacheDirectory: "/data/queue" }],
   [{ cache: "valkey", ports: [6_379] }, /both need that port/, { ports: [] }],
-  [{ port: 81, ports: [{ port: 81, publish: true }] }, /has for HTTP/, { ports: [81] }],
+  [{ port: 81, ports: [{ port: 81, publish: true }] }, /no published HTTP port/, { ports: [81] }],
   [{ port: 80, healthHost: "a.example.org" }, /add 'health'/, { health: "/" }],
   [{ port: 80, health: "/", healthHost: true }, /healthHost: localhost/, { healthHost: "localhost" }],
   [range(2_000, 1_000), /from 2000 to 2999, got 1000/, range(2_000, 2_999)],

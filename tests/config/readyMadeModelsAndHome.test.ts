@@ -80,7 +80,7 @@ it("refuses to publish the port behind the proxy of the login", () => {
     { use: "searxng", hostname: "find.example.org", ports: [{ port: 8_080, publish: true }] },
   ];
   expect(problemsWith(features, { apps, login }).join()).toContain(
-    "which the application has for HTTP",
+    "would bypass the proxy of the login",
   );
 });
 

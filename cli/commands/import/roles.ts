@@ -2,7 +2,8 @@ import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
 import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
 import { ownValue } from "../../../config/json";
-import { databaseImageOf, databasePorts } from "../../../config/planning/databaseImages";
+import { databaseImageOf } from "../../../config/planning/databaseImages";
+import { usualPorts } from "../../../config/planning/knownPorts";
 import type { Service } from "./service";
 
 /* What a service is, by its image. */
@@ -41,28 +42,12 @@ export const readyMadeOf = (service: Service): string | undefined =>
     repositories.includes(repositoryOf(service.image)),
   )?.[0];
 
-const usualPorts: Readonly<Record<string, number>> = {
-  elasticsearch: 9_200,
-  memcached: 11_211,
-  rabbitmq: 5_672,
-  ...databasePorts,
-};
-
 /** The port of a database or a broker, which compose files leave out. */
 export const usualPortOf = ({ image }: Service): number | undefined =>
   ownValue(usualPorts, databaseImageOf(image)?.family ?? repositoryOf(image).replace(/.*\//, ""));
 
 /** A database, a cache or a broker. */
 export const isBackend = (service: Service): boolean => usualPortOf(service) !== undefined;
-
-const otherProtocols = new Set(
-  [
-    21, 22, 25, 53, 110, 143, 389, 443, 465, 587, 636, 853, 993, 995, 1_883, 2_022, 2_222, 3_478,
-    6_881, 8_443, 9_443, 22_000, 51_413,
-  ].concat(Object.values(usualPorts)),
-);
-
-export const mayBeHttp = (port: number): boolean => !otherProtocols.has(port);
 
 export const isUsualHttpPort = (port: number): boolean =>
   /^(80|[345]00\d|80\d\d|8888|9000|9090)$/.test(String(port));

@@ -1,8 +1,9 @@
+import { mayBeHttp } from "../../../config/planning/knownPorts";
 import { textOrEmpty, valueAt } from "../../../config/values";
 import type { ServiceAddress } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";
-import { endsTls, isGluetun, isUsualHttpPort, mayBeHttp, namedPortsOf, readyMadeOf } from "./roles";
+import { endsTls, isGluetun, isUsualHttpPort, namedPortsOf, readyMadeOf } from "./roles";
 import { asList, type Port, type Service } from "./service";
 
 /* The HTTP port and the host names of an application. */
