@@ -42,7 +42,9 @@ it("reads the password from the Secret that the pod uses", async () => {
 it("names no user and no password for an application without an account, and the way in without a host name", async () => {
   expect(await loginWith({ database: false }, [])).toEqual({
     address: "http://localhost:8080/user/login",
-    note: expect.stringMatching(/port-forward deployment\/git 8080:3000\n.*no account/) as string,
+    note: expect.stringMatching(
+      /port-forward deployment\/git 8080:3000\nOr, .*\n.*no account/,
+    ) as string,
   });
 });
 

@@ -1,6 +1,8 @@
 import type { ResolvedApp } from "../../../config/apps/app";
 import { isExternal, serviceOf } from "../../../config/apps/external";
+import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
+import { lanEdit } from "../../../config/checks/lanAddress";
 import type { PlannedAccount } from "../../../config/features/plan";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
@@ -74,23 +76,29 @@ function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAcc
 
 async function firstLoginOfApp(
   settings: Settings,
-  { entry, app }: ResolvedApp,
+  { entry, app, path: place }: ResolvedApp,
   cluster: Reader,
 ): Promise<FirstLogin> {
   const { name, port } = app;
   const [hostname] = app.hostnames;
+  const inLan = lanAddressesOf(app, lanNodesOf(settings, app)).filter(isPlainHttp);
   const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
   const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
   const password =
     secret === undefined || isByLogin ? undefined : await deployedValue(cluster, entry, secret);
   const hasLogin =
     isByLogin || password !== undefined || (secret === undefined && note !== undefined);
+  const edit = lanEdit(entry, settings);
   const notes = [
-    ...(hostname === undefined && port !== undefined && !scalesToZero(entry)
+    ...(hostname === undefined && port !== undefined && inLan.length === 0 && !scalesToZero(entry)
       ? [
           `It has no host name. Reach it with: kubectl -n ${name} port-forward ${isExternal(app) ? `service/${serviceOf(app)} 8080:80` : `deployment/${name} 8080:${port}`}`,
+          edit && `Or, ${edit} at hybrid:${place}`,
         ]
       : []),
+    hostname === undefined && inLan.length > 1
+      ? `It may also be at ${inLan.slice(1).join(" or ")}.`
+      : undefined,
     isByLogin
       ? "It has no password of its own: log in with your account of hybrid:login."
       : undefined,
@@ -99,9 +107,9 @@ async function firstLoginOfApp(
       : "The cluster has created no account in it: see docs/ready-made.md.",
   ].filter((one) => one !== undefined);
   const ownOrigin = scalesToZero(entry) ? `http://${name}.${name}` : "http://localhost:8080";
-  const origin = hostname === undefined ? ownOrigin : `https://${hostname}`;
+  const origin = hostname === undefined ? (inLan[0] ?? ownOrigin) : `https://${hostname}`;
   return {
-    ...(port !== undefined && { address: `${origin}${path}` }),
+    ...((port !== undefined || inLan.length > 0) && { address: `${origin}${path}` }),
     ...(password !== undefined && { ...(user !== undefined && { user }), password }),
     ...(notes.length > 0 && { note: notes.join("\n") }),
   };

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { imageIn } from "../../../components/talos/versions";
+import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
+import { appsIn } from "../../../config/apps/resolved";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
 import { imageVersion } from "../../../config/apps/version";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { patchesOf } from "../../../config/planning/deployedNodes";
 import { diskName } from "../../../config/planning/machineSchema";
 import { locationOf } from "../../../config/nodeLabels";
@@ -280,6 +282,31 @@ function reboots({ type, before, after }: PreviewedChange): boolean {
     return !isDeepStrictEqual(values(old), values(next));
   };
   return minorDistance("v1.14.0", version) < 0 && ["udev", "files"].some(differs);
+}
+
+/** The addresses of the applications whose ports in the LAN, or whose node, change. */
+export function lanLines({ changes }: PreviewEvents, settings?: Settings): readonly string[] {
+  const nodeIn = (workload: Json): string =>
+    textAt(workload, "spec", "template", "spec", "nodeSelector", "kubernetes.io/hostname");
+  const lines = bySubject(changes).flatMap(([{ kind, name }, own]) => {
+    const service = own.find(({ after }) => textAt(after, "metadata", "name") === `${name}-home`);
+    const moves = own.some(({ before, after }) => nodeIn(before) !== nodeIn(after));
+    if (kind !== "app" || (service === undefined && !moves)) return [];
+    const app = settings && appsIn(settings).find((one) => one.name === name);
+    // The stack file lacks an application in TypeScript.
+    const addresses = app
+      ? lanAddressesOf(app, lanNodesOf(settings, app))
+      : objectsAt(service?.after, "spec", "ports").map(
+          (one) => `port ${numberAt(one, "port")} of its node, without TLS of the cluster`,
+        );
+    return addresses.map((address) => [name, address, isPlainHttp(address) ? "unencrypted" : ""]);
+  });
+  if (lines.length === 0) return [];
+  const risk = "Others in your LAN may read what you send there. For HTTPS: docs/home-access.md";
+  const rows = table(lines)
+    .split("\n")
+    .map((row) => row.trim());
+  return [...rows, ...(lines.some((line) => line[2]) ? [risk] : [])];
 }
 
 export function restartLines({ changes }: PreviewEvents): readonly string[] {

@@ -6,7 +6,7 @@ import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { costPolicy } from "../../stack/state/engineOutput";
 import { backupLines } from "./backups";
-import { accessLines, editLines, publicLines, restartLines, riskLines } from "./edits";
+import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines } from "./edits";
 import {
   isRejected,
   type PolicyFinding,
@@ -187,6 +187,7 @@ export function previewReport(
       ),
     ),
     ...section("Becomes public", publicLines(preview)),
+    ...section("Opens to your LAN", lanLines(preview, settings)),
     ...section("New privileges and connections", accessLines(preview)),
     ...section("Restarts", restartLines(preview)),
     ...section("Replaced or deleted", riskLines(preview)),

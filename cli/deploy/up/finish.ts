@@ -3,6 +3,7 @@ import path from "node:path";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { valueAt } from "../../../config/values";
 import { readJournal } from "../../backups/loss/journal";
 import { exitCodes } from "../../base/command/exitCodes";
 import { statusThrough } from "../../health/status/clusterStatus";
@@ -97,6 +98,9 @@ export async function finish(
       isFirst,
       resolving,
       tasks,
+      changed: plan.resources
+        .filter(({ action }) => action !== "same")
+        .map(({ after }) => valueAt(after?.inputs, "metadata", "namespace")),
       changesZones: plan.resources.some(
         ({ action, urn }) => action !== "same" && urn.includes(":GaleraDns"),
       ),

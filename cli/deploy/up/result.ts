@@ -1,5 +1,9 @@
+import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
+import { resolvedAppsOf } from "../../../config/apps/resolved";
+import { isStopped } from "../../../config/apps/stopped";
 import { type Json, objectAt, templateText } from "../../../config/json";
 import { gatewayNames } from "../../../config/planning/hostnames";
+import { entryOf } from "../../../config/planning/readyMadeSettings";
 import { type Monitoring, receiversOf } from "../../../features/monitoring/schema";
 import type { Status } from "../../health/status/clusterStatus";
 import { hasCertificates } from "../../health/status/hostnames";
@@ -21,6 +25,8 @@ export interface UpResult extends Pick<UpContext, "stack" | "settings"> {
   readonly changesZones: boolean;
   /** An external Vault does not accept the cluster yet. */
   readonly needsVaultSetup: boolean;
+  /** The namespaces in which the run has changed an object. */
+  readonly changed?: readonly unknown[];
   /** Further ones, each with its fix. */
   readonly tasks?: readonly string[] | undefined;
 }
@@ -88,9 +94,19 @@ const tellsNobody = ({ features = [] }: UpResult["settings"]): boolean =>
       key === "telemetry" || (key === "monitoring" && receiversOf(own as Monitoring).length > 0),
   );
 
+/** Where the changed applications are in the LAN. No task names these addresses. */
+const addressLines = ({ settings, changed = [] }: UpResult): readonly string[] =>
+  resolvedAppsOf(settings).flatMap(({ entry, app }) => {
+    const pages = lanAddressesOf(app, lanNodesOf(settings, app)).filter(isPlainHttp);
+    if (pages.length === 0 || isStopped(app) || !changed.includes(app.name)) return [];
+    const login = entryOf(entry)?.firstLogin && `  First login: hybrid app password ${app.name}`;
+    return [`${app.name} is at ${pages.join(" or ")}`, login ?? []].flat();
+  });
+
 /** What runs, and what only the owner can do. */
 export function resultScreen(result: UpResult): string {
   const { stack, settings, status, backup, isFirst, needsVaultSetup } = result;
+  const addresses = addressLines(result);
   const tasks = [
     ...dnsTasks(result),
     ...withLines(
@@ -116,6 +132,8 @@ export function resultScreen(result: UpResult): string {
           '  export PATH="$PWD/.tools/bin:$PATH" KUBECONFIG="$PWD/kubeconfig" TALOSCONFIG="$PWD/talosconfig"',
         ]
       : []),
+    ...(isFirst && addresses.length > 0 ? [""] : []),
+    ...addresses,
     ...(tasks.length > 0 ? ["", "Left to you"] : []),
     ...tasks.map((text, index) => `  ${index + 1}. ${text.replaceAll("\n", "\n     ")}`),
   ].join("\n");

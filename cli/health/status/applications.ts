@@ -1,6 +1,7 @@
 import type { App, ResolvedApp } from "../../../config/apps/app";
 import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/apps/copyMark";
 import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/external";
+import { lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
 import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import { keptRelease } from "../../../config/apps/updatePath";
 import { imageVersion, versionOf } from "../../../config/apps/version";
@@ -236,6 +237,17 @@ function versionProblems(
 
 const versionOfImage = (image: string): string => (image === "" ? "" : imageVersion(image));
 
+/** Its pages, or else its published ports on the nodes that run it. */
+function urlsOfApp({ settings }: StatusContext, app: App, main?: Workload): readonly string[] {
+  const pages = app.port === undefined ? [] : urlsOf(app.hostnames).concat(app.lanUrl ?? []);
+  if (pages.length > 0) return pages;
+  const nodes = lanNodesOf(settings, app);
+  const running = nodes.filter(({ name }) =>
+    main?.pods.some((pod) => textAt(pod, "spec", "nodeName") === name),
+  );
+  return lanAddressesOf(app, running.length > 0 ? running : nodes);
+}
+
 /** @param all the workloads of its namespace */
 export function judgeEntry(
   general: StatusContext,
@@ -273,7 +285,7 @@ export function judgeEntry(
     name: app.name,
     source: isExternal(app) ? "external" : "stack",
     version: versionOfImage(main ? imageOf(context.cluster, main, app.name) : image),
-    urls: app.port === undefined ? [] : urlsOf(app.hostnames),
+    urls: urlsOfApp(context, app, main),
     ...health,
     wantedPods: Math.max(health.wantedPods, isServer && !isStopped(app) ? app.replicas : 0),
   };
