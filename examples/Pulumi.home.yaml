@@ -56,4 +56,4 @@ config:
     address: 10.0.3.19 # yours: a free address, outside the range of DHCP
     hostnames: [www.example.org] # yours; its certificate needs a step of docs/internet.md
     # If your own reverse proxy terminates TLS:
-    # proxy: { address: 10.0.3.2, tls: false }
+    #proxy: { address: 10.0.3.2, tls: false }

@@ -42,4 +42,4 @@ config:
     zones:
       - name: example.org # yours
   # An application that only your LAN reaches (docs/home-access.md):
-  # hybrid:apps: [{ use: jellyfin, hostname: media.home.example.org, access: home }]
+  #hybrid:apps: [{ use: jellyfin, hostname: media.home.example.org, access: home }]

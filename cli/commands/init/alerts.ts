@@ -27,9 +27,17 @@ export async function askAlerts(
     refuseIdle(interview, ["ntfyUrlFile", "heartbeatUrlFile"], "--alerts ntfy");
     return {};
   }
-  const ntfy = await interview.secret("ntfyUrlFile", urlIn, () => {
+  // An empty file or variable is a fault of the script.
+  const isOptional =
+    dialog.prompts !== undefined && !options.ntfyUrlFile && !options.heartbeatUrlFile;
+  const read = (answer: string): string => (isOptional && answer === "" ? "" : urlIn(answer));
+  const ntfy = await interview.secret("ntfyUrlFile", read, () => {
     dialog.say("Subscribe to a new topic in the app. Whoever knows its name can read the alerts.");
   });
+  if (ntfy === "") {
+    dialog.say("No alerts. To add them later: docs/monitoring.md#alerts-alone");
+    return {};
+  }
   const explain = (): void => {
     dialog.say("Only a service outside can report that the whole cluster is down.");
   };

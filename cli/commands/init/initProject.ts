@@ -23,6 +23,7 @@ import { askAlerts } from "./alerts";
 import { applyTrialOptions, askCluster } from "./askCluster";
 import { askBackup } from "./backup";
 import { Draft, unfinishedStacks } from "./draft";
+import { askFirstApp } from "./firstApp";
 import { StackDocument } from "./stackDocument";
 import { summaryOf, trialSummaryOf } from "./summary";
 
@@ -110,6 +111,7 @@ async function writeTrial(
   const quiet = { ...dialog, prompts: undefined, say: () => undefined };
   const interview = new Interview({ ...request, dialog: quiet });
   await applyTrialOptions(interview, document, stack);
+  await askFirstApp(interview, document);
   const text = document.text(directory);
   parseSettings(text, stack, dialog.warn, directory, features);
   const { todos } = writeProjectFiles(directory);
@@ -132,6 +134,8 @@ async function askStackFile(
     ...(await askBackup(interview, document, directory)),
     ...(await askAlerts(interview, document)),
   };
+  // Last, because it must fit beside all else.
+  await askFirstApp(interview, document);
   const values = { ...secrets, ...(await generateSealingKeys(request.keyMaker)) };
   const text = document.text(directory, { values, cipher });
   const settings = parseSettings(text, stack, dialog.warn, directory, features);

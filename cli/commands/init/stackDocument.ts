@@ -18,7 +18,7 @@ const isPlain = (text: string): boolean =>
   !/^(y|n|yes|no|on|off|true|false|null)$/i.test(text);
 
 /** A setting as a comment below its explanation. It fits only the values of the example. */
-const suggestion = /^ *# .*:\n *# [\w:]+: [[{].*\n/gm;
+const suggestion = /^ *# .*:\n *#[\w:]+: [[{].*\n/gm;
 
 const sectionComments: Readonly<Record<string, string>> = {
   network:
@@ -94,6 +94,9 @@ export class StackDocument {
         if (key !== "key" && typeof text === "string" && !isPlain(text))
           scalar.type = "QUOTE_DOUBLE";
       },
+      Map: (_, map) => {
+        map.flow = keys[0] === "apps";
+      },
       Seq: (_, list) => {
         list.flow = list.items.every(isScalar);
       },
@@ -155,8 +158,8 @@ export class StackDocument {
       // Above `config`, so that a new section can be added at the end.
       ...(secrets ? [`encryptionsalt: ${secrets.cipher.encryptionSalt}`] : []),
       document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd(),
-      ...suggestedLogin(this.sections),
       ...suggestedApps(this.sections),
+      ...suggestedLogin(this.sections),
       ...(secrets ? encryptedLines(secrets.values, secrets.cipher) : []),
       "",
     ].join("\n");

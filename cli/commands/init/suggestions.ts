@@ -1,5 +1,8 @@
 import { stringify } from "yaml";
+import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
+import { lanNodesOf, lanPortsFor } from "../../../config/apps/lanAddress";
 import { privateNameMessage } from "../../../config/checks/appHostnames";
+import { factsOf } from "../../../config/planning/readyMadeSettings";
 import { topologyOf } from "../../../config/planning/topology";
 import { validate } from "../../../config/validate";
 import { textOrEmpty, valueAt } from "../../../config/values";
@@ -10,13 +13,31 @@ type Sections = Readonly<Record<string, unknown>>;
 const lineOf = (value: object): string =>
   stringify(value, { collectionStyle: "flow", lineWidth: 0, flowCollectionPadding: false }).trim();
 
-function domainOf(sections: Sections): string {
+function ownDomainOf(sections: Sections): string | undefined {
   const [www] = [valueAt(sections, "gateway", "hostnames")].flat();
   const isPublic = privateNameMessage(textOrEmpty(www)) === undefined;
-  return (isPublic && textOrEmpty(www).replace(/^www\./, "")) || "example.org";
+  return (isPublic && textOrEmpty(www).replace(/^www\./, "")) || undefined;
+}
+
+const domainOf = (sections: Sections): string => ownDomainOf(sections) ?? "example.org";
+
+/** The entry of an application with an address in the LAN; undefined if no node at home runs applications. */
+export function lanApp(use: ReadyMadeName, sections: Sections): object | undefined {
+  const [first, other] = lanNodesOf(sections, {});
+  const { port } = readyMadeEntries[use].settings(factsOf({ use }, {}));
+  const ports = lanPortsFor(Number(port));
+  const isAway =
+    readyMadeEntries[use].database === "postgres" && topologyOf(sections).core === "vps";
+  const places = {
+    ...(other && { node: first?.name }),
+    ...(isAway && { database: { site: "home" } }),
+  };
+  return first && { use, access: "home", ports, ...places };
 }
 
 function candidates(sections: Sections): readonly object[] {
+  const inLan = (["jellyfin", "paperless"] as const).flatMap((use) => lanApp(use, sections) ?? []);
+  if (ownDomainOf(sections) === undefined && inLan.length > 0) return inLan;
   const domain = domainOf(sections);
   const vaultwarden = { use: "vaultwarden", hostname: `passwords.${domain}` };
   // The default budget allows few volumes on a VPS.
@@ -35,15 +56,18 @@ function candidates(sections: Sections): readonly object[] {
 
 /** A section `hybrid:apps` as comments, with those examples that pass the checks in this stack. */
 export function suggestedApps(sections: Sections): readonly string[] {
+  const written = (sections["apps"] ?? []) as readonly object[];
   const apps: object[] = [];
   for (const app of candidates(sections)) {
-    if (validate({ ...sections, apps: [...apps, app] }, features).settings) apps.push(app);
+    const all = [...written, ...apps, app];
+    if (validate({ ...sections, apps: all }, features).settings) apps.push(app);
   }
   if (apps.length === 0) return [];
   return [
-    "  # Applications: remove the # from the next lines, and run 'hybrid up'. docs/ready-made.md lists all.",
-    "  # hybrid:apps:",
-    ...apps.map((app) => `  #   - ${lineOf(app)}`),
+    "  # To add applications, remove the # from the next lines, and run 'hybrid up'. docs/ready-made.md lists all.",
+    // No space follows the sign, so its removal leaves the right indentation.
+    ...(written.length > 0 ? [] : ["  #hybrid:apps:"]),
+    ...apps.map((app) => `  #  - ${lineOf(app)}`),
   ];
 }
 
@@ -58,6 +82,6 @@ export function suggestedLogin(sections: Sections): readonly string[] {
   if (!validate({ ...sections, login }, features).settings) return [];
   return [
     "  # One login for applications and kubectl, with a second factor for administrators: docs/login.md",
-    `  # hybrid:login: ${lineOf(login)}`,
+    `  #hybrid:login: ${lineOf(login)}`,
   ];
 }

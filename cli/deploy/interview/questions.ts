@@ -261,7 +261,7 @@ const table = {
     choices: ["ntfy", "none"],
   },
   ntfyUrlFile: {
-    message: "URL of the ntfy topic, such as https://ntfy.sh/<a long random name>",
+    message: "URL of the ntfy topic, such as https://ntfy.sh/<a long random name>, or nothing",
     description: "file with the URL of the topic for --alerts ntfy; or set NTFY_URL",
     value: "file",
     variable: "NTFY_URL",
@@ -271,6 +271,12 @@ const table = {
     description: "file with the URL that the cluster calls while it runs; or set HEARTBEAT_URL",
     value: "file",
     variable: "HEARTBEAT_URL",
+  },
+  app: {
+    message: "Your first application. It gets an unencrypted address in your home network",
+    description: "first application, at an address in the LAN, such as jellyfin; by default none",
+    value: "name",
+    inTrial: true,
   },
 } as const satisfies Readonly<Record<string, Question>>;
 

@@ -101,6 +101,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
   await second.press("Who tells you");
   await second.type("URL of the ntfy topic", topic);
   await second.press("URL of a heartbeat service");
+  await second.press("Your first application");
   await second.see("hybrid up");
   expect((await second.ended).code).toBe(0);
 
@@ -124,6 +125,7 @@ it("leads through the hybrid shape on a terminal, with a wrong token, a missing 
     { alertsOnly: true, alerts: { ntfy: true } },
     topic,
   ]);
+  expect(JSON.parse(value("apps"))).toMatchObject([{ use: "home-assistant", access: "home" }]);
   expect(value("dns")).toContain("ns2.my-domain.net");
   const certificate = new X509Certificate(value("sealingCertificate"));
   expect(certificate.publicKey.asymmetricKeyDetails?.modulusLength).toBe(4_096);

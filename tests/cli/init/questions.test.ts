@@ -1,10 +1,14 @@
 import type { Prompts } from "../../../cli/base/terminal/dialog";
+import { askAlerts } from "../../../cli/commands/init/alerts";
 import { askCluster } from "../../../cli/commands/init/askCluster";
+import { askBackup } from "../../../cli/commands/init/backup";
+import { askFirstApp } from "../../../cli/commands/init/firstApp";
 import { answers, freeAddresses } from "../../../cli/commands/init/freeAddresses";
 import { StackDocument } from "../../../cli/commands/init/stackDocument";
 import { Interview } from "../../../cli/deploy/interview/interview";
 import { endpointIn } from "../../../cli/deploy/interview/proxmoxAccount";
 import { type AnswerOptions, questions, shapes } from "../../../cli/deploy/interview/questions";
+import { appsIn } from "../../../config/apps/resolved";
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { parseSettings } from "../../../config/stackSettings";
 import { parseStackFile } from "../../../config/stackText";
@@ -60,6 +64,12 @@ async function ask(shape: string, { options = {}, env, prompts, stack = "main" }
       Promise.resolve(hardware({ gateway: "127.2.0.1", nameservers: ["127.2.0.1"] }, "127.2.0.10")),
   });
   const { directory } = world();
+  // Only `script` goes on after the questions about the cluster.
+  if (options.defaults !== undefined) {
+    await askBackup(interview, document, directory);
+    await askAlerts(interview, document);
+    await askFirstApp(interview, document);
+  }
   const settings = parseSettings(document.text(directory), stack, dialog.warn, directory, features);
   return { settings, sections: document.sections, secrets, warnings, document, said: dialog.say };
 }
@@ -134,6 +144,65 @@ it.each(Object.entries({ "one-vps": 3, vps: 3, "one-vm": 4, home: 4, entry: 5, h
   },
 );
 
+describe("the first application", () => {
+  const enter = (_: string, offered = ""): Promise<string> => Promise.resolve(offered);
+  const prompts: Prompts = {
+    text: enter,
+    secret: enter,
+    one: (message, _, offered) => enter(message, offered),
+    some: (_, __, offered) => Promise.resolve(offered),
+  };
+
+  it.each(["one-vm", "machine", "home", "entry", "hybrid"])(
+    "of %s has an address after Enter at each optional question",
+    async (shape) => {
+      const result = await script(shape, { defaults: false }, { prompts });
+      const { settings, sections, warnings } = result;
+      expect(appsIn(settings).map(({ name, lanUrl }) => [name, lanUrl])).toEqual([
+        ["home-assistant", expect.stringMatching(/^http:\/\/[\d.]+:8123$/)],
+      ]);
+      expect([warnings, sections["monitoring"], settings.gateway.hostnames]).toEqual([
+        [],
+        undefined,
+        [],
+      ]);
+      await expectAccepted(result);
+    },
+  );
+
+  it.each(["one-vm", "machine", "hybrid"])(
+    "of %s has no warning, whichever it is",
+    async (shape) => {
+      for (const app of ["jellyfin", "immich", "paperless", "nextcloud", "syncthing", "gitea"])
+        expect([app, (await script(shape, { app })).warnings]).toEqual([app, []]);
+    },
+  );
+
+  it("is absent in a script without the option, and on a VPS", async () => {
+    for (const { sections } of [
+      await script("one-vm"),
+      await script("one-vm", {}, { prompts }),
+      await script("one-vm", { app: "none" }),
+      await script("one-vps", { defaults: false }, { prompts }),
+    ])
+      expect(sections).not.toHaveProperty("apps");
+  });
+
+  it("follows the option, which names the choices", async () => {
+    const { settings, document } = await script("machine", { app: "nextcloud" });
+    expect(appsIn(settings)[0]?.lanUrl).toBe("http://127.2.0.10:8080");
+    expect(document.text(world().directory)).toContain(
+      "  hybrid:apps:\n    - {use: nextcloud, access: home, ports: [{port: 80, publish: 8080}]}\n",
+    );
+    await expect(script("one-vm", { app: "vaultwarden" })).rejects.toThrow(
+      "--app: expected one of home-assistant, jellyfin, immich, paperless, nextcloud, syncthing, gitea, none",
+    );
+    await expect(script("one-vps", { app: "gitea" })).rejects.toThrow(
+      "--app: has no effect without a node at home",
+    );
+  });
+});
+
 describe("the suggestions in the stack file", () => {
   const env = { CLOUDFLARE_API_TOKEN: "cloudflare-token" };
   const domain = "my-domain.net";
@@ -141,9 +210,7 @@ describe("the suggestions in the stack file", () => {
 
   async function uncommented(shape: string, options: AnswerOptions) {
     const { document } = await script(shape, options, { env });
-    const text = document
-      .text(world().directory)
-      .replaceAll(/^( +)# (?= *- |[\w:]+:( [[{].*)?$)/gm, "$1");
+    const text = document.text(world().directory).replaceAll(/^( +)#(?= *- |hybrid:)/gm, "$1");
     return parseStackFile(text, features).sections;
   }
 
@@ -163,6 +230,19 @@ describe("the suggestions in the stack file", () => {
       { access: "home" },
     ]);
   });
+
+  it.each([{ app: "none" }, { app: "jellyfin" }, { app: "gitea" }])(
+    "have addresses in the LAN without a domain, beside %j",
+    async (options) => {
+      const { settings } = validate(await uncommented("one-vm", options), features);
+      const names = appsIn(settings ?? {}).flatMap(({ name, lanUrl }) => (lanUrl ? [name] : []));
+      expect(names).toEqual([
+        ...(options.app === "gitea" ? ["gitea"] : []),
+        "jellyfin",
+        "paperless",
+      ]);
+    },
+  );
 
   it("have a login with a second factor", async () => {
     expect(await uncommented("hybrid", { domain })).toHaveProperty("login.secondFactor", "admins");
@@ -192,7 +272,11 @@ describe("a private domain", () => {
 
   it("is asked for again if it is typed", async () => {
     const answers = { location: "fsn1", serverType: "cx33", adminCidr: "5.6.7.8", defaults: false };
-    const { settings, warnings } = await script("one-vps", answers, { prompts });
+    const { settings, warnings } = await script(
+      "one-vps",
+      { ...answers, backupEndpoint: "none", alerts: "none" },
+      { prompts },
+    );
     expect([settings.gateway.hostnames, warnings]).toEqual([[], [warning]]);
   });
 });
