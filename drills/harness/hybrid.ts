@@ -17,6 +17,8 @@ export interface Conversation extends Omit<RunOptions, "stdio"> {
   readonly variables?: NodeJS.ProcessEnv | undefined;
   /** Runs the command in a pseudo-terminal. */
   readonly isTerminal?: boolean;
+  /** The width of that terminal. Default: none. */
+  readonly columns?: number;
   /** What the owner does, once, when the output contains a text. Without it and `input`, the input is empty. */
   readonly at?: Readonly<Record<string, Reaction>> | undefined;
 }
@@ -29,11 +31,17 @@ export const types =
 /** Runs a program as an owner does, whatever its exit code. */
 export function converse(
   words: readonly string[],
-  { env = process.env, variables, isTerminal, at, ...options }: Conversation = {},
+  { env = process.env, variables, isTerminal, columns, at, ...options }: Conversation = {},
 ): Promise<RunResult> {
   const waiting = new Map(Object.entries(at ?? {}));
   let [command, printed]: [ChildProcess | undefined, string] = [undefined, ""];
-  const inTerminal = ["script", "-qec", `exec ${words.map(shellWord).join(" ")}`, "/dev/null"];
+  const size = columns === undefined ? "" : `stty cols ${columns} rows 60; `;
+  const inTerminal = [
+    "script",
+    "-qec",
+    `${size}exec ${words.map(shellWord).join(" ")}`,
+    "/dev/null",
+  ];
   const [file = "", ...args] = isTerminal ? inTerminal : words;
   return run(file, args, {
     ...options,

@@ -1,6 +1,7 @@
 import type { PodDrill } from "../../grounds/realNode/pods/podDrill";
 import { gitea } from "./gitea";
 import { homeAssistant } from "./homeAssistant";
+import { giteaInLan, homeAssistantInLan } from "./lanAddress";
 import { liteLlm } from "./liteLlm";
 import { mcpo } from "./mcpo";
 import { nut } from "./nut";
@@ -15,7 +16,9 @@ export const drills: readonly PodDrill[] = [
   nut,
   mcpo,
   homeAssistant,
+  homeAssistantInLan,
   gitea,
+  giteaInLan,
   synapse,
   openWebUi,
   liteLlm,

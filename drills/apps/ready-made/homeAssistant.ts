@@ -15,9 +15,9 @@ import { bearer, Visitor } from "../../grounds/realNode/ready-made/visitor";
 
 const hostname = "house.example.org";
 const entry: Entry = { use: "home-assistant", hostname };
-const client = { client_id: `https://${hostname}/` };
+const clientOf = ({ origin }: Visitor) => ({ client_id: `${origin}/` });
 
-const image: Image = {
+export const homeAssistantImage: Image = {
   name: imageOf("home-assistant"),
   python: "3.14",
   pypi: [
@@ -32,7 +32,8 @@ const image: Image = {
 };
 
 /** Logs in as its pages do. @returns the access token, or the error */
-async function logIn(browser: Visitor, username = "", password = ""): Promise<string> {
+export async function logIn(browser: Visitor, username = "", password = ""): Promise<string> {
+  const client = clientOf(browser);
   const start = { ...client, handler: ["homeassistant", null], redirect_uri: client.client_id };
   const flow = textAt((await browser.send("/auth/login_flow", { body: start })).json(), "flow_id");
   const body = { ...client, username, password };
@@ -44,7 +45,13 @@ async function logIn(browser: Visitor, username = "", password = ""): Promise<st
 }
 
 async function refusesStrangers(context: Context, stranger: Visitor): Promise<void> {
-  const body = { ...client, name: "Eve", username: "eve", password: "password-1", language: "en" };
+  const body = {
+    ...clientOf(stranger),
+    name: "Eve",
+    username: "eve",
+    password: "password-1",
+    language: "en",
+  };
   await context.eventually("a visitor becomes the owner", 403, () =>
     stranger.statusOf("/api/onboarding/users", { body }),
   );
@@ -54,7 +61,7 @@ async function refusesStrangers(context: Context, stranger: Visitor): Promise<vo
 export const homeAssistant: PodDrill = {
   name: "home-assistant",
   description: "Home Assistant has its owner, trusts only the Gateway, and runs an automation",
-  images: [image],
+  images: [homeAssistantImage],
   run: async (context) => {
     await deploy(context, entry);
     await context.step("it starts", () => becomesReady(context, "home-assistant"));

@@ -42,6 +42,7 @@ export const stackFiles = {
   hybrid:monitoring: { hostname: grafana.example.org, alerts: { ntfy: true } }
   hybrid:apps:
     - { use: website, hostname: notes.example.org, login: proxy, files: { /public/index.html: Hello } }
+    - { use: jellyfin, access: home, ports: [{ port: 8096, publish: true }] }
 `,
 } satisfies Record<string, (read: (file: string) => string) => string>;
 

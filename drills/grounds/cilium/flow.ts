@@ -19,8 +19,8 @@ export interface Probe {
 export interface Flow extends Omit<Probe, "host"> {
   /** Heading in the report. */
   readonly kind: string;
-  /** Matches the ids of workloads. */
-  readonly from: RegExp | "nodes" | "visitor";
+  /** Matches the ids of workloads. `lan` is a device in the home network. */
+  readonly from: RegExp | "nodes" | "visitor" | "lan";
   /** Workloads, a host name, an address, or `nodes`. */
   readonly to: RegExp | string;
   /** The result of the probe. Default: `open`. */

@@ -138,7 +138,7 @@ function published(example: Example): readonly Flow[] {
         return [{ ...flow, from: "nodes", to: "127.0.0.1", port: numberAt(one, "nodePort") }];
       return toStrings(objectAt(service, "spec")["externalIPs"]).map((to) => ({
         ...flow,
-        from: "visitor",
+        from: idOf(service).endsWith("-home") ? "lan" : "visitor",
         to,
       }));
     }),

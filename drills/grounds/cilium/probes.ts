@@ -68,7 +68,9 @@ export function attemptsOf(
   const peersOf = (peers: RegExp | string) => {
     if (peers === "nodes") return stage.nodes;
     if (typeof peers === "string")
-      return [{ name: peers, address: peers, sandbox: stage.world.visitor }];
+      return [
+        { name: peers, address: peers, sandbox: stage.world[peers === "lan" ? "lan" : "visitor"] },
+      ];
     return stage
       .podsOf(peers)
       .map((pod) => ({ ...pod, name: `${pod.workload.id} on ${pod.node.name}` }));

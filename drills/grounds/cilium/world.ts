@@ -31,6 +31,8 @@ export const foreignPorts = ["TCP/25", "TCP/443", "TCP/9000", "UDP/51820", "UDP/
 
 export interface World {
   readonly visitor: Sandbox;
+  /** The router, which stands for the devices at home. */
+  readonly lan: Sandbox;
   readonly pebble: Pebble;
 }
 
@@ -170,5 +172,5 @@ export async function buildWorld(
     const sandbox = await hostSandbox("proxy");
     for (const port of [80, 443]) sandbox.start(forward(port, `TCP4:${entry}:${port}`));
   }
-  return { visitor, pebble: await startPebble(outside, workDirectory, 53) };
+  return { visitor, lan: homeRouter, pebble: await startPebble(outside, workDirectory, 53) };
 }

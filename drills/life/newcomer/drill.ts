@@ -17,6 +17,7 @@ import {
 } from "../../grounds/cluster/estate";
 import { putBackup } from "../../grounds/cluster/snapshot";
 import { checkEnd, type Conversation, requireEnd } from "../../harness/hybrid";
+import { followGettingStarted } from "./gettingStarted";
 import { checkScreen } from "./screens";
 
 interface Walk extends Estate {
@@ -156,11 +157,11 @@ const steps: Readonly<Record<string, (walk: Walk) => Promise<void>>> = {
 export const newcomer: Declaration = {
   name: "newcomer",
   description:
-    "the README's stack file is deployed, changed and damaged, and each screen is that of its file",
+    "Getting started is followed, the README's stack file is deployed and damaged, and each screen is as recorded",
   tools: backupTools,
   run: (context) =>
     withEstate(context, async (estate) => {
-      const owner = estate.newLaptop();
+      const [owner, beginner] = [estate.newLaptop(), estate.newLaptop()];
       const variables = {
         PROXMOX_VE_API_TOKEN: proxmoxToken(1),
         BACKUP_ACCESS_KEY_ID: "key-of-main",
@@ -168,6 +169,7 @@ export const newcomer: Declaration = {
       };
       const ownValues = [
         [owner.project, "~/cluster"],
+        [beginner.project, "~/cluster"],
         [context.stage.lab.directory, "/srv"],
         ...ownValuesOf(estate),
       ] as const;
@@ -183,6 +185,9 @@ export const newcomer: Declaration = {
         checkScreen(context, screen, end.output, ownValues);
         return end;
       };
+      await context.step("Getting started, word for word", () =>
+        followGettingStarted(estate, beginner, ownValues),
+      );
       for (const [name, step] of Object.entries(steps))
         await context.step(name, () => step({ ...estate, owner, type }));
     }),

@@ -2,6 +2,8 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { DrillContext } from "../../harness/drill";
 
+export type OwnValues = readonly (readonly [string, string])[];
+
 /** Without what differs between two runs: numbers, ids, and where a line is continued. */
 const wordsOf = (screen: string): string =>
   screen
@@ -18,7 +20,7 @@ export function checkScreen(
   context: DrillContext,
   name: string,
   output: string,
-  ownValues: readonly (readonly [string, string])[],
+  ownValues: OwnValues,
 ): void {
   const file = path.join(context.stage.options.root, "tests", "screens", `${name}.txt`);
   // A real terminal has the phases only in its status line.

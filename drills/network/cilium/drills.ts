@@ -13,6 +13,7 @@ import {
 import type { Example } from "../../grounds/cilium/example";
 import type { Flow } from "../../grounds/cilium/flow";
 import { builtIn } from "../../grounds/cilium/knownFlows";
+import { lanAddressFlows } from "./lanAddress";
 import { forwardLate } from "./lateForward";
 import { metadataIsDenied } from "./metadata";
 import { attemptsOf, failuresOf } from "../../grounds/cilium/probes";
@@ -88,6 +89,7 @@ const denials: CiliumDrill = {
   run: async (context) => {
     await Promise.all(denialsOf(context.stage.example).map((one) => tryFlows(context, [one])));
     await metadataIsDenied(context);
+    await tryFlows(context, await lanAddressFlows(context));
   },
 };
 

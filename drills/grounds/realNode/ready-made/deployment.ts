@@ -46,18 +46,34 @@ export async function deployWith(
   apps: readonly Entry[],
 ): Promise<void> {
   const names = apps.map((entry) => textAt(entry, "name") || entry.use);
+  await deployStack(context, sectionsOf(apps, login), names);
+}
+
+/** Applies the rendered objects of these applications of a stack file. */
+export async function deployStack(
+  context: Context,
+  sections: Sections,
+  names: readonly string[],
+): Promise<void> {
   const secrets = Object.fromEntries(names.map((name) => [`apps:login-app-${name}`, clientSecret]));
-  const program = await renderProgram(sectionsOf(apps, login), { secrets });
+  const program = await renderProgram(sections, { secrets });
   const objects = program.objectsOf("features", "apps");
   await createDatabases(context, objects);
   await context.stage.apply(objectsIn(names, objects), vault);
 }
 
 /** Runs `hybrid app password` in a project with this entry. */
-export async function firstLogin({ stage }: Context, entry: Entry): Promise<FirstLogin> {
+export const firstLogin = (context: Context, entry: Entry): Promise<FirstLogin> =>
+  firstLoginIn(context, sectionsOf([entry]), textAt(entry, "name") || entry.use);
+
+export async function firstLoginIn(
+  { stage }: Context,
+  sections: Sections,
+  name: string,
+): Promise<FirstLogin> {
   const cwd = mkdtempSync(path.join(tmpdir(), "project-"));
   try {
-    const config = Object.entries(sectionsOf([entry])).map(
+    const config = Object.entries(sections).map(
       ([key, value]) => [`hybrid:${key}`, value] as const,
     );
     writeFileSync(path.join(cwd, "package.json"), "{}");
@@ -67,7 +83,7 @@ export async function firstLogin({ stage }: Context, entry: Entry): Promise<Firs
       JSON.stringify({ config: Object.fromEntries(config) }),
     );
     stage.giveKeys(cwd);
-    const command = ["app", "password", textAt(entry, "name") || entry.use, "--json"];
+    const command = ["app", "password", name, "--json"];
     const variables = { KUBECONFIG: stage.kubeconfigFile };
     const { code, stdout, stderr } = await hybrid(command, { cwd, variables });
     if (code !== 0) throw new Error(stderr);

@@ -33,7 +33,14 @@ export class Visitor {
     private readonly address: string,
     private readonly hostname: string,
     private readonly port = 80,
+    public readonly origin = `https://${hostname}`,
   ) {}
+
+  /** A browser at `http://<node>:<port>`. No proxy adds headers, and it drops secure cookies. */
+  public static at(origin: string): Visitor {
+    const { hostname, host, port } = new URL(origin);
+    return new Visitor(hostname, host, Number(port), origin);
+  }
 
   public static async of(context: Context, name: string, hostname: string): Promise<Visitor> {
     return new Visitor(await addressOf(context, name), hostname);
@@ -48,12 +55,14 @@ export class Visitor {
     target: string,
     { body, method = body ? "POST" : "GET", headers }: Call = {},
   ): Promise<Answer> {
-    const { pathname, search } = new URL(target, `https://${this.hostname}`);
+    const { pathname, search } = new URL(target, this.origin);
+    const isSecure = this.origin.startsWith("https:");
     const isForm = body instanceof URLSearchParams;
     const all = {
       host: this.hostname,
-      "x-forwarded-proto": "https",
-      "x-forwarded-for": "198.51.100.7",
+      ...(isSecure
+        ? { "x-forwarded-proto": "https", "x-forwarded-for": "198.51.100.7" }
+        : method !== "GET" && { origin: this.origin }),
       "content-type": isForm ? "application/x-www-form-urlencoded" : "application/json",
       cookie: [...this.#cookies].map((pair) => pair.join("=")).join("; "),
       ...headers,
@@ -73,7 +82,7 @@ export class Visitor {
     });
     for (const cookie of response.headers["set-cookie"] ?? []) {
       const [, name = "", value = ""] = /^([^=]+)=([^;]*)/.exec(cookie) ?? [];
-      this.#cookies.set(name, value);
+      if (isSecure || !/; *secure/i.test(cookie)) this.#cookies.set(name, value);
     }
     const content = await text(response);
     const {
