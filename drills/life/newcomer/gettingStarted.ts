@@ -15,7 +15,7 @@ import {
   proxmoxToken,
 } from "../../grounds/cluster/estate";
 import { up } from "../../grounds/cluster/home";
-import { type Conversation, requireEnd } from "../../harness/hybrid";
+import { type Conversation, requireEnd, types } from "../../harness/hybrid";
 import { type Owner, prepareForLab, stack } from "../../harness/owner";
 import { checkScreen, type OwnValues } from "./screens";
 
@@ -130,7 +130,7 @@ export async function followGettingStarted(
 
   const deployed = await owner.hybrid([...deploy, ...up(false).slice(1)], {
     isTerminal: true,
-    at: agree,
+    at: { ...agree, "temporary pods and volumes? [yes/no]": types("no\n") },
   });
   requireEnd(context, deployed, 0, "unencrypted");
   checkScreen(context, "up-lan", deployed.output, ownValues);

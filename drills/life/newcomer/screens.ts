@@ -24,7 +24,11 @@ export function checkScreen(
 ): void {
   const file = path.join(context.stage.options.root, "tests", "screens", `${name}.txt`);
   // A real terminal has the phases only in its status line.
-  const lasting = output.replaceAll("\r", "").replaceAll(/^.* …\n/gm, "");
+  const lasting = output
+    .replaceAll("\r", "")
+    .replaceAll(/^.* …\n/gm, "")
+    // Only a busy machine waits this long.
+    .replaceAll(/^\S+: waiting for .*\n( {2}.*\n)*/gm, "");
   const screen = `${ownValues.reduce((text, [own, shown]) => text.replaceAll(own, shown), lasting).trim()}\n`;
   if (process.env["RECORD"]) writeFileSync(file, screen);
   const recorded = existsSync(file) ? readFileSync(file, "utf8") : "";
