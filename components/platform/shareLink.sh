@@ -12,9 +12,12 @@ point_to() {
   state=$1
   echo "$2"
 }
+is_mounted() {
+  device=$(stat -c %d "$mount_point" 2>/dev/null) && [ "$device" != "$(stat -c %d "${mount_point%/*}")" ]
+}
 trap 'point_to missing "stopped"; exit' TERM
 while :; do
-  if mountpoint -q "$mount_point" && mkdir -p "$directory" && ls "$directory" >/dev/null; then
+  if is_mounted && mkdir -p "$directory" && ls "$directory" >/dev/null; then
     # As mkdir and each mount of Talos leave it. The kubelet gives this mode to the directories that it creates in it.
     [ "$(stat -c %u:%a "$directory")" != 0:755 ] || chmod 777 "$directory" 2>/dev/null
     point_to "$directory" "$directory is available"
