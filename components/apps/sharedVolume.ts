@@ -46,13 +46,16 @@ export function sharedClaim(
     },
     opts,
   );
+  // With another `volumeName`, the API server would reject the preview of that replacement. `claimRef` binds the claim.
+  const keepsVolume = place === mounted;
+  const replacement = { replacementTrigger: volumeName, deleteBeforeReplace: true };
   return new k8s.core.v1.PersistentVolumeClaim(
     `${name}-${claim.name}`,
     {
       metadata: { ...claim, ...(isBackedUp && { annotations }) },
-      spec: { ...kind, volumeName, resources: { requests: size } },
+      spec: { ...kind, ...(keepsVolume && { volumeName }), resources: { requests: size } },
     },
-    { ...opts, dependsOn: [volume] },
+    { ...opts, dependsOn: [volume], ...(!keepsVolume && replacement) },
   );
 }
 

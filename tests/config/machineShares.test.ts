@@ -230,8 +230,9 @@ describe("the objects", () => {
     const [before, after] = [objects, next].map(({ saved, volumes }) => ({
       claims: saved.map((one) => objectAt(one, "metadata")),
       ofGit: volumes.filter((one) => textAt(one, "metadata", "name").startsWith("gitops-")),
-      volume: saved
-        .map((one) => textAt(one, "spec", "volumeName"))
+      specs: saved.map((one) => objectAt(one, "spec")),
+      volume: volumes
+        .map((one) => textAt(one, "metadata", "name"))
         .find((name) => name.startsWith("shares-")),
     }));
     expect(
@@ -239,6 +240,8 @@ describe("the objects", () => {
     ).toEqual([".", "immich"]);
     expect(before?.ofGit).not.toEqual([]);
     expect([after?.claims, after?.ofGit]).toEqual([before?.claims, before?.ofGit]);
+    // The API server rejects the preview of a claim with another spec.
+    expect(after?.specs).toEqual(before?.specs);
     expect(after?.volume).not.toBe(before?.volume);
   });
 

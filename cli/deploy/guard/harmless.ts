@@ -1,5 +1,7 @@
 import { isKeptNamespace } from "../../../config/apps/keptNamespace";
+import { savedDirectoryMark } from "../../../config/backups/claims";
 import { resourceType } from "../../../config/resourceTypes";
+import { valueAt } from "../../../config/values";
 import { isRetained, type PlannedResource } from "./plan";
 import { isSharedAccess } from "./protectedTypes";
 
@@ -13,7 +15,13 @@ const renewable: readonly RegExp[] = [
 
 /** Whether a plan deletes a resource of a protected type, and loses nothing by it. */
 export function isHarmless(resource: PlannedResource): boolean {
-  const { urn, action, before } = resource;
+  const { urn, type, action, before, after } = resource;
+  // The claim through which a share is backed up follows it to another disk.
+  if (action === "replace" && type === resourceType.claim)
+    return (
+      isSharedAccess(resource) &&
+      valueAt(after?.inputs, "metadata", "annotations", savedDirectoryMark) !== undefined
+    );
   if (action !== "delete" || before?.isProtected === true) return false;
   if (isKeptNamespace(urn)) return isRetained(resource);
   // The plan names the end of these backups. No file is deleted.
