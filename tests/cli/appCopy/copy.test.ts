@@ -160,6 +160,44 @@ describe("the target", () => {
     expect(copyTargetOf(app, volume)).toEqual(target);
   });
 
+  describe("in a share", () => {
+    const [name, other] = ["shared-0123abcd-4567cdef", "shared-89abcdef"];
+    const volumeMounts = [
+      { name, mountPath: "/data/films", subPath: "media/films" },
+      { name: other, mountPath: "/old", readOnly: true },
+    ];
+    const volumes = [name, other].map((one) => ({
+      name: one,
+      persistentVolumeClaim: { claimName: one },
+    }));
+    const appWith = (own: readonly string[]) => ({
+      name: "wiki",
+      workload: {
+        spec: {
+          template: {
+            spec: {
+              volumes: [...spec.volumes.filter((one) => own.includes(one.name)), ...volumes],
+              containers: [{ volumeMounts: [...own.map(mount), ...volumeMounts] }],
+            },
+          },
+        },
+      },
+    });
+
+    it.each([
+      ["/data/films/new", name, "./media/films/new"],
+      ["/data/films2", "data", "./films2"],
+      [`${name}/media/films`, name, "./media/films"],
+      [undefined, "data", "."],
+    ])("is the directory that the application has at %s", (volume, claim, directory) => {
+      expect(copyTargetOf(appWith(["data"]), volume)).toMatchObject({ claim, directory });
+    });
+
+    it.each([undefined, "/old"])("is never the whole share, nor a read-only one (%s)", (volume) => {
+      expect(() => copyTargetOf(appWith([]), volume)).toThrow(/Fix: choose from \/data\/films$/);
+    });
+  });
+
   it.each([undefined, "/var", "/data/../etc"])("is not guessed for %s", (volume) => {
     expect(() => copyTargetOf(app, volume)).toThrow("Fix: choose from /data, /var/db");
   });

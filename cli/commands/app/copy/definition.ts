@@ -18,7 +18,8 @@ export const appCopyCommand = defineCommand({
   options: {
     volume: {
       value: "path",
-      description: "a path of 'volumes', or a directory below it; by default the only volume",
+      description:
+        "a path of 'volumes' or 'shared', or a directory below it; by default the only volume",
     },
     owner: {
       value: "id",

@@ -65,6 +65,8 @@ const attempts = 3;
 const readOnlyFix =
   "make the old directories writable for their owner, with chmod -R u+w. Nothing has changed";
 
+const isShare = (claim: string): boolean => /^shared-[\da-f]{8}(-|$)/.test(claim);
+
 /** @throws UsageError */
 export function copyTargetOf(
   app: Pick<DeployedApp, "name" | "workload">,
@@ -82,12 +84,25 @@ export function copyTargetOf(
     parts.findLastIndex((_, index) =>
       claims.includes(volumeName(parts.slice(0, index + 1).join("/"))),
     ) + 1;
+  const own = claims.filter((name) => !isShare(name));
+  const shared = containers
+    .flatMap((one) => objectsAt(one, "volumeMounts"))
+    .filter((one) => isShare(textAt(one, "name")) && one["readOnly"] !== true);
+  const prefixes = parts.map((_, index) => parts.slice(0, index + 1).join("/"));
+  const sharedDepth =
+    prefixes.findLastIndex((at) => shared.some(({ mountPath }) => mountPath === at)) + 1;
+  const mount = shared.find(
+    ({ mountPath }) => sharedDepth > depth && mountPath === prefixes[sharedDepth - 1],
+  );
   const claim =
-    volume === undefined && claims.length === 1
-      ? claims[0]
-      : claims.find((one) => one === volumeName(parts.slice(0, depth).join("/")));
+    volume === undefined && own.length === 1
+      ? own[0]
+      : claims.find((one) => one === (mount?.["name"] ?? volumeName(prefixes[depth - 1] ?? "")));
   if (claim === undefined) {
-    const paths = claims.map((name) => mountPathOf(spec, name));
+    const paths = [
+      ...own.map((name) => mountPathOf(spec, name)),
+      ...new Set(shared.map((one) => textAt(one, "mountPath"))),
+    ];
     const fix =
       paths.length === 0
         ? "add 'volumes' to its entry, and run 'hybrid up'"
@@ -100,8 +115,12 @@ export function copyTargetOf(
     .filter((one) => objectsAt(one, "volumeMounts").some(({ name }) => name === claim))
     .map((one) => valueAt(one, "securityContext", "runAsUser"))
     .map((own) => Number(own ?? numberAt(spec, "securityContext", "runAsUser")));
-  const below = volume === undefined ? [] : parts.slice(depth);
-  return { claim, directory: [".", ...below].join("/"), user: users[0] ?? 0 };
+  const below = volume === undefined ? [] : parts.slice(mount ? sharedDepth : depth);
+  return {
+    claim,
+    directory: [".", textAt(mount, "subPath"), ...below].filter(Boolean).join("/"),
+    user: users[0] ?? 0,
+  };
 }
 
 /** A pod on the nodes of the application that mounts only this volume. It has no variable or secret of the application. */
@@ -262,6 +281,11 @@ export async function copyIntoVolume(
     progress.say(`${app.name} stays stopped, because ${why}. Fix: ${next}`);
   };
   try {
+    if (isShare(claim) && isIntact && options.replace && !options.skipBackup) {
+      throw new UsageError(
+        "--replace: would delete files of a share, which this command does not save. Fix: run 'hybrid backup', then add --skip-backup",
+      );
+    }
     await lock.removePods();
     await new Workloads(application).stop();
     if (options.replace && !options.skipBackup)
