@@ -57,6 +57,10 @@ const otherHardware = refused(
   "Talos selects the link and partitions the disks only once",
   `${replaceNode} (docs/machines.md#other-hardware)`,
 );
+const otherDataDisk = refused(
+  "Talos neither moves nor resizes the partition with the volumes",
+  `${replaceNode} (docs/machines.md#other-hardware). If their \`dataDisk\` is dead, run \`hybrid restore --stack <stack>\` instead (docs/runbooks/disaster.md#a-dead-disk)`,
+);
 const otherLocation = refused("a server and its address cannot move", otherNode);
 const otherPrimaryIp = refused(
   "the server would be powered off, and etcd and the other nodes know its old address",
@@ -271,11 +275,11 @@ const rules = {
   "nodes[].machine.disk.serial": otherHardware,
   "nodes[].machine.disk.sizeGiB": otherHardware,
   "nodes[].machine.disk.erase": inPlace,
-  "nodes[].machine.dataDisk.wwid": otherHardware,
-  "nodes[].machine.dataDisk.serial": otherHardware,
+  "nodes[].machine.dataDisk.wwid": otherDataDisk,
+  "nodes[].machine.dataDisk.serial": otherDataDisk,
   "nodes[].machine.dataDisk.sizeGiB": inPlace,
   "nodes[].machine.dataDisk.erase": inPlace,
-  "nodes[].machine.volumesGiB": otherHardware,
+  "nodes[].machine.volumesGiB": otherDataDisk,
   "nodes[].machine.mainboard": inPlace,
   "nodes[].machine.kexec": inPlace,
   "nodes[].machine.extensions": upgrade,

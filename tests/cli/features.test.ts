@@ -12,7 +12,7 @@ const off = settingsWith(features, {});
 it("adds the doctor's checks of enabled features only", () => {
   const ofCore = coreChecks
     .map(({ name }) => name)
-    .filter((name) => !["machines", "disks"].includes(name));
+    .filter((name) => !["machines", "disks", "hardware"].includes(name));
   expect(checksFor(off, sources).map(({ name }) => name)).toEqual(ofCore);
   expect(checksFor(on, sources).slice(ofCore.length)).toMatchObject([{ name: "probe" }]);
 });

@@ -2,7 +2,7 @@ import { appsIn } from "../../../config/apps/resolved";
 import { savedDirectoriesOf } from "../../../config/apps/shares";
 import { type DataEntry, inventoryOf, otherDirectories } from "../../../config/backups/inventory";
 import type { Settings } from "../../../config/schema";
-import { sharedClaimName } from "../../../config/sharedVolume";
+import { savedClaimName } from "../../../config/sharedVolume";
 import { groupBy } from "../../base/groupBy";
 import type { Holder } from "./holder";
 
@@ -32,7 +32,7 @@ const holderKinds: Partial<Record<DataEntry["kind"], Holder["kind"]>> = {
  */
 export function gapsOf(settings: Settings, holders: readonly Holder[] | undefined): readonly Gap[] {
   const apps = appsIn(settings).map(({ name }) => name);
-  const saved = savedDirectoriesOf(settings).map(sharedClaimName);
+  const saved = savedDirectoriesOf(settings).map(savedClaimName);
   return inventoryOf(settings).flatMap(({ name, kind, namespace, backup }): readonly Gap[] => {
     const owner = parts.includes(kind) ? kind : namespace;
     const isFound = holders?.some(

@@ -84,7 +84,7 @@ export interface Holder {
   readonly sharedAs?: string;
   /** The data can be restored to any moment since its first backup. */
   readonly isContinuous?: true;
-  /** It is the NFS export, to which others write too. */
+  /** It is a whole share, to which others write too. */
   readonly isExport?: boolean;
   /** A claim that has only backups of earlier days. */
   readonly isOptedOut?: boolean;

@@ -24,6 +24,9 @@ export interface ClusterStorage {
   readonly backup?: Backup | undefined;
 }
 
+/** `missing`: no machine has the disk that the stack file names, which confirms no loss. */
+export type ShareFate = "survived" | "lost" | "missing";
+
 /** What the vendors and the owner say about the disks. */
 export interface Loss {
   /** The Kubernetes objects are lost too. */
@@ -33,6 +36,8 @@ export interface Loss {
   readonly lostClaims: readonly string[];
   /** For a new cluster: a PersistentVolume for each disk that has survived, with namespace and name in `claimRef`. */
   readonly volumes: readonly JsonObject[];
+  /** Of shares on machines, by `shareName`. The fate of any other share is unknown. */
+  readonly shares?: Readonly<Record<string, ShareFate>>;
   /** Only backups until this time count. ISO 8601. */
   readonly at?: string | undefined;
 }

@@ -27,10 +27,12 @@ export interface LostPart {
   readonly claims?: readonly string[];
   /** Of `volumes`: the stack file lacks the application. Only the preview tells whether `custom/` declares it. */
   readonly isUndeclared?: true;
-  /** A claim of the class `shared`, whose export the owner has called lost. Files there are neither replaced nor deleted. */
+  /** A claim of the class `shared`, whose share is lost. Files there are neither replaced nor deleted. */
   readonly isShared?: true;
-  /** With `isShared`: the server and the path. */
+  /** With `isShared`: the result of `placeOf`. */
   readonly place?: string;
+  /** With `isShared`: the UUID in the stack file, if no machine has that disk. */
+  readonly missingDisk?: string;
   /** Its data has survived, and is saved before it is set back. */
   readonly survives?: true;
 }
@@ -68,7 +70,7 @@ export interface LostClaim extends Manifest {
   readonly isReplica: boolean;
 }
 
-/** The newest backup of an NFS export. It is among the parts of `waiting` only if the owner has called the export lost. */
+/** The newest backup of a share. It is among the parts of `waiting` only if its machine or the owner has called the share lost. */
 export interface SavedExport {
   /** The one whose claim has the backup. */
   readonly namespace: string;

@@ -21,7 +21,7 @@ import type { Recovery } from "../loss/record";
 import { annotationOf, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";
-import { savedExportsOf } from "./sharedExport";
+import { withShares } from "./sharedExport";
 import { storesOf } from "./stores";
 
 export interface PlanOptions {
@@ -113,7 +113,7 @@ export async function planRecovery(
   );
   const used = [...waiting.map(({ name }) => name), ...adopted.map(namespaceOf)];
   const ofClaim = (claim: JsonObject): Manifest => manifestOf(claim, "persistentvolumeclaims");
-  return {
+  const recovery: Recovery = {
     id: randomUUID(),
     isNewCluster,
     at,
@@ -161,13 +161,14 @@ export async function planRecovery(
         (name) => `${name}: has no known claim. If you create one: hybrid app restore ${name}`,
       ),
     ],
-    savedExports: savedExportsOf(
-      plans.flatMap(({ shared }) => shared),
-      loss,
-      target,
-    ),
     optedIn: storage.claims
       .filter((claim) => annotationOf(claim, backupMark).toLowerCase() === "true")
       .map((claim) => ofClaim(claim).path),
   };
+  return withShares(
+    recovery,
+    plans.flatMap(({ shared }) => shared),
+    loss,
+    target,
+  );
 }

@@ -1,6 +1,8 @@
+import { isOnMachine, shareKey, shareName } from "../../../config/apps/machineShares";
 import { appsIn } from "../../../config/apps/resolved";
 import {
   exportsOf,
+  machineSharesOf,
   placeOf,
   savedDirectoriesOf,
   sharedDirectoriesOf,
@@ -8,46 +10,41 @@ import {
 import { backupMark } from "../../../config/backups/claims";
 import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
-import { sharedClaimName } from "../../../config/sharedVolume";
-import type { DataContext, Loss } from "../loss/loss";
+import { type Share, sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { savedClaimName } from "../../../config/sharedVolume";
+import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";
 import { groupBy } from "../../base/groupBy";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 
-/* The NFS exports behind the class `shared`. Each claim of that class counts as a whole export, and no vendor knows its fate. */
+/* The shares behind the class `shared`. Each claim of that class counts as a whole share. Only its owner knows the fate of an NFS export. */
 
 export const isSharedClaim = (claim: JsonObject): boolean =>
   textAt(claim, "spec", "storageClassName") === sharedStorageClass;
 
-/** Whether the program creates a claim of this name, which follows from the server and the path. */
-const isOfProgram = (name = ""): boolean => /^shared-[\da-f]{8}$/.test(name);
+/** The start of each claim that the program creates of a share: the result of `savedClaimName`. */
+const savedNameIn = (name = ""): string | undefined =>
+  /^shared-[\da-f]{8}(?=$|-[\da-f]{8}$)/.exec(name)?.[0];
 
-/** The export or the directory of each claim that the program creates. */
-const placesOf = (settings: Settings): ReadonlyMap<string, string> =>
-  new Map(
-    [...exportsOf(settings), ...savedDirectoriesOf(settings)].map((one) => [
-      sharedClaimName(one),
-      placeOf(one),
-    ]),
+/** The claim through which the program backs up the same files. Git and Helm get only `hybrid:sharedStorage`. */
+const programsName = (name: string | undefined, { sharedStorage }: Settings): string =>
+  savedNameIn(name) ?? (sharedStorage ? savedClaimName(sharedStorage) : "");
+
+/** The share or the directory of which the stack will have a claim with the name of this backup. */
+export const shareOfPart = (settings: Settings, { name }: LostPart): Share | undefined =>
+  [...exportsOf(settings), ...savedDirectoriesOf(settings)].find(
+    (one) => savedClaimName(one) === programsName(name, settings),
   );
 
-/** The name of the program's claim for the same export. Git and Helm get only that of `hybrid:sharedStorage`. */
-const programsName = (name: string | undefined, { sharedStorage }: Settings): string =>
-  isOfProgram(name) ? (name ?? "") : sharedStorage ? sharedClaimName(sharedStorage) : "";
-
-/** Whether the stack will have a claim with the name of this backup. */
-export const hasItsClaim = (settings: Settings, { name }: LostPart): boolean =>
-  placesOf(settings).has(programsName(name, settings));
+/** Undefined also for an NFS export. */
+const fateOf = ({ shares }: Loss, share: Share | undefined): ShareFate | undefined =>
+  share && isOnMachine(share) ? shares?.[shareName(share)] : undefined;
 
 type Found = Pick<SavedExport, "namespace" | "part">;
 
-function savedExportOf(
-  newest: Found,
-  { storage, isNewCluster }: Loss,
-  target: Settings,
-): SavedExport {
+function savedExportOf(newest: Found, loss: Loss, target: Settings): SavedExport {
+  const { storage, isNewCluster } = loss;
   const { namespace, part } = newest;
   const key = programsName(part.name, target);
   const all = storage.claims.filter(
@@ -55,12 +52,12 @@ function savedExportOf(
   );
   const apps = appsIn(target).filter((app) =>
     sharedDirectoriesOf(app, target).some(
-      (one) => one.storage && sharedClaimName(one.storage) === key,
+      (one) => one.storage && savedClaimName(one.storage) === key,
     ),
   );
   const missing = all
     .filter((claim) => namespaceOf(claim) === namespace && nameOf(claim) === part.name)
-    .filter(() => isNewCluster && !isOfProgram(part.name));
+    .filter(() => isNewCluster && !savedNameIn(part.name));
   const claims = missing.map((claim) => {
     const manifest = manifestOf(claim, "persistentvolumeclaims");
     const volume = textAt(claim, "spec", "volumeName");
@@ -71,21 +68,62 @@ function savedExportOf(
     .filter((one) => missing.map(namespaceOf).includes(nameOf(one)))
     .map((one) => manifestOf(one, "namespaces"));
   const users = [...new Set([...all.map(namespaceOf), ...apps.map(({ name }) => name)])];
-  const place = placesOf(target).get(key) ?? part.name ?? "";
-  return { namespace, part: { ...part, place }, users, creates: { claims, namespaces } };
+  const share = shareOfPart(target, part);
+  const place = share ? placeOf(share) : (part.name ?? "");
+  const missingDisk = fateOf(loss, share) === "missing" && share?.filesystem;
+  return {
+    namespace,
+    part: { ...part, place, ...(missingDisk && { missingDisk }) },
+    users,
+    creates: { claims, namespaces },
+  };
 }
 
-/** @param found the last backup of each claim of an export. @returns the newest of each export */
-export const savedExportsOf = (
+/** @param found the last backup of each claim of a share. @returns the newest of each share that may be lost */
+const savedExportsOf = (
   found: readonly Found[],
   loss: Loss,
   target: Settings,
 ): readonly SavedExport[] =>
   [...groupBy(found, ({ part }) => programsName(part.name, target)).values()]
     .flatMap((own) => own.toSorted((a, b) => a.part.time.localeCompare(b.part.time)).slice(-1))
+    .filter(({ part }) => fateOf(loss, shareOfPart(target, part)) !== "survived")
     .map((newest) => savedExportOf(newest, loss, target));
 
-/** Whether the owner has called this export lost. */
+/** Adds the backups of shares to a plan. It writes those that their machines have lost, and names what has no backup. */
+export function withShares(
+  recovery: Recovery,
+  found: readonly Found[],
+  loss: Loss,
+  target: Settings,
+): Recovery {
+  const savedExports = savedExportsOf(found, loss, target);
+  const places = savedExports.map(({ part }) => part.place ?? "");
+  const unsaved = machineSharesOf(target).filter((one) => !places.includes(placeOf(one)));
+  const isPartlySaved = (share: Share): boolean =>
+    places.some((one) => one.startsWith(`${placeOf(share)}/`));
+  // A new cluster would wait in vain for the pods that mount it.
+  const absent = unsaved.find((one) => fateOf(loss, one) === "missing" && !isPartlySaved(one));
+  if (absent && loss.isNewCluster) {
+    throw new Error(
+      `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}". Fix: connect it. If it is dead, remove this key: the share starts empty, and 'hybrid node add' can give it a disk later`,
+    );
+  }
+  const withoutBackup = unsaved
+    .filter((one) => fateOf(loss, one) === "lost")
+    .map(
+      (one) => `${isPartlySaved(one) ? "the other directories of " : ""}the share ${placeOf(one)}`,
+    );
+  return savedExports
+    .filter(({ part }) => fateOf(loss, shareOfPart(target, part)) === "lost")
+    .reduce(withLostExport, {
+      ...recovery,
+      savedExports,
+      withoutBackup: [...recovery.withoutBackup, ...withoutBackup],
+    });
+}
+
+/** Whether the plan counts this share as lost. */
 export const isWritten = ({ waiting }: Recovery, { namespace, part }: SavedExport): boolean =>
   waiting.some(
     ({ name, parts }) => name === namespace && parts.some((one) => one.name === part.name),

@@ -70,9 +70,9 @@ const exportsText = (recovery: Recovery, areWritten: boolean): string =>
     .filter((saved) => isWritten(recovery, saved) === areWritten)
     .flatMap(({ namespace, part, users }) =>
       areWritten
-        ? `${part.place ?? ""} must exist. It gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`
+        ? `${part.place ?? ""} ${part.missingDisk ? "needs a new disk, for which the restore stops at its end" : "must exist"}. It gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`
         : [
-            ...titledTable("Has a backup, and its NFS export is left as it is", [
+            ...titledTable("Has a backup, and its share is left as it is", [
               rowOf(namespace, part),
             ]),
             `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""} --at ${shortId(part.backup?.id ?? "")}`,

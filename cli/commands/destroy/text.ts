@@ -1,3 +1,5 @@
+import { shareName } from "../../../config/apps/machineShares";
+import { machineSharesOf } from "../../../config/apps/shares";
 import { createBill, totalEuros } from "../../../config/cost/bill";
 import type { Billable } from "../../../config/cost/billable";
 import { orderedOnLabel } from "../../../config/cost/hetznerBillables";
@@ -182,6 +184,10 @@ export function destructionText(
     ]),
     ...section("This is kept", [
       ...machines.map(({ name }) => ["volumes", `those of applications on the disks of ${name}`]),
+      ...machineSharesOf(settings).map((one) => [
+        "share",
+        `${shareName(one)}, with its files on ${one.node}`,
+      ]),
       ...keptRows(plan, settings),
     ]),
     ...stayingLines(plan.staying, (where) => `This stays ${where}`),

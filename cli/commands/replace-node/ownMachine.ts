@@ -3,6 +3,8 @@ import {
   planInstallation,
   refusalText,
 } from "../../../components/machines/own/installation";
+import { shareName } from "../../../config/apps/machineShares";
+import { machineSharesOf } from "../../../config/apps/shares";
 import { type MachineKeys, machineKeysOf } from "../../../config/planning/deployedNodes";
 import { isOwnMachine } from "../../../config/planning/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -14,6 +16,8 @@ export interface MachinePlan {
   readonly refusals: readonly string[];
   readonly keepsVolumes: boolean;
   readonly erased: readonly string[];
+  /** The shares that are directories in its partition with the volumes. A further disk is never touched. */
+  readonly directories?: readonly string[];
 }
 
 function bothOf({ settings, resources }: NodeContext, nodeName: string) {
@@ -52,6 +56,9 @@ export async function planMachine(
       refusals.length > 0 ||
       (keepsVolumes && volumesDisk(old) === volumesDisk(machineKeysOf(node.machine))),
     erased: erased.map(({ disk, contents }) => `erase ${contents} on the disk with ${disk}`),
+    directories: machineSharesOf(context.settings)
+      .filter((share) => share.node === nodeName && share.filesystem === undefined)
+      .map((share) => `the share ${shareName(share)}`),
   };
 }
 

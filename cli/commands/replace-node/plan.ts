@@ -90,6 +90,9 @@ function etcdProblems({ node, etcd }: ReplacementPlan): readonly string[] {
   );
 }
 
+const lostShares = (machine?: MachinePlan): readonly string[] =>
+  machine?.keepsVolumes === false ? (machine.directories ?? []) : [];
+
 /** A new control plane copies the etcd data from another one. */
 export const shapeRefusals = (
   controlPlanes: readonly DeployedNode[],
@@ -135,7 +138,12 @@ export function refusals(
     ),
     ...refusal(
       "data would be lost",
-      options.deleteData ? [] : volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
+      options.deleteData
+        ? []
+        : [
+            ...volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
+            ...lostShares(plan.machine),
+          ],
       `repair the other replicas, or back up the data and run: ${command} --delete-data`,
     ),
     ...refusal(
@@ -161,6 +169,7 @@ export function describePlan({
     ...onControlPlane("save an etcd snapshot"),
     responds ? "drain the node" : "delete its pods without waiting for the node",
     ...volumes.map((volume) => `delete the volume ${describeVolume(volume)}`),
+    ...lostShares(machine).map((share) => `start ${share} empty`),
     ...onControlPlane(
       "remove it from etcd. Until the new node joins, no other control plane may fail",
     ),

@@ -30,7 +30,7 @@ export const restoreCommand = defineCommand({
     },
     lostExport: {
       description:
-        "all NFS exports of the shared directories are lost: add the files of their backups",
+        "all NFS exports, and the missing disks of shares, are lost: add the files of their backups",
     },
     into: { value: "stack", description: "restore into this new stack of the project" },
     at: {

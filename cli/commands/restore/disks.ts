@@ -122,6 +122,8 @@ function persistentVolume(
 export interface DiskFates extends Pick<Loss, "lostClaims" | "volumes"> {
   /** Why some disks may exist although no vendor lists them. */
   readonly doubts: readonly string[];
+  /** The same about machines without claims, which hold up no other restore. */
+  readonly harmless?: readonly string[];
 }
 
 function doubtsAbout({ home }: Views, missing: readonly Json[]): readonly string[] {
@@ -179,22 +181,22 @@ export function disksOfLiveCluster(
     if (driver === drivers.vps) return views.vps !== undefined && !atHetzner(views, claim, handle);
     return driver === drivers.home && views.home !== undefined && !atHome(views, claim, handle);
   });
+  const doubtsOf = (hasClaims: boolean): readonly string[] =>
+    machines.flatMap((view) => {
+      const own = claims.filter((claim) => machineOf(claim) === view);
+      const isDue = own.length > 0 === hasClaims && !lostNodes.includes(view.node.name);
+      return isDue ? doubtOf(view, own) : [];
+    });
   return {
     lostClaims: missing.map(qualifiedName),
     volumes: [],
+    harmless: doubtsOf(false),
     doubts: [
       ...Object.entries(views.silence).map(
         ([site, cause]) => `${site}: its disks are unknown: ${cause}. Fix: run the command again`,
       ),
       ...doubtsAbout(views, missing),
-      ...machines
-        .filter(({ node }) => !lostNodes.includes(node.name))
-        .flatMap((view) =>
-          doubtOf(
-            view,
-            claims.filter((claim) => machineOf(claim) === view),
-          ),
-        ),
+      ...doubtsOf(true),
     ],
   };
 }

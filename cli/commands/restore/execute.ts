@@ -24,6 +24,7 @@ import { forgetLost } from "./lostResources";
 import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } from "./machines";
 import { takeOverDns } from "./move/dns";
 import { carryOver } from "./move/move";
+import { recordDataDisks, untilMounted } from "./newDataDisks";
 import { removeLostNodes, restartSurvivors } from "./nodes";
 import { recordReboundClaims } from "./reboundClaims";
 import { saveProgress } from "./state";
@@ -71,6 +72,7 @@ async function prepareState(
   );
   done.forEach(run.progress.say);
   await forgetLost(pulumi, journal.lostResources);
+  await recordDataDisks(run, journal.newDataDisks ?? []);
   await saveProgress(run);
   if (needsSnapshot(settings)) await ensureSnapshot(run, true);
   if (isContinued) await importOrphans(run, unfinished);
@@ -82,7 +84,7 @@ async function bringBack(
   tenure: Tenure,
 ): Promise<DataResult> {
   const { progress } = run;
-  const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
+  const { recovery, isNewCluster, lostNodes, movedFrom, newDataDisks = [] } = journal;
   const hold = async (): Promise<void> => {
     const context = await dataContextOf(run, tenure);
     refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
@@ -91,12 +93,14 @@ async function bringBack(
     );
   };
   const first = await checkedPlan(run, movedFrom === undefined);
-  if (!isNewCluster) {
-    const nodes = await nodesOf(run);
-    await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));
-    await hold();
-  }
-  const hasNewMachines = await createMachines(run, first);
+  const hasNewMachines = await untilMounted(run, isNewCluster ? [] : newDataDisks, async () => {
+    if (!isNewCluster) {
+      const nodes = await nodesOf(run);
+      await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));
+      await hold();
+    }
+    return createMachines(run, first);
+  });
   if (hasNewMachines) await saveProgress(run);
   await writeCredentials(run);
   const nodes = await nodesOf(run);

@@ -11,7 +11,8 @@ import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
-import { type DiskDoubt, type MachineAnswer, Machines } from "../../stack/vendors/machines";
+import type { DiskDoubt } from "../../stack/vendors/machineDisks";
+import { type MachineAnswer, Machines } from "../../stack/vendors/machines";
 import type { RestoreRun } from "./context";
 
 /** What answers at the address of a node with `machine`. */
@@ -22,6 +23,8 @@ export interface MachineView {
   readonly volumes: readonly string[] | "all" | "unknown";
   /** Of a node that runs. */
   readonly doubt?: DiskDoubt;
+  /** It runs, and its `dataDisk` replaces a dead one. */
+  readonly hasNewDisk?: true;
 }
 
 /** @param resources of the decrypted state */
@@ -33,9 +36,13 @@ export function askMachines(
   const views = run.settings.nodes.filter(isOwnMachine).map(async (node): Promise<MachineView> => {
     const answer = await machines.read(node.address);
     if ("cause" in answer) return { node, answer, volumes: "unknown" };
-    if (!answer.isNode)
-      return { node, answer, volumes: planInstallation(node, answer).keepsVolumes ? "all" : [] };
+    if (!answer.isNode) {
+      const { keepsVolumes, lock } = planInstallation(node, answer);
+      return { node, answer, volumes: lock === "locked" ? "unknown" : keepsVolumes ? "all" : [] };
+    }
     const found = await machines.directories(node, answer);
+    if (found && "cause" in found && found.isReplaced)
+      return { node, answer, volumes: [], hasNewDisk: true };
     return found && "cause" in found
       ? { node, answer, volumes: "unknown", doubt: found }
       : { node, answer, volumes: found ?? "unknown" };

@@ -28,10 +28,12 @@ import { formerStorage, liveStorage } from "../../backups/recovery/storage";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
-import { assumptionNotes, doubtOf, erasureNotes } from "./ownMachines";
+import { withDataDisks } from "./newDataDisks";
+import { assumptionNotes, erasureNotes } from "./ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
 import { refusedEdits, unmetRequirements } from "./requirements";
+import { surveyShares, survivalNotes } from "./shares";
 import type { StackEdits } from "./stackEdits";
 import { askVendors } from "./vendors";
 import {
@@ -181,14 +183,26 @@ async function propose(
   const {
     unfinished,
     follows,
-    doubts: ofDisks,
-    ...data
+    doubts: blocking,
+    harmless = [],
+    ...ofClaims
   } = await surveyData(run, evidence, verdict);
-  // A machine without claims holds up no other restore.
-  const harmless = isNewCluster ? [] : (views.machines ?? []).flatMap((view) => doubtOf(view, []));
-  const blocking = ofDisks.filter((doubt) => !harmless.includes(doubt));
-  if (!hasLoss && !unfinished && (blocking.length > 0 || data.lostClaims.length === 0))
-    return { doubts: ofDisks };
+  // The state of an unfinished restore can lack applications, and have shares that are half filled.
+  const earlier = unfinished?.recovery ?? readJournal(run)?.recovery;
+  const isSettled = earlier === undefined;
+  const { shares, doubts: ofShares } = surveyShares(
+    run.settings,
+    isSettled || !isNewCluster ? resources : [],
+    views.machines,
+  );
+  const newDataDisks = (views.machines ?? []).flatMap((one) =>
+    one.hasNewDisk ? one.node.name : [],
+  );
+  const data = { ...ofClaims, shares };
+  const hasLostData =
+    data.lostClaims.length + newDataDisks.length > 0 || Object.values(shares).includes("lost");
+  if (!hasLoss && !unfinished && (blocking.length > 0 || !hasLostData))
+    return { doubts: [...blocking, ...harmless, ...ofShares] };
   const lost = lostResourcesOf(resources, verdict, views);
   const created = run.settings.nodes
     .map(({ name }) => name)
@@ -198,7 +212,11 @@ async function propose(
     ...(await unmetRequirements(run, created, views)),
     ...refusedEdits(
       run,
-      resources.filter((resource) => !lost.includes(resource)),
+      withDataDisks(
+        run,
+        resources.filter((resource) => !lost.includes(resource)),
+        newDataDisks,
+      ),
     ),
   ]);
   const changes = [
@@ -207,29 +225,38 @@ async function propose(
     ...impliedChanges(run, resources, verdict),
     ...(await adminAddressChange(run, lost)),
   ];
-  // The state of an unfinished restore can lack applications.
-  const earlier = unfinished?.recovery ?? readJournal(run)?.recovery;
-  const isSettled = earlier === undefined;
   const planned = await planRecovery(
     bucketContextOf(run, resources),
     { ...data, isNewCluster, at: timeLimitOf(run) },
     { skipped: run.options.skip, deployedApps: isSettled ? deployedAppsIn(resources) : undefined },
   );
   const continued =
-    unfinished &&
-    (data.lostClaims.length > 0 ? withUnfinished(planned, unfinished) : unfinished.recovery);
+    unfinished && (hasLostData ? withUnfinished(planned, unfinished) : unfinished.recovery);
   const recovery = {
     ...(continued ?? planned),
     firstId: earlier?.firstId ?? earlier?.id,
     databaseNotes: earlier?.databaseNotes ?? [],
   };
   return {
-    journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
+    journal: {
+      recovery,
+      follows,
+      isNewCluster,
+      lostNodes,
+      lostResources: lost.map(fingerprintOf),
+      ...(newDataDisks.length > 0 && { newDataDisks }),
+    },
     edits: { ...edits, changes },
     created,
     notes: [
       ...notesOf(verdict, lost),
-      ...ofDisks,
+      ...harmless,
+      ...(isNewCluster ? [] : ofShares),
+      ...survivalNotes(data),
+      ...newDataDisks.map(
+        (name) =>
+          `${name} formats its new dataDisk. Never connect the former one again: Talos would use it.`,
+      ),
       ...erasureNotes(views.machines, created),
       ...(isNewCluster ? assumptionNotes(views.machines, data.storage.claims, existing) : []),
       ...(isNewCluster && !isSettled ? [unboundNote] : []),

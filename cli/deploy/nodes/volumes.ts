@@ -2,6 +2,7 @@ import { dnsNamespace, galeraName } from "../../../components/dns/names";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../../components/vault/names";
 import { isList, type Json, objectsAt, textAt } from "../../../config/json";
+import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import {
   isActive,
   nameOf,
@@ -38,7 +39,7 @@ const isOnDisk = (volume: Json, nodeName: string): boolean => {
 };
 
 /**
- * The volumes that are lost with a node. Those of Proxmox and Hetzner are not.
+ * The volumes that are lost with a node. Those of Proxmox and Hetzner are not, and that of a share only leads to its files.
  *
  * @param hasReplicas false if Vault has one server
  */
@@ -53,6 +54,7 @@ export function localVolumes(
   );
   return volumes
     .filter((volume) => isOnDisk(volume, nodeName))
+    .filter((volume) => textAt(volume, "spec", "storageClassName") !== sharedStorageClass)
     .map((volume) => {
       const field = (key: string): string => textAt(volume, "spec", "claimRef", key);
       const claim = { namespace: field("namespace"), name: field("name"), uid: field("uid") };

@@ -8,6 +8,7 @@ import { copies } from "./backups";
 import { bucket } from "./bucket";
 import { certificates } from "./certificates";
 import { clock } from "./clock";
+import { hardware } from "./hardware";
 import { hetznerTokens } from "./hetznerTokens";
 import { lock } from "./lock";
 import { machineDisks, machines } from "./machines";
@@ -35,6 +36,7 @@ export const coreChecks: readonly Check[] = [
   proxmoxHosts,
   machines,
   machineDisks,
+  hardware,
   space,
   clock,
   certificates,
@@ -58,7 +60,10 @@ export const coreChecks: readonly Check[] = [
 export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
   ...coreChecks
     .filter(({ site }) => site === undefined || hasAccountAt(settings, site))
-    .filter((check) => ![machines, machineDisks].includes(check) || hasVendor(settings, "nobody")),
+    .filter(
+      (check) =>
+        ![machines, machineDisks, hardware].includes(check) || hasVendor(settings, "nobody"),
+    ),
   ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),

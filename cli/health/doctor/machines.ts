@@ -4,8 +4,11 @@ import {
   planInstallation,
   type Refusal,
 } from "../../../components/machines/own/installation";
+import { machineSharesOf } from "../../../config/apps/shares";
 import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
 import { bootstrapOf, type Resource } from "../../stack/state/resources";
+import { stoppedText } from "../../stack/vendors/deadDisk";
+import { shareDoubt } from "../../stack/vendors/machineDisks";
 import { deployedMachines, type MachineAnswer, Machines } from "../../stack/vendors/machines";
 import {
   type Check,
@@ -22,9 +25,11 @@ export function installationFindings(node: MachineNode, answer: MachineAnswer): 
   const { name } = node;
   if ("cause" in answer) return [problem(name, answer.cause, answer.fix)];
   const refused = ({ key, cause, fix }: Refusal): Finding => problem(name, `${key}: ${cause}`, fix);
-  const { refusals, erased = [] } = answer.isNode
-    ? { refusals: linkRefusals(node, answer) }
-    : planInstallation(node, answer);
+  const {
+    refusals,
+    erased = [],
+    lock,
+  } = answer.isNode ? { refusals: linkRefusals(node, answer) } : planInstallation(node, answer);
   const findings = [
     ...refusals.map(refused),
     ...erased.map(({ disk, contents }) =>
@@ -34,6 +39,15 @@ export function installationFindings(node: MachineNode, answer: MachineAnswer): 
         "to keep that data, remove 'erase' from the stack file",
       ),
     ),
+    ...(lock === "unknown"
+      ? [
+          warning(
+            name,
+            "its volumes are encrypted, and open only if this is their former mainboard",
+            "with another mainboard: docs/machines.md#other-hardware",
+          ),
+        ]
+      : []),
   ];
   return findings.length > 0 ? findings : [ok(name, "is the machine of the stack file")];
 }
@@ -79,23 +93,49 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
 /** Compares each existing machine with its node. */
 export const machines: Check = { name: "machines", run };
 
+/** What each deployed machine answers. */
+export async function askJoined(
+  context: CheckContext,
+): Promise<readonly { readonly node: MachineNode; readonly answer: MachineAnswer }[]> {
+  const { resources } = (await context.state.decrypted()).deployment;
+  const nodes = context.settings.nodes
+    .filter(isOwnMachine)
+    .filter((one) => hasJoined(resources, one));
+  const asked = new Machines(context, resources);
+  return Promise.all(nodes.map(async (node) => ({ node, answer: await asked.read(node.address) })));
+}
+
 /** Checks that each running machine has its disks, and lists its volumes. Unlike `machines`, it stops no deployment. */
 export const machineDisks: Check = {
   name: "disks",
   run: async (context) => {
-    const { resources } = (await context.state.decrypted()).deployment;
-    const asked = new Machines(context, resources);
-    const check = async (node: MachineNode): Promise<readonly Finding[]> => {
-      const { name } = node;
-      const answer = await asked.read(node.address);
-      if ("cause" in answer) return [{ ...unknown(name, answer.cause, answer.fix), node: name }];
-      // The check `machines` reports it.
-      if (!answer.isNode) return [];
-      const found = await asked.directories(node, answer);
-      if (!found || !("cause" in found)) return [ok(name, "has the disks of the stack file")];
-      return [(found.isMissing ? problem : unknown)(name, found.cause, found.fix)];
-    };
-    const nodes = context.settings.nodes.filter(isOwnMachine);
-    return (await Promise.all(nodes.filter((one) => hasJoined(resources, one)).map(check))).flat();
+    const [{ settings }, { resources }] = [context, (await context.state.decrypted()).deployment];
+    const findings = (await askJoined(context)).map(
+      async ({ node, answer }): Promise<readonly Finding[]> => {
+        const { name } = node;
+        if ("cause" in answer) return [{ ...unknown(name, answer.cause, answer.fix), node: name }];
+        // The check `machines` reports it.
+        if (!answer.isNode) return [];
+        const found = await new Machines(context, resources).directories(node, answer);
+        const doubts = [
+          ...(found && "cause" in found
+            ? [
+                {
+                  ...found,
+                  cause: found.cause + (found.isMissing ? stoppedText(settings, name) : ""),
+                },
+              ]
+            : []),
+          ...machineSharesOf(settings)
+            .filter((share) => share.node === name)
+            .flatMap((share) => shareDoubt(settings, share, node, answer, resources) ?? []),
+        ];
+        if (doubts.length === 0) return [ok(name, "has the disks of the stack file")];
+        return doubts.map(({ cause, fix, isMissing }) =>
+          (isMissing ? problem : unknown)(name, cause, fix),
+        );
+      },
+    );
+    return (await Promise.all(findings)).flat();
   },
 };

@@ -23,6 +23,7 @@ import { hasUnknownSecrets, isOrdinaryWait } from "../pods/podReport";
 import { entryOr, lastWarning, recreate, type StatusContext, timeOf, up } from "./context";
 import { shareOf } from "./disks";
 import { imageCause } from "./imageCause";
+import { missingDiskCause } from "./missingDisk";
 import {
   type Cause,
   describePod,
@@ -392,7 +393,8 @@ function pendingCause(context: StatusContext, pod: Json): Cause {
 export function podCause(context: StatusContext, pod: Json): Cause | undefined {
   const { cluster } = context;
   if (isOnLostNode(cluster, pod)) return lostNodeCause(context, pod, [nodeNameOf(pod)]);
-  if (isReady(pod) || !isActive(pod)) return undefined;
+  const ofDisk = missingDiskCause(context, pod);
+  if (ofDisk || isReady(pod) || !isActive(pod)) return ofDisk;
   if (nodeNameOf(pod) === "") return pendingCause(context, pod);
   const causes = containersIn(pod).flatMap((one) => containerCause(context, one) ?? []);
   return firstCause(causes) ?? preparationCause(context, pod);

@@ -14,7 +14,7 @@ export function roomOnNode({ settings }: StatusContext, name: string): string {
 
 /** The volumes of a machine share one partition. */
 export const roomOnMachine =
-  "delete files, or move an application to another disk (docs/machines.md#volumes)";
+  "delete files, or move large ones to a share on a further disk (docs/apps.md#a-share-on-a-machine)";
 
 export function roomInVolume(context: StatusContext, claim: string): string {
   const { entry } = context;

@@ -2,17 +2,12 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
 import { listDirectory } from "../../../components/gate/machineState";
-import {
-  disksMatching,
-  type Hardware,
-  partitionOf,
-} from "../../../components/machines/own/hardware";
-import { resetLabels, volumesLabel } from "../../../components/machines/own/installation";
+import type { Hardware } from "../../../components/machines/own/hardware";
+import { resetLabels } from "../../../components/machines/own/installation";
 import { talosconfig } from "../../../components/talosconfig";
 import { objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { MachineKeys } from "../../../config/planning/deployedNodes";
-import { diskName } from "../../../config/planning/machineSchema";
 import type { MachineNode } from "../../../config/planning/topology";
 import { machineVolumesDirectory, volumesGiBOf } from "../../../config/planning/volumeClasses";
 import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
@@ -21,17 +16,12 @@ import { authoritiesIn } from "../cluster/fromState";
 import type { StackContext } from "../context";
 import { insideLabVariable } from "../selectStack";
 import { outputsOf, type Resource, resourceNameOf } from "../state/resources";
+import { deadDiskFix } from "./deadDisk";
+import { type DiskDoubt, volumesDoubt } from "./machineDisks";
 
 /* Existing machines have no vendor. Each answers for itself, also when the state has only the cluster's keys. */
 
 export type MachineAnswer = Awaited<ReturnType<StackContext["readHardware"]>>;
-
-/** Why the data on a machine may be lost. A loose cable looks like a dead disk, so it confirms no loss. */
-export interface DiskDoubt {
-  readonly cause: string;
-  readonly fix: string;
-  readonly isMissing?: true;
-}
 
 export interface DeployedMachine extends MachineKeys {
   readonly name: string;
@@ -73,27 +63,22 @@ export class Machines {
     node: MachineNode,
     hardware: Hardware,
   ): Promise<readonly string[] | DiskDoubt | undefined> {
-    const missing = (what: string): DiskDoubt => ({
-      cause: `${what} is missing`,
-      fix: "check the cables of the disk, and restart the machine. For a dead disk: docs/machines.md#other-hardware",
-      isMissing: true,
-    });
-    for (const key of ["disk", "dataDisk"] as const) {
-      const wanted = node.machine[key];
-      if (wanted && disksMatching(hardware, wanted).length === 0)
-        return missing(`the disk with ${diskName(wanted)} (machine.${key})`);
-    }
-    if (!hardware.disks.some((disk) => partitionOf(disk, volumesLabel)))
-      return volumesGiBOf(node) > 0 ? missing("the partition with the volumes") : undefined;
+    const doubt = volumesDoubt(node, hardware);
+    if (doubt ? !doubt.isReplaced : volumesGiBOf(node) === 0) return doubt;
     try {
       const credentials = await this.#credentials();
       if (!credentials) throw new Error("the state has no keys of Talos");
-      return await listDirectory(node.address, decoded(credentials), machineVolumesDirectory);
+      const names = await listDirectory(
+        node.address,
+        decoded(credentials),
+        machineVolumesDirectory,
+      );
+      return doubt ?? names;
     } catch (error) {
-      return {
-        cause: `the volumes cannot be listed: ${messageOf(error)}`,
-        fix: `run the command again. For errors of the disk: talosctl -n ${node.address} dmesg. For a dead disk: docs/machines.md#other-hardware`,
-      };
+      // After another error, a dead disk is still mounted, and Talos takes no new one before a reboot.
+      if (doubt && messageOf(error).includes("no such file")) return doubt;
+      const fix = `run the command again. If it fails again, ${deadDiskFix(node.address)}`;
+      return { cause: `the volumes cannot be listed: ${messageOf(error)}`, fix };
     }
   }
 

@@ -373,7 +373,7 @@ it("ends --all with the command for each export that can have a backup", async (
     ),
   });
   const start =
-    "not restored: its shared directories. For the whole export: hybrid app restore wiki --stack prod --volume";
+    "not restored: its shared directories. For the whole share: hybrid app restore wiki --stack prod --volume";
   expect([error, ...output.split("\n").slice(-2)]).toEqual([
     "",
     `${start} films --at s1`,
@@ -385,7 +385,7 @@ it("refuses --all for an application that has only the NFS export", async () => 
   const holders = [holder("wiki", "volumes", { name: "shared-1", isExport: true })];
   await expect(
     choose(holders, { at: "latest", all: true, only: [] }, { log: () => undefined }),
-  ).rejects.toThrow("to restore the whole export, give --volume shared-1");
+  ).rejects.toThrow("to restore the whole share, give --volume shared-1");
 });
 
 it("names the last complete backup beside an incomplete one", async () => {

@@ -1,6 +1,12 @@
 import { disksOfLiveCluster, disksOfNewCluster } from "../../../cli/commands/restore/disks";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
-import { askMachines, assumptionNotes } from "../../../cli/commands/restore/ownMachines";
+import {
+  askMachines,
+  assumptionNotes,
+  erasureNotes,
+  findingsOfNew,
+} from "../../../cli/commands/restore/ownMachines";
+import { withDataDisks } from "../../../cli/commands/restore/newDataDisks";
 import { stopsDeployment } from "../../../cli/deploy/up/checks";
 import type { CheckContext } from "../../../cli/health/checks/check";
 import { runChecks } from "../../../cli/health/checks/runChecks";
@@ -8,7 +14,10 @@ import { checksFor } from "../../../cli/health/doctor";
 import type { Resource } from "../../../cli/stack/state/resources";
 import type { MachineAnswer } from "../../../cli/stack/vendors/machines";
 import { callTalos } from "../../../components/gate/talosApi";
-import type { Disk } from "../../../components/machines/own/hardware";
+import { type Disk, eraseCode, mainboardOf } from "../../../components/machines/own/hardware";
+import { volumeDocuments } from "../../../components/talos/volumes";
+import { type DeployedNode, machineKeysOf } from "../../../config/planning/deployedNodes";
+import { nodeChanges } from "../../../config/planning/nodeChanges";
 import { resourceType } from "../../../config/resourceTypes";
 import { parseSettings } from "../../../config/stackSettings";
 import { exampleText } from "../../support/examples";
@@ -26,7 +35,8 @@ jest.mock("../../../components/gate/talosApi");
 
 const node = machineNode({ dataDisk: { wwid: "eui.data", sizeGiB: 900 } });
 const settings = { ...parseSettings(exampleText("machine"), "machine"), nodes: [node] };
-const [system, data] = [systemDisk(...installed), disk("eui.data", 900, content("u-volumes", 900))];
+const partition = { ...content("u-volumes", 900), mountPoint: "/var/mnt/volumes" };
+const [system, data] = [systemDisk(...installed), disk("eui.data", 900, partition)];
 const running = (...disks: Disk[]): MachineAnswer => hardware({ isNode: true, disks });
 
 const volumeName = "pvc-00000000-0000-4000-8000-000000000001";
@@ -57,15 +67,15 @@ beforeAll(async () => {
   ];
 });
 
-async function look(answer: MachineAnswer, listing: object) {
+async function look(answer: MachineAnswer, listing: object, own = node, check = "disks") {
   jest.mocked(callTalos).mockResolvedValue(listing as Awaited<ReturnType<typeof callTalos>>);
   const context = {
-    settings,
+    settings: { ...settings, nodes: [own] },
     readHardware: () => Promise.resolve(answer),
     state: { decrypted: () => Promise.resolve({ deployment: { resources } }) },
   };
   const machines = await askMachines(context as unknown as RestoreRun, resources);
-  const checks = checksFor(settings).filter(({ name }) => name === "disks");
+  const checks = checksFor(settings).filter(({ name }) => name === check);
   const findings = await runChecks(context as unknown as CheckContext, checks);
   return { views: { machines, silence: {} }, findings };
 }
@@ -76,6 +86,18 @@ it.each<[string, MachineAnswer, object, string]>([
   [
     "the partition with the volumes is missing",
     running(system, disk("eui.data", 900)),
+    listed,
+    "problem",
+  ],
+  [
+    "the partition with the volumes is not mounted",
+    running(system, disk("eui.data", 900, content("u-volumes", 900))),
+    { messages: [field(9, ".")] },
+    "problem",
+  ],
+  [
+    "disk-eui.old has a partition with volumes, and is not their disk in the stack file",
+    running(system, data, disk("eui.old", 900, partition)),
     listed,
     "problem",
   ],
@@ -104,9 +126,10 @@ it.each<[string, MachineAnswer, object, string]>([
 
 it("names a missing disk that has no claim", async () => {
   const { views } = await look(running(system), listed);
-  expect(disksOfLiveCluster([], [], views, []).doubts).toEqual([
-    expect.stringContaining("is missing. Fix: check the cables"),
-  ]);
+  expect(disksOfLiveCluster([], [], views, [])).toMatchObject({
+    doubts: [],
+    harmless: [expect.stringContaining("is missing. Fix: check the cables")],
+  });
 });
 
 it.each([
@@ -116,4 +139,151 @@ it.each([
   const { views, findings } = await look(running(system, data), listing);
   expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({ lostClaims, doubts: [] });
   expect(findings).toMatchObject([{ outcome: "ok" }]);
+});
+
+describe("a deployed dataDisk", () => {
+  const entry = machineNode({
+    volumesGiB: undefined,
+    dataDisk: { wwid: "eui.data", sizeGiB: 900 },
+  });
+  const keepers = {
+    mac: "02:00:00:00:00:01",
+    disk: "wwid eui.0000000000000001",
+    diskGiB: "476",
+    dataDisk: "wwid eui.data",
+    volumesGiB: "900",
+  };
+
+  it("keeps the machine config and the state of 0.5.0", () => {
+    const provisioning = {
+      diskSelector: { match: '!system_disk && disk.wwid == "eui.data"' },
+      minSize: "899GiB",
+      maxSize: "900GiB",
+    };
+    expect(volumeDocuments({ ...entry, localPathGiB: 0 })).toEqual([
+      {
+        apiVersion: "v1alpha1",
+        kind: "UserVolumeConfig",
+        name: "volumes",
+        volumeType: "partition",
+        provisioning,
+      },
+    ]);
+    expect(machineKeysOf(entry.machine)).toEqual(keepers);
+  });
+
+  it.each([undefined, { wwid: "eui.new", sizeGiB: 900 }])(
+    "is not dropped by an edit to %j",
+    (dataDisk) => {
+      const deployed = { ...entry, patches: [], machine: keepers } as unknown as DeployedNode;
+      const nodes = [machineNode({ volumesGiB: 900, dataDisk })];
+      expect(nodeChanges({ ...settings, nodes }, [deployed])).toMatchObject([
+        {
+          path: "nodes[0].machine.dataDisk",
+          message: expect.stringContaining("is dead, run 'hybrid restore") as string,
+        },
+      ]);
+    },
+  );
+});
+
+describe("a new dataDisk", () => {
+  const blank = disk("eui.new", 1_800);
+  const named = (erase?: string) =>
+    machineNode({ dataDisk: { wwid: "eui.new", sizeGiB: 1_800, ...(erase && { erase }) } });
+  const [erased, empty] = [named(eraseCode(blank)), { messages: [field(9, ".")] }];
+
+  it.each([empty, { detail: "lstat: no such file or directory" }])(
+    "confirms the loss of the volumes (%#)",
+    async (listing) => {
+      const { views, findings } = await look(running(system, blank), listing, erased);
+      expect(views.machines).toMatchObject([{ hasNewDisk: true }]);
+      expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({
+        lostClaims: ["wiki/data"],
+        doubts: [],
+      });
+      expect(findings).toMatchObject([{ outcome: "problem", fix: "hybrid restore" }]);
+    },
+  );
+
+  it.each<[string, MachineAnswer, object, typeof node]>([
+    ["without the consent", running(system, blank), empty, named()],
+    ["that has files", running(system, { ...blank, contents: [content("Photos")] }), empty, erased],
+    ["beside the working one", running(system, data, blank), listed, erased],
+    [
+      "while the dead one is mounted",
+      running(system, blank),
+      { detail: "input/output error" },
+      erased,
+    ],
+  ])("confirms no loss %s", async (_, answer, listing, own) => {
+    const { views } = await look(answer, listing, own);
+    expect(views.machines[0]?.hasNewDisk).toBeUndefined();
+    expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({
+      lostClaims: [],
+      doubts: [expect.any(String)],
+    });
+  });
+
+  it("changes only its own keys in the state, and only of the named nodes", () => {
+    const nodes = [{ ...erased, machine: { ...erased.machine, mac: "02:00:00:00:00:09" } }];
+    const run = { settings: { nodes } } as unknown as RestoreRun;
+    const keepers = { mac: node.machine.mac, dataDisk: "wwid eui.new", volumesGiB: "350" };
+    expect(withDataDisks(run, resources, [node.name])[1]).toMatchObject({
+      inputs: { keepers },
+      outputs: { keepers },
+    });
+    expect(withDataDisks(run, resources, [])).toEqual(resources);
+  });
+});
+
+describe("encrypted volumes of a machine in maintenance mode", () => {
+  const disks = [system, disk("eui.data", 900, content("u-volumes", 350, "luks"))];
+  const formerBoard = hardware({ disks });
+  const otherBoard = hardware({ disks, uuid: "5d3f1a27-9b64-4c80-a1e2-7f08c6d94b35" });
+  const encrypted = (mainboard?: string) => ({
+    ...node,
+    diskEncryption: true,
+    machine: { ...node.machine, mainboard },
+  });
+
+  it("are neither lost nor bound again with another mainboard, and stop the restore", async () => {
+    const { views } = await look(otherBoard, listed, encrypted(mainboardOf(formerBoard)));
+    expect(views.machines).toMatchObject([{ volumes: "unknown" }]);
+    expect(disksOfLiveCluster([claim], volumes, views, [node.name]).lostClaims).toEqual([]);
+    expect(findingsOfNew(views.machines, [node.name])).toMatchObject([
+      { outcome: "problem", seen: expect.stringContaining("locked") as string },
+    ]);
+  });
+
+  it.each([
+    [mainboardOf(formerBoard), 0],
+    [undefined, 1],
+  ])("stay, with a note if their mainboard is unknown (%#)", async (mainboard, notes) => {
+    const { views } = await look(formerBoard, listed, encrypted(mainboard));
+    expect(views.machines).toMatchObject([{ volumes: "all" }]);
+    expect(erasureNotes(views.machines, [node.name])).toHaveLength(notes);
+  });
+});
+
+it.each<[string, object, Partial<Disk>, object?]>([
+  ["no known risk", {}, {}],
+  ["the first power failure is its first real boot", { kexec: undefined }, {}],
+  ["wwid eui.data may name its enclosure", {}, { transport: "usb" }],
+  [
+    "naa.5000000000000001 may name its enclosure",
+    { dataDisk: { wwid: "naa.5000000000000001" } },
+    { wwid: "naa.5000000000000001" },
+  ],
+  ["does not record the mainboard", {}, {}, { diskEncryption: true }],
+  ["no known risk", { mainboard: mainboardOf(hardware()) }, {}, { diskEncryption: true }],
+])("the check 'hardware' reports '%s' (%#)", async (...[seen, machine, ofDisk, more]) => {
+  const own = { ...node, ...more, machine: { ...node.machine, kexec: false, ...machine } };
+  const { findings } = await look(running(system, { ...data, ...ofDisk }), listed, own, "hardware");
+  expect(findings).toMatchObject([
+    {
+      outcome: seen === "no known risk" ? "ok" : "warning",
+      seen: expect.stringContaining(seen) as string,
+    },
+  ]);
 });

@@ -3,7 +3,7 @@ import { exportsOf, savedDirectoriesOf } from "../../../../config/apps/shares";
 import { reportsOf, reportsPath } from "../../../../config/backups/reports";
 import { textAt } from "../../../../config/json";
 import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
-import { sharedClaimName } from "../../../../config/sharedVolume";
+import { savedClaimName } from "../../../../config/sharedVolume";
 import { once } from "../../../base/once";
 import { queue } from "../../../base/queue";
 import { findNamed, qualifiedName } from "../../../stack/cluster/objects";
@@ -40,9 +40,9 @@ async function find(context: BackupContext): Promise<readonly Holder[]> {
   ]);
   const listed = { namespaces, claims, reports: reportsOf(reports) };
   // They replace volumes, and are restored like those.
-  const exports = exportsOf(settings).map(sharedClaimName);
+  const exports = exportsOf(settings).map(savedClaimName);
   const ownDirectories = savedDirectoriesOf(settings)
-    .map(sharedClaimName)
+    .map(savedClaimName)
     .filter((name) => !exports.includes(name));
   const holders = findClaims(listed, searchSettings(settings)).map((found) => {
     const namespace = findNamed(namespaces, found.namespace) ?? null;

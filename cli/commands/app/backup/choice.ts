@@ -29,7 +29,7 @@ export interface RestoreChoice {
   readonly only: readonly string[];
   /** What a script has not asked for. */
   readonly omitted: readonly Holder[];
-  /** The NFS exports that stay as they are. */
+  /** The shares that stay as they are. */
   readonly shares: readonly Holder[];
 }
 
@@ -135,7 +135,7 @@ export async function choose(
   const [single] = holders;
   if (single && holders.every(isLeft)) {
     throw new Error(
-      `${single.owner}: has only the shared directories, which other applications can use too. Fix: to restore the whole export, give --volume ${shellWord(single.name ?? "")}`,
+      `${single.owner}: has only the shared directories, which other applications can use too. Fix: to restore the whole share, give --volume ${shellWord(single.name ?? "")}`,
     );
   }
   const shares = holders.filter(isLeft);

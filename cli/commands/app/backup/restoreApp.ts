@@ -118,7 +118,7 @@ async function shareLines(command: string, { parts: [first], shares }: RestoreCh
     if (backups?.length === 0) continue;
     const nearest = backups && first && nearestBackup(backups, first.backup);
     lines.push(
-      `not restored: its shared directories. For the whole export: ${command} --volume ${shellWord(name)}${nearest ? ` --at ${shortId(nearest.id)}` : ""}`,
+      `not restored: its shared directories. For the whole share: ${command} --volume ${shellWord(name)}${nearest ? ` --at ${shortId(nearest.id)}` : ""}`,
     );
   }
   return lines;

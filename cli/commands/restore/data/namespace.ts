@@ -20,7 +20,9 @@ import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
 import { nameOf, namespaceOf, qualifiedName } from "../../../stack/cluster/objects";
 import { waitUntil } from "../../../stack/cluster/waits";
 import { createClaim } from "../../../backups/recovery/hold";
+import { shareOfPart } from "../../../backups/recovery/sharedExport";
 import { bucketsOf } from "../../../backups/recovery/stores";
+import { partTitle } from "../../../backups/recovery/text";
 import { restoreObjects } from "./tenantObjects";
 
 interface Source {
@@ -154,9 +156,17 @@ export class NamespaceRestore {
     );
   }
 
-  async #sourcesOf({ kind, name = "", claims }: LostPart): Promise<readonly Source[]> {
-    const { context, log } = this;
+  async #sourcesOf(part: LostPart): Promise<readonly Source[]> {
+    const [{ context, log }, { kind, name = "", claims, missingDisk }] = [this, part];
     const owner = this.waiting.name;
+    const share = missingDisk === undefined ? undefined : shareOfPart(context.settings, part);
+    // The former disk may have returned, and is not written.
+    if (share && share.filesystem === missingDisk) {
+      const node = context.settings.nodes.find((one) => one.name === share.node);
+      throw new Error(
+        `${partTitle(part)}: has no new disk yet. Fix: connect one, and run 'hybrid node add ${node?.site === "home" ? node.address : "<address>"}'. If the former disk is back, skip ${owner}`,
+      );
+    }
     switch (kind) {
       case "objects":
         return [];

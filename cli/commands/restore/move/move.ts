@@ -17,6 +17,7 @@ import { erasureNotes } from "../ownMachines";
 import { deployedAppsIn, pendingEditsOf } from "../pendingEdits";
 import { endedPrices, type Proposal } from "../proposal";
 import { unmetRequirements } from "../requirements";
+import { surveyShares, survivalNotes } from "../shares";
 import { withPending } from "../stackEdits";
 import { askVendors, type Views } from "../vendors";
 import { copyBackups, folderProblems } from "./folders";
@@ -123,13 +124,14 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     );
     return views;
   });
+  const { shares } = surveyShares(settings, resources, machines);
   const recovery = await progress.phase("looking for backups", async () => {
     const [bucket, at] = [bucketContextOf(old, resources), timeLimitOf(old)];
     const storage = await formerStorage(bucket, resources, at);
     const { lostClaims } = disksOfNewCluster(storage.claims, { silence: {} });
     return planRecovery(
       bucket,
-      { isNewCluster: true, storage, lostClaims, volumes: [], at },
+      { isNewCluster: true, storage, lostClaims, volumes: [], shares, at },
       { target: settings, skipped: old.options.skip, deployedApps: deployedAppsIn(resources) },
     );
   });
@@ -151,6 +153,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     pending: pendingEditsOf(settings, resources, recovery),
     notes: [
       ...erasureNotes(machines, created),
+      ...survivalNotes({ shares }),
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
       `${old.stack} keeps its machines, disks and cost. What it writes after these backups does not move.`,
       ...(left.length > 0

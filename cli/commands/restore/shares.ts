@@ -1,0 +1,59 @@
+import { type MachineShare, shareName } from "../../../config/apps/machineShares";
+import { machineSharesOf } from "../../../config/apps/shares";
+import type { Settings } from "../../../config/schema";
+import type { Loss, ShareFate } from "../../backups/loss/loss";
+import type { Resource } from "../../stack/state/resources";
+import { deployedPlace, fileSystemOf, shareDoubt } from "../../stack/vendors/machineDisks";
+import type { MachineView } from "./ownMachines";
+
+/* What has become of the shares on machines. The state has their former places, and the stack file their next ones. */
+
+/** Undefined if no machine can tell. */
+function exists(
+  { node, filesystem }: MachineShare,
+  views: readonly MachineView[],
+): boolean | undefined {
+  const view = views.find((one) => one.node.name === node);
+  if (filesystem !== undefined) {
+    if (views.some(({ answer }) => "disks" in answer && fileSystemOf(answer, filesystem)))
+      return true;
+    return view && "cause" in view.answer ? undefined : false;
+  }
+  const { volumes = [] } = view ?? {};
+  if (typeof volumes === "string") return volumes === "all" || undefined;
+  if (volumes.length === 0) return false;
+  // A node creates the directory again, so only a volume beside it shows that the partition is the former one.
+  return volumes.some((name) => name.startsWith("pvc-")) || undefined;
+}
+
+export interface ShareSurvey extends Required<Pick<Loss, "shares">> {
+  /** About each disk that a machine lacks. */
+  readonly doubts: readonly string[];
+}
+
+export function surveyShares(
+  settings: Settings,
+  resources: readonly Resource[],
+  views: readonly MachineView[] = [],
+): ShareSurvey {
+  const shares: Record<string, ShareFate> = {};
+  const doubts = machineSharesOf(settings).flatMap((share) => {
+    const former = deployedPlace(share, resources);
+    const { node, answer } = views.find((one) => one.node.name === share.node) ?? {};
+    const doubt =
+      node && answer && "disks" in answer && shareDoubt(settings, share, node, answer, resources);
+    // Without the former place, only a new partition is certain to lack the files.
+    const isThere = exists(former ?? share, views);
+    if (share.filesystem && exists(share, views) === false) shares[shareName(share)] = "missing";
+    else if (isThere === false) shares[shareName(share)] = "lost";
+    else if (former && isThere) shares[shareName(share)] = "survived";
+    return doubt ? `${share.node}: ${doubt.cause}. Fix: ${doubt.fix}` : [];
+  });
+  return { shares, doubts };
+}
+
+/** For the plan. */
+export const survivalNotes = ({ shares = {} }: Pick<Loss, "shares">): readonly string[] =>
+  Object.keys(shares)
+    .filter((name) => shares[name] === "survived")
+    .map((name) => `The share ${name} has survived, and stays as it is.`);

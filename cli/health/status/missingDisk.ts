@@ -1,0 +1,56 @@
+import { charts } from "../../../catalog";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { machineSharesOf } from "../../../config/apps/shares";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { isOwnMachine } from "../../../config/planning/topology";
+import { machineVolumesDirectory } from "../../../config/planning/volumeClasses";
+import { savedClaimName } from "../../../config/sharedVolume";
+import {
+  claimNamesOf,
+  hasCondition,
+  isActive,
+  labelOf,
+  nodeNameOf,
+} from "../../stack/cluster/objects";
+import { deadDiskFix, missingShareText } from "../../stack/vendors/deadDisk";
+import { lastWarning, type StatusContext } from "./context";
+import type { Cause } from "./placementCause";
+
+/** A disk is mounted within this time after a boot. */
+const mountSeconds = 60;
+
+/** Names the disk that the machine of a pod lacks. A pod that has lost it while it runs can still be ready. */
+export function missingDiskCause(
+  { cluster, settings }: StatusContext,
+  pod: Json,
+): Cause | undefined {
+  const node = settings.nodes.filter(isOwnMachine).find(({ name }) => name === nodeNameOf(pod));
+  if (node === undefined || !isActive(pod)) return undefined;
+  const found = (cause: string): Cause => ({
+    kind: "volume",
+    cause,
+    next: deadDiskFix(node.address),
+  });
+  // The pod that links a share is ready exactly while its disk is readable.
+  const failing = cluster.in(charts.localPath.namespace, "pods").filter((link) => {
+    const since = textAt(
+      objectsAt(link, "status", "containerStatuses")[0],
+      "state",
+      "running",
+      "startedAt",
+    );
+    const isDue = since !== "" && cluster.secondsSince(since, node.name) > mountSeconds;
+    return nodeNameOf(link) === node.name && isActive(link) && !isReady(link) && isDue;
+  });
+  const share = machineSharesOf(settings).find((one) => {
+    const name = savedClaimName(one);
+    const link = failing.find((other) => labelOf(other, "app.kubernetes.io/name") === name);
+    return link && (link === pod || claimNamesOf(pod).some((claim) => claim.startsWith(name)));
+  });
+  if (share) return found(missingShareText(settings, share, `missing on ${node.name}`));
+  if (isReady(pod) || hasCondition(pod, "PodReadyToStartContainers")) return undefined;
+  const warning = textAt(lastWarning(cluster, pod, ["FailedMount"]), "message");
+  return new RegExp(`path "${machineVolumesDirectory}/[^"]+" does not exist`).test(warning)
+    ? found(`its volume is missing on ${node.name}, or the disk with all volumes`)
+    : undefined;
+}
