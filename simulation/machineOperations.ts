@@ -40,6 +40,8 @@ export function machineOperations(
     stage: (caller) => (ownOf(caller).inMaintenance ? "maintenance" : api.stage(target(caller))),
     hardware: (caller, type) => {
       const { own, running } = ownOf(caller);
+      const text = own && recordsOf(store).configurations.get(ownMachineId(own))?.running;
+      if (text && type.startsWith("MachineConfigs.config")) return { v1alpha1: text };
       return own && hardwareResources(own, running)[type.replace(/\.talos\.dev$/, "")];
     },
     volumeDirectories: (caller, root) => {

@@ -4,7 +4,7 @@ import { deviceOf, mountsOf } from "./disks";
 import { type OwnMachine, systemDiskOf, uuidOf } from "./machines";
 
 /** Specs by the id of their resource. */
-export type Specs = Readonly<Record<string, object>>;
+export type Specs = Readonly<Record<string, object | string>>;
 
 const link = (permanentAddr: string, linkState: boolean): object => ({
   type: "ether",

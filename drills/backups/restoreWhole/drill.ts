@@ -23,6 +23,13 @@ export default [
     programs: ["drills/backups/restoreWhole/main.ts --machine"],
   }),
   programDrill({
+    name: "restore-shares",
+    description:
+      "'hybrid restore' with real restic on two machines: each of them is lost, the disk of a share is kept and lost, and a dataDisk dies",
+    tools: [...backupTools, "bao"],
+    programs: ["drills/backups/restoreWhole/main.ts --two-machines"],
+  }),
+  programDrill({
     name: "release-data",
     description:
       "the last release deploys and backs up; 'hybrid up' keeps its files, and its backups and its sheet restore them",

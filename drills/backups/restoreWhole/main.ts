@@ -1,5 +1,6 @@
 import { root } from "../../../config/root";
 import { runInside } from "../../grounds/daemons/inside";
+import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
 import { keepLogs, runDrills } from "../../grounds/daemons/run";
 import { DrillContext } from "../../harness/drill";
 import { Stage } from "../../grounds/cluster/stage";
@@ -9,27 +10,39 @@ import { drillsOn, missingForRestore } from "./drills";
 import { Line } from "./line";
 import { machineDrills } from "./machine";
 import { HomeNode } from "./node";
+import { twoMachineDrills } from "./twoMachines";
 import { updateDrills } from "./update";
+import { RealVault, vaultPrerequisites } from "./vault";
 
 /*
- * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --update] [--only <part of a name>] [--logs <directory>]`: the drill of
- * `hybrid restore` with data, on one VM, on one existing machine, or after the update from the last release.
+ * `[SEED=<n>] node start.js drills/backups/restoreWhole/main.ts [--machine | --two-machines | --update] [--only <part of a name>] [--logs <directory>]`: the drill of
+ * `hybrid restore` with data, on one VM, on one or two existing machines, or after the update from the last release.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
+const has = (option: string): boolean => process.argv.includes(option);
+/** The job that backs up shares runs only beside the real Vault. */
+const hasShares = has("--two-machines");
+
 runInside(
   __filename,
-  missingForRestore,
+  () => [...missingForRestore(), ...(hasShares ? missingPrerequisites(vaultPrerequisites) : [])],
   async () => {
     console.log(`SEED=${seed}`);
     const stage = await Stage.open({ root, directory: "/run/lab" });
     const context = new DrillContext(stage, (text) => process.stdout.write(text));
     const node = await HomeNode.start(stage.lab);
+    if (hasShares) await RealVault.start(stage.lab, node);
     let code = 1;
     await withEstate(context, async (estate) => {
       const line = new Line(`${stage.lab.networks.homePrefix}.251`, estate.bucket.endpoint);
-      const has = (option: string): boolean => process.argv.includes(option);
-      const drills = has("--machine") ? machineDrills : has("--update") ? updateDrills : drillsOn;
+      const drills = hasShares
+        ? twoMachineDrills
+        : has("--machine")
+          ? machineDrills
+          : has("--update")
+            ? updateDrills
+            : drillsOn;
       code = await runDrills(stage, drills({ ...estate, node, line }));
       keepLogs("/run");
     });

@@ -7,14 +7,19 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { hostsOf } from "../../../cli/deploy/nodes/volumes";
 import { findNamed, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { admittedConfigMap } from "../../../components/backup/names";
+import { shareDirectory, shareLinks, shareMountPoint } from "../../../config/apps/machineShares";
 import { backupNamespace, repositoryUrl } from "../../../config/backups/server";
-import { type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
+import { type JsonObject, numberAt, objectAt, templateText, textAt } from "../../../config/json";
+import { machineVolume } from "../../../config/planning/volumeClasses";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
-import { machineOfNode, volumesLabel } from "../../../simulation/own/disks";
-import { labelled } from "../../../simulation/own/machines";
+import { machineOfNode, mountsOf, volumesLabel } from "../../../simulation/own/disks";
+import { labelled, ownMachineId } from "../../../simulation/own/machines";
+import { recordsOf } from "../../../simulation/talos/records";
 import type { Store } from "../../../simulation/store";
 import { run } from "../../grounds/daemons/command";
 import { localHosts, podDirectory } from "../../grounds/daemons/container";
@@ -47,6 +52,21 @@ function directoryOn(world: Store, node: string, name: string): string {
   return directory;
 }
 
+/** The directory behind the link of a share. It lasts as long as its file system. @throws Error unless that is mounted */
+function shareOn(world: Store, node: string, link: string): string {
+  const [name = "", place = ""] = basename(link).split(".");
+  const share = { name, ...(place !== machineVolume && { filesystem: place }) };
+  const own = machineOfNode(world, node);
+  const { running } = (own && recordsOf(world).machines.get(ownMachineId(own))) ?? {};
+  const mount =
+    own && mountsOf(own, running).find(({ target }) => target === shareMountPoint(share));
+  if (mount === undefined) throw new Error(`${node}: ${link} is not a directory`);
+  const below = shareDirectory(share).slice(mount.target.length);
+  const directory = `${podDirectory}/partitions/${mount.partition.uuid}${below}`;
+  if (mkdirSync(directory, { recursive: true }) !== undefined) chmodSync(directory, 0o777);
+  return directory;
+}
+
 /** The directory of a claim's PersistentVolume. A new disk is as ext4 leaves it. */
 async function diskOf(
   world: Store,
@@ -62,9 +82,10 @@ async function diskOf(
   });
   const volume = textAt(claim, "spec", "volumeName");
   if (volume === "") throw new Error(`${namespace}/${name}: has no volume`);
-  const own = machineDirectoryOf(
-    await client.get({ apiVersion: "v1", kind: "PersistentVolume", name: volume }),
-  );
+  const object = await client.get({ apiVersion: "v1", kind: "PersistentVolume", name: volume });
+  const [own, link] = [machineDirectoryOf(object), textAt(object, "spec", "hostPath", "path")];
+  if (link.startsWith(shareLinks))
+    return shareOn(world, templateText(hostsOf(object ?? {})[0]), link);
   if (own) return directoryOn(world, own.node, own.name);
   mkdirSync(`${disks}/${volume}`, { recursive: true, mode: 0o755 });
   if (textAt(claim, "spec", "storageClassName") === sharedStorageClass)
@@ -130,7 +151,7 @@ export class HomeNode {
   /** The directory of a claim, as a pod of its namespace gets it. */
   public async mount(pod: ApiObject, claim: string): Promise<string> {
     const disk = await this.disk(namespaceOf(pod), claim);
-    // A kubelet does not change the files of an NFS export.
+    // A kubelet does not change the files of a share.
     if (!claim.startsWith("shared-")) await applyGroup(disk, pod);
     return disk;
   }
