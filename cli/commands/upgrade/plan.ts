@@ -1,3 +1,8 @@
+import { nodeDocuments } from "../../../components/talos/machineDocuments";
+import type { Json } from "../../../config/json";
+import { patchesOf } from "../../../config/planning/deployedNodes";
+import { clusterMtu } from "../../../config/planning/mtuChain";
+import { needsReboot } from "../../deploy/guard/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
@@ -51,6 +56,17 @@ export async function otherChangeRefusals(
   const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(context, node)]);
   const { output } = await pulumiOf(context, wholeStack).run(["preview", ...targets]);
   return otherChanges(context, output);
+}
+
+/** The nodes that the last step reboots, such as for their first device. */
+export function lastReboots(context: NodeContext): readonly string[] {
+  const { settings, resources } = context;
+  return settings.nodes.flatMap((node) => {
+    const urn = configurationUrn(context, node.name);
+    const old = patchesOf((resources.find((one) => one.urn === urn)?.inputs ?? {}) as Json);
+    const next = nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[];
+    return old.length > 0 && needsReboot(old, next) ? node.name : [];
+  });
 }
 
 /** Shows what the last step changes, including other edits of the stack file. */

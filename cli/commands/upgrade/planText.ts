@@ -80,6 +80,7 @@ export function planText(
   settings: Settings,
   steps: readonly UpgradeStep[],
   drains: readonly DrainForecast[],
+  lastReboots: readonly string[] = [],
 ): string {
   const total = steps.reduce<number>(
     (sum, step) => sum + minutesOf(settings, step),
@@ -92,7 +93,12 @@ export function planText(
       describeChange(step),
       `${minutesOf(settings, step)} min`,
     ]),
-    ["the stack", "pulumi up", "", `${minutes.update} min`],
+    [
+      "the stack",
+      "pulumi up",
+      lastReboots.map((name) => `${name} reboots`).join(", "),
+      `${minutes.update} min`,
+    ],
   ];
   const downtimes = downtimesOf(settings, steps, drains);
   return [

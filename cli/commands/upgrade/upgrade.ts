@@ -16,6 +16,7 @@ import { pullImages } from "./images";
 import {
   forecastDrains,
   healthRefusals,
+  lastReboots,
   otherChangeRefusals,
   showDeprecatedApis,
   showPreview,
@@ -110,7 +111,7 @@ export async function upgrade(
   }
   const goal = describeTarget(target, steps);
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);
-  terminal.print(`\n${planText(settings, steps, drains)}\n`);
+  terminal.print(`\n${planText(settings, steps, drains, lastReboots(context))}\n`);
   if (isNew) await showDeprecatedApis(context, steps);
   refuseUpgrade(refusals);
 

@@ -1,5 +1,9 @@
+import { isDeepStrictEqual } from "node:util";
+import { imageIn } from "../../../components/talos/versions";
+import type { Json } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
+import { minorDistance, tagOf } from "../../../config/versions";
 import type { PlannedResource } from "./plan";
 
 /** Inputs that change without a restart. Inputs that are not listed count as a restart. */
@@ -98,6 +102,14 @@ export const restartsBy = (
   changed: readonly string[],
 ): readonly string[] =>
   changed.filter((property) => !noRestartProperties(type, inputs).includes(property));
+
+/** Whether a node certainly reboots for other patches. Before 1.14, Talos does for udev rules. */
+export function needsReboot(old: readonly Json[], next: readonly Json[]): boolean {
+  const valuesIn = (patches: readonly Json[]): unknown =>
+    patches.flatMap((one) => valueAt(one, "machine", "udev") ?? []);
+  const version = tagOf(imageIn(next, "machine", "install"));
+  return minorDistance("v1.14.0", version) < 0 && !isDeepStrictEqual(valuesIn(old), valuesIn(next));
+}
 
 /** The change that restarts a machine, or may restart it; undefined if there is none. */
 export function restartCause(resource: PlannedResource): string | undefined {

@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
-import { imageIn } from "../../../components/talos/versions";
 import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
 import { appsIn } from "../../../config/apps/resolved";
 import { stoppedAnnotation } from "../../../config/apps/stopped";
@@ -14,10 +12,9 @@ import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { toStrings } from "../../../config/values";
-import { minorDistance, tagOf } from "../../../config/versions";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { restartsBy } from "../guard/restarts";
+import { needsReboot, restartsBy } from "../guard/restarts";
 import { type KeyEdit, type PreviewedChange, type PreviewEvents, type Subject } from "./events";
 
 /* A plan in the words of the stack file: applications, nodes and features. */
@@ -271,19 +268,6 @@ export function publicLines({
   ];
 }
 
-/** Before 1.14, Talos reboots to apply udev rules and files. */
-function reboots({ type, before, after }: PreviewedChange): boolean {
-  if (type !== resourceType.configurationApply) return false;
-  const [old = [], next = []] = [before, after].map(patchesOf);
-  const version = tagOf(imageIn(next, "machine", "install"));
-  const differs = (key: string): boolean => {
-    const values = (patches: readonly Json[]) =>
-      patches.flatMap((one) => valueAt(one, "machine", key) ?? []);
-    return !isDeepStrictEqual(values(old), values(next));
-  };
-  return minorDistance("v1.14.0", version) < 0 && ["udev", "files"].some(differs);
-}
-
 /** The addresses of the applications whose ports in the LAN, or whose node, change. */
 export function lanLines({ changes }: PreviewEvents, settings?: Settings): readonly string[] {
   const nodeIn = (workload: Json): string =>
@@ -333,7 +317,9 @@ export function restartLines({ changes }: PreviewEvents): readonly string[] {
   };
   const namesOf = (some: readonly PreviewedChange[]) => bySubject(some).map(([{ name }]) => name);
   const certain = namesOf(updates.filter(restarts));
-  const nodes = namesOf(updates.filter(reboots));
+  const nodes = namesOf(
+    updates.filter(({ before, after }) => needsReboot(patchesOf(before), patchesOf(after))),
+  );
   const possible = namesOf(updates.filter(mayRestart)).filter(
     (name) => ![...certain, ...nodes].includes(name),
   );

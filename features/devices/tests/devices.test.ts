@@ -3,6 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { features } from "../..";
+import { lastReboots } from "../../../cli/commands/upgrade/plan";
+import { planText } from "../../../cli/commands/upgrade/planText";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { restartLines } from "../../../cli/deploy/preview/edits";
 import type { PreviewEvents } from "../../../cli/deploy/preview/events";
 import { appsIn } from "../../../config/apps/resolved";
@@ -266,6 +269,21 @@ describe("a cluster in which two applications on one VM ask for devices", () => 
         expect.stringMatching(/:DaemonSet::.*device-plugin$/),
       ]),
     );
+  });
+
+  it("names the reboot in the plan of the upgrade that installs the driver", () => {
+    const rebootsFrom = (requests: readonly Request[]) => {
+      const resources = ["home-0", "home-1", "home-2"].map((node) => ({
+        urn: `${resourceType.configurationApply}::${node}`,
+        inputs: patchesOf(requests, node),
+      }));
+      const context = {
+        settings: validate(sections, features).settings,
+        resources,
+      } as unknown as NodeContext;
+      return planText(context.settings, [], [], lastReboots(context)).match(/\S+ reboots/g);
+    };
+    expect([rebootsFrom(before), rebootsFrom(after)]).toEqual([["home-1 reboots"], null]);
   });
 
   it("names the reboot in the plan, also for the removal, until Talos 1.14", () => {
