@@ -134,8 +134,12 @@ export async function followGettingStarted(
   });
   requireEnd(context, deployed, 0, "unencrypted");
   checkScreen(context, "up-lan", deployed.output, ownValues);
-  const tasks = deployed.output.split("Left to you")[1] ?? "";
-  context.check("tasks for a domain", tasks.match(/router|DNS|certificate|must lead/g), null);
+  const tasks = /Left to you([^]*?)\r?\n\r?\n/.exec(deployed.output)?.[1] ?? "";
+  context.check(
+    "no task concerns a domain",
+    tasks.match(/router|DNS|certificate|must lead|hybrid sheet/g),
+    ["hybrid sheet"],
+  );
   const [, address = "", node = ""] =
     /home-assistant is at (http:\/\/([\d.]+):8123)/.exec(deployed.output) ?? [];
   context.check("the status", await addressesIn(owner), { "home-assistant": [address] });
