@@ -44,6 +44,17 @@ const hasProxy = (app: App): boolean =>
   frontPort(app) !== app.port && /allowedGroups[^\]]*family/.test(JSON.stringify(app.extension));
 const serverless = { serverless: { eventing: true } };
 const oidc = { key: "login", value: { mode: "oidc", groups } };
+const withGraphics = {
+  sites: exampleInput("one-vm")["sites"],
+  gateway: undefined,
+  nodes: (exampleInput("one-vm")["nodes"] as readonly object[]).map((node) => ({
+    ...node,
+    memoryMiB: 65_536,
+    extensions: ["siderolabs/i915"],
+  })),
+};
+const requestsDevice = (app: App): boolean =>
+  /"hybrid\.cluster\/(graphics|usb-\w+)":"1"/.test(JSON.stringify(podSpec(app).containers));
 
 const cases: readonly Case[] = [
   {
@@ -68,6 +79,13 @@ const cases: readonly Case[] = [
   },
   { key: "metrics", value: "/metrics", effect: "" },
   { key: "bucket", value: true, effect: "" },
+  { key: "graphics", value: true, sections: withGraphics, effect: requestsDevice },
+  {
+    key: "usb",
+    value: ["/dev/serial/by-id/usb-a"],
+    sections: withGraphics,
+    effect: requestsDevice,
+  },
   { key: "runner", value: true, effect: "gitlab" },
   { key: "registry", value: true, effect: "gitlab" },
   {
