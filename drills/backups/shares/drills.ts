@@ -113,16 +113,17 @@ const backups: Drill<RealNodeStage> = {
   name: "backups",
   description: "the whole disk and one directory are backed up, and that directory is restored",
   run: async (context) => {
-    await hybrid(context, `backup ${sharesNamespace}`);
-    const claim = savedClaimName({ node: nodeName, directory: "media" });
-    await onNode(context, `echo first >${beside}/outside`);
-    await hybrid(context, "backup jellyfin");
-    await onNode(context, `rm ${beside}/media/library; echo second >${beside}/outside`);
+    const claim = savedClaimName({ node: nodeName, directory: "media/own" });
+    await inApp(context, "library", "mkdir /media/own; echo own >/media/own/file");
+    const own = await listing(context, `${beside}/media/own`);
+    await hybrid(context, `backup ${sharesNamespace} jellyfin`);
+    await inApp(context, "library", "rm /media/own/file; echo later >/media/library");
     await hybrid(context, `app restore jellyfin --volume ${claim} --replace`);
+    context.check("its files", await listing(context, `${beside}/media/own`), own);
     context.check(
-      "the deleted file, and one outside the directory",
-      (await onNode(context, `cat ${beside}/media/library ${beside}/outside`)).trim(),
-      "library\nsecond",
+      "a file outside it",
+      await inApp(context, "library", "cat /media/library"),
+      "later",
     );
   },
 };

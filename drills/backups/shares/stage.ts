@@ -63,7 +63,7 @@ export const sectionsWith = (filesystem: string) => ({
     {
       use: "jellyfin",
       hostname: "tv.example.org",
-      shared: { "/cache": "media" },
+      shared: { "/cache": "media/own" },
       skipBackup: [],
       volumes: {},
       sqlite: [],
