@@ -137,8 +137,8 @@ export async function followGettingStarted(
   const tasks = /Left to you([^]*?)\r?\n\r?\n/.exec(deployed.output)?.[1] ?? "";
   context.check(
     "no task concerns a domain",
-    tasks.match(/router|DNS|certificate|must lead|hybrid sheet/g),
-    ["hybrid sheet"],
+    tasks.match(/router|DNS|certificate|must lead|sheet/g),
+    ["sheet"],
   );
   const [, address = "", node = ""] =
     /home-assistant is at (http:\/\/([\d.]+):8123)/.exec(deployed.output) ?? [];
@@ -153,7 +153,12 @@ export async function followGettingStarted(
   context.check("its Service keeps the addresses of clients", published, "Local");
   const login = await owner.hybrid(password);
   requireEnd(context, login, 0, `${address}/`);
-  checkScreen(context, "password", login.output.replace(/(password +)\w{24}/, "$1…"), ownValues);
+  checkScreen(
+    context,
+    "password",
+    `$ hybrid ${password.join(" ")}\n${login.output.replace(/(password +)\w{24}/, "$1********")}`,
+    ownValues,
+  );
 
   await context.step("a suggested application, and a domain", () => growsOn(estate, owner, node));
   burnHome(estate);
