@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isOnMachine, shareLink, shareName } from "./apps/machineShares";
+import { isOnMachine, type MachineShare, shareLink, shareName } from "./apps/machineShares";
 import { type Share, sharedStorageClass } from "./sharedStorageSchema";
 import { siteLabelKey } from "./siteLabel";
 
@@ -20,20 +20,26 @@ const onNodes = (key: string, value: string) => ({
   },
 });
 
-/** The spec of a PersistentVolume of the whole share, without its size and access modes. */
-export const sharedVolumeSpec = (share: Share) => ({
-  storageClassName: sharedStorageClass,
-  persistentVolumeReclaimPolicy: "Retain",
-  ...(isOnMachine(share)
-    ? {
-        // On a `local` volume, the kubelet would give each file to the `fsGroup` of a pod.
-        hostPath: { path: shareLink(share), type: "Directory" },
-        nodeAffinity: onNodes("kubernetes.io/hostname", share.node),
-      }
-    : {
-        nfs: { server: share.server ?? "", path: share.path ?? "" },
-        // NFS 3 needs rpc.statd for locks, which Talos does not run.
-        mountOptions: ["nfsvers=4"],
-        nodeAffinity: onNodes(siteLabelKey, "home"),
-      }),
+const retained = { storageClassName: sharedStorageClass, persistentVolumeReclaimPolicy: "Retain" };
+
+const nfsSpec = ({ server = "", path = "" }: Share) => ({
+  ...retained,
+  nfs: { server, path },
+  // NFS 3 needs rpc.statd for locks, which Talos does not run.
+  mountOptions: ["nfsvers=4"],
+  nodeAffinity: onNodes(siteLabelKey, "home"),
 });
+
+const machineSpec = (share: MachineShare) => ({
+  ...retained,
+  // On a `local` volume, the kubelet would give each file to the `fsGroup` of a pod.
+  hostPath: { path: shareLink(share), type: "Directory" },
+  nodeAffinity: onNodes("kubernetes.io/hostname", share.node),
+});
+
+/** The spec of a PersistentVolume of the whole share, without its size and access modes. */
+export function sharedVolumeSpec(share: Share & { server: string }): ReturnType<typeof nfsSpec>;
+export function sharedVolumeSpec(share: Share): ReturnType<typeof nfsSpec | typeof machineSpec>;
+export function sharedVolumeSpec(share: Share): object {
+  return isOnMachine(share) ? machineSpec(share) : nfsSpec(share);
+}

@@ -10,7 +10,6 @@ import { editFix, textFix } from "../../config/fix";
 import {
   accessWarnings,
   dataWarnings,
-  movedShareWarnings,
   takeoverProblems,
   volumeProblems,
 } from "../../config/planning/appChanges";
@@ -24,6 +23,7 @@ import { warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources } from "../../config/stackState";
+import { movedShareWarnings } from "../platform/shareLinks";
 import { publishedPorts } from "../publishedPorts";
 import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { deployedApps, textsInState } from "./deployedApps";
@@ -130,7 +130,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),
     ...dataWarnings(deployed, apps),
     ...accessWarnings(deployed, apps),
-    ...(process.env[restoreVariable] ? [] : movedShareWarnings(deployed, settings)),
+    ...(process.env[restoreVariable] ? [] : movedShareWarnings(resources, settings)),
     ...entries.flatMap(({ entry, app }) => {
       const texts = textsInState(resources, app.name);
       return [

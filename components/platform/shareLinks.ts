@@ -11,9 +11,15 @@ import {
   shareLink,
   shareMountPoint,
 } from "../../config/apps/machineShares";
+import { type Exports, machineSharesOf } from "../../config/apps/shares";
+import { type JsonObject, objectAt, textAt } from "../../config/json";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { scriptFile } from "../../config/kubernetes/scriptFile";
 import { savedClaimName } from "../../config/sharedVolume";
+
+const shareMark = "hybrid.cluster/share";
+const diskMark = "hybrid.cluster/filesystem";
+const nodeLabel = "kubernetes.io/hostname";
 
 const script = scriptFile(__dirname, "shareLink.sh");
 
@@ -46,7 +52,7 @@ export function shareLinker(
     })),
   };
   const spec = {
-    nodeSelector: { "kubernetes.io/hostname": share.node },
+    nodeSelector: { [nodeLabel]: share.node },
     priorityClassName: "system-node-critical",
     automountServiceAccountToken: false,
     securityContext: { runAsUser: 0, seccompProfile: { type: "RuntimeDefault" } },
@@ -59,8 +65,8 @@ export function shareLinker(
   const annotations = {
     // A missing disk must not stop the deployment of everything else.
     "pulumi.com/skipAwait": "true",
-    "hybrid.cluster/share": shareKey(share),
-    ...(share.filesystem !== undefined && { "hybrid.cluster/filesystem": share.filesystem }),
+    [shareMark]: shareKey(share),
+    ...(share.filesystem !== undefined && { [diskMark]: share.filesystem }),
   };
   return new k8s.apps.v1.DaemonSet(
     `${name}-${objectName}`,
@@ -71,3 +77,17 @@ export function shareLinker(
     opts,
   );
 }
+
+/** The shares that get another disk or machine. @param resources type and outputs of each resource of the state */
+export const movedShareWarnings = (resources: JsonObject, exports: Exports): readonly string[] =>
+  machineSharesOf(exports).flatMap((share) => {
+    const before = Object.values(resources)
+      .map((one) => objectAt(one, "outputs"))
+      .find((one) => textAt(one, "metadata", "annotations", shareMark) === shareKey(share));
+    const stays =
+      textAt(before, "metadata", "annotations", diskMark) === (share.filesystem ?? "") &&
+      textAt(before, "spec", "template", "spec", "nodeSelector", nodeLabel) === share.node;
+    return before === undefined || stays
+      ? []
+      : `hybrid:${shareKey(share)} gets another disk or machine, and nothing copies its files. If the former disk is lost, run 'hybrid restore' instead, which fills the new one from the backup.`;
+  });

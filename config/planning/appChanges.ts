@@ -1,8 +1,7 @@
 import { isWithin } from "../../catalog/apps/foreignFiles";
 import { isExternal } from "../apps/external";
 import { type AppService, servicesOf } from "../apps/services";
-import { shareKey } from "../apps/machineShares";
-import { type Exports, machineSharesOf, sharedDirectoriesOf } from "../apps/shares";
+import { type Exports, sharedDirectoriesOf } from "../apps/shares";
 import type { AppEntry } from "../checks/appEntries";
 import { restoreVariable } from "../backups/restoreRun";
 import { editFix } from "../fix";
@@ -315,25 +314,6 @@ export const accessWarnings = (
       `${aboutApp(app.name)} becomes public: ${opened.join(", ")}. Only the LAN has reached it so far. To keep that, set 'access: home'.`,
     ];
   });
-
-/** The shares of deployed applications that get another disk or machine. */
-export const movedShareWarnings = (
-  deployed: readonly DeployedApp[],
-  exports: Exports,
-): readonly string[] =>
-  machineSharesOf(exports)
-    .filter((share) =>
-      deployed
-        .flatMap(({ mounts = [] }) => mounts)
-        .some(
-          ({ claim }) =>
-            claim.startsWith(savedClaimName(share)) && claim !== sharedClaimName(share),
-        ),
-    )
-    .map(
-      (share) =>
-        `hybrid:${shareKey(share)} gets another disk or machine, and nothing copies its files. If the former disk is lost, run 'hybrid restore' instead, which fills the new one from the backup.`,
-    );
 
 /** The consequences of each removed or edited entry for the data and the logins of its application. */
 export function dataWarnings(

@@ -1,14 +1,16 @@
 import { backupLines } from "../../cli/deploy/preview/backups";
+import { movedShareWarnings } from "../../components/platform/shareLinks";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { restoreVariable } from "../../config/backups/restoreRun";
 import { completeAppsOf } from "../../config/checks/appEntries";
 import { appsIn } from "../../config/apps/resolved";
 import { machineSharesOf } from "../../config/apps/shares";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import { movedShareWarnings, volumeProblems } from "../../config/planning/appChanges";
+import { volumeProblems } from "../../config/planning/appChanges";
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
+import type { Share } from "../../config/sharedStorageSchema";
 import { savedClaimName, sharedClaimName } from "../../config/sharedVolume";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
@@ -245,6 +247,17 @@ describe("the objects", () => {
     expect(after?.volume).not.toBe(before?.volume);
   });
 
+  it("tell a later deployment that a share has moved, which leads to the restore", () => {
+    const state = Object.fromEntries(objects.linkers.map((outputs, index) => [index, { outputs }]));
+    const warningsOf = (sharedStorage: Share, photos: Share) =>
+      movedShareWarnings(state, { sharedStorage, shares: { photos, added: directory } });
+    expect(warningsOf(onDisk, directory)).toEqual([]);
+    expect(warningsOf({ ...onDisk, filesystem: otherDisk }, { node: "home-1" })).toEqual([
+      expect.stringMatching(/^hybrid:sharedStorage gets another disk.*hybrid restore/),
+      expect.stringMatching(/^hybrid:shares.photos /),
+    ]);
+  });
+
   it("are named in the list of backups", () => {
     expect(backupLines(settingsOf(sectionsWith(onDisk))).join("\n")).toContain(
       "share sharedStorage",
@@ -277,13 +290,6 @@ describe("another disk for a deployed share", () => {
   }));
   const deployed = [{ name: "jellyfin", volumes: [], generatedSecrets: [], mounts }];
   afterEach(() => Reflect.deleteProperty(process.env, restoreVariable));
-
-  it("leads to the restore", () => {
-    expect(movedShareWarnings(deployed, before)).toEqual([]);
-    expect(movedShareWarnings(deployed, after)).toEqual([
-      expect.stringMatching(/^hybrid:sharedStorage gets another disk.*hybrid restore/),
-    ]);
-  });
 
   it("is refused for a directory that the application cleans, except in a restore", () => {
     expect(volumeProblems(deployed, completeAppsOf(after), after)).toHaveLength(1);
