@@ -238,6 +238,15 @@ describe("--format", () => {
     expect([talos.wiped, talos.applied]).toEqual([[], []]);
   });
 
+  it("erases nothing if the stack file has changed during the question", async () => {
+    onRead = () => {
+      writeFileSync(path.join(directory, "Pulumi.main.yaml"), withShares("# edited"));
+    };
+    const { stderr } = await add(example, [system, usb()], flags);
+    expect(stderr).toContain("changed during this command");
+    expect(talos.wiped).toEqual([]);
+  });
+
   it("adds no order to that of another run, which Talos would then keep", async () => {
     talos.config = `${stored}---\nname: hybrid-disk-0123abcd\n`;
     const { stderr } = await add(example, [system, usb()], flags);

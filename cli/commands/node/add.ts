@@ -103,17 +103,9 @@ function withEntry(text: string, index: number, node: Written): Pick<Change, "li
 }
 
 function refuseOptions(options: Options, isNode: boolean): void {
-  const {
-    disk,
-    volumesGib,
-    erase: [erase],
-    filesystem,
-    format,
-    share,
-  } = options;
-  const others = isNode
-    ? { disk, "volumes-gib": volumesGib, erase }
-    : { filesystem, format, share };
+  const { disk, volumesGib, erase, filesystem, format, share } = options;
+  const ofNew = { disk, "volumes-gib": volumesGib, erase: erase[0] };
+  const others = isNode ? ofNew : { filesystem, format, share };
   const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
   if (flag !== undefined)
     throw new UsageError(
@@ -213,15 +205,8 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     next: `hybrid up --stack ${stack}${index < 0 ? "" : ". If the node was deployed: 'hybrid replace-node' or 'hybrid restore' (docs/machines.md#other-hardware)"}`,
   });
   const keys = hardware.isNode ? await credentials() : undefined;
-  const change = keys
-    ? await askDisk(
-        invocation,
-        interview,
-        { node: former as MachineNode, hardware, shares, credentials: keys },
-        text,
-        index,
-      )
-    : await askNode();
+  const target = keys && { node: former as MachineNode, hardware, shares, credentials: keys };
+  const change = await (target ? askDisk(invocation, interview, target, text, index) : askNode());
   if (change === undefined) {
     const present = [
       former.machine?.extensions,
@@ -230,7 +215,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     const unused = extensionsFor(hardware).filter((name) => !present.includes(name));
     if (unused.length > 0)
       terminal.print(`Its hardware can use ${unused.join(", ")}: docs/machines.md#extensions`);
-    terminal.print(`Nothing was changed. To add a disk, run the command again with its option.`);
+    terminal.print("Nothing was changed. To add a disk, run the command again with its option.");
     return exitCodes.success;
   }
   terminal.print(change.lines.join("\n"));
@@ -242,11 +227,14 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     yes: options.yes,
     otherwise: "nothing was written",
   });
+  const requireUnchanged = (fix = ""): void => {
+    if (readStackFile(directory, stack) !== text)
+      throw new Error(`${file}: changed during this command. Fix: run it again${fix}`);
+  };
+  // Meanwhile, the disk can have become a share.
+  requireUnchanged();
   const edited = (await change.prepare?.()) ?? change.edited;
-  if (readStackFile(directory, stack) !== text)
-    throw new Error(
-      `${file}: changed during this command. Fix: run it again${change.prepare ? ", without --format" : ""}`,
-    );
+  requireUnchanged(", and take the disk from the list");
   rewriteFile(path.join(directory, file), edited);
 
   const { problems } = validate(parseStackFile(edited, features).sections, features);

@@ -113,10 +113,9 @@ export async function askShareDisk(
     edited: edit(uuid),
     ...(erased && { prepare: async () => edit(await formatDisk(invocation, target, erased)) }),
     // Applications must not start on a new disk that the backup can fill.
-    next:
-      share.node && share.backup
-        ? `hybrid restore --stack ${stack}`
-        : `hybrid up --stack ${stack}. To give applications its directories: docs/apps.md#shared-directories`,
+    next: share.node
+      ? `hybrid restore --stack ${stack}`
+      : `hybrid up --stack ${stack}. To give applications its directories: docs/apps.md#shared-directories`,
   };
 }
 
@@ -129,17 +128,17 @@ export function newDataDisk(
   readonly erases: string;
   readonly wipe: () => Promise<void>;
 } {
-  const { format = "", dataDisk: id } = invocation.options;
+  const { format, dataDisk: id } = invocation.options;
   const { node, hardware } = target;
   if (!hasDeadDataDisk(target))
     throw new UsageError(
       `--data-disk: only replaces a dead dataDisk, and ${node.name} has none. Fix: remove the option. The disk then joins as a share`,
     );
-  const disk = diskWithCode(invocation, target, format);
-  const identity = identityOf(hardware, disk);
-  if (identity === undefined || diskSelector(identity)[1] !== id)
+  const disk = format === undefined ? undefined : diskWithCode(invocation, target, format);
+  const identity = disk && identityOf(hardware, disk);
+  if (!disk || !identity || diskSelector(identity)[1] !== id)
     throw new UsageError(
-      `--data-disk: expected the id of the disk with that code, got ${formatValue(id)}. Fix: take both from the list of: ${readAgain(invocation, target)}`,
+      `--data-disk: expected the id of a disk, and its code in --format, got ${formatValue(id)}. Fix: take both from the list of: ${readAgain(invocation, target)}`,
     );
   const { volumesGiB: _former, ...others } = node.machine;
   const dataDisk = {
