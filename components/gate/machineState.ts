@@ -3,7 +3,7 @@ import { parse as parseYaml } from "yaml";
 import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import type { ClientCredentials } from "../certificates/clientCertificate";
-import { callTalos } from "./talosApi";
+import { callTalos, type Connection } from "./talosApi";
 
 const schema = parse(
   `
@@ -34,6 +34,7 @@ export async function listResources(
   namespace: string,
   type: string,
   timeoutSeconds?: number,
+  connection?: Connection,
 ): Promise<readonly JsonObject[]> {
   const request = encode("ResourcesRequest", { namespace, type: `${type}.talos.dev` });
   const response = await callTalos(
@@ -42,6 +43,7 @@ export async function listResources(
     "/cosi.resource.State/List",
     request,
     timeoutSeconds,
+    connection,
   );
   if ("detail" in response) throw new Error(response.detail);
   return response.messages.map((message) => {

@@ -21,6 +21,12 @@ const causeOf = (details: string): string =>
     "",
   );
 
+/** Calls that get the same one share a connection, and so one TLS handshake. It starts empty, and serves one address and client. */
+export interface Connection {
+  tls?: grpc.ChannelCredentials;
+  isClusterNode?: true;
+}
+
 /**
  * Calls a method of one node's Talos API that returns one message or a stream.
  *
@@ -32,25 +38,25 @@ export function callTalos(
   method: string,
   request: Uint8Array,
   timeoutSeconds = 5,
+  connection: Connection = {},
 ): Promise<Response> {
   const { authorityPem, privateKeyPem, certificatePem } = credentials ?? {};
   const [ca, key, certificate] = [authorityPem, privateKeyPem, certificatePem].map((pem) =>
     pem === undefined ? null : Buffer.from(pem),
   );
-  let isClusterNode = false;
   // Called after the certificate was verified against the cluster's authority, which signs node
   // certificates only. The host name does not matter.
   const checkServerIdentity = (): undefined => {
-    isClusterNode = true;
+    connection.isClusterNode = true;
   };
   const client = new grpc.Client(
     `${address}:${apiPort}`,
-    grpc.credentials.createSsl(
+    (connection.tls ??= grpc.credentials.createSsl(
       ca,
       key,
       certificate,
       credentials ? { checkServerIdentity } : { rejectUnauthorized: false },
-    ),
+    )),
     // TLS server names cannot be IP addresses.
     { "grpc.enable_http_proxy": 0, "grpc.ssl_target_name_override": "localhost" },
   );
@@ -64,6 +70,7 @@ export function callTalos(
       .on("error", ({ code, details }: grpc.ServiceError) => {
         const isTimeout = code === grpc.status.DEADLINE_EXCEEDED;
         const detail = isTimeout ? `no response within ${timeoutSeconds} s` : causeOf(details);
+        const { isClusterNode = false } = connection;
         if (credentials && !isClusterNode) noteFailedConnection(address, apiPort);
         resolve({ detail, isClusterNode, isTimeout, code });
       })

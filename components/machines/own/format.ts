@@ -33,7 +33,7 @@ export async function configWithoutOrder(
   address: string,
   credentials: ClientCredentials,
 ): Promise<string | undefined> {
-  const configs = await listResources(address, credentials, "config", "MachineConfigs.config", 15);
+  const configs = await listResources(address, credentials, "config", "MachineConfigs.config", 60);
   const text = textAt(
     configs.find(({ id }) => id === "v1alpha1"),
     "text",

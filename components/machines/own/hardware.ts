@@ -115,14 +115,22 @@ function contentsOf(
 
 async function read(address: string, credentials?: ClientCredentials): Promise<Hardware> {
   const method = "/machine.MachineService/Version";
-  const response = await callTalos(address, credentials, method, new Uint8Array(), answerSeconds);
+  const connection = {};
+  const response = await callTalos(
+    address,
+    credentials,
+    method,
+    new Uint8Array(),
+    answerSeconds,
+    connection,
+  );
   if ("detail" in response) throw new Error(response.detail);
   const reply = messages
     .lookupType("VersionResponse")
     .decode(response.messages[0] ?? Buffer.alloc(0));
   const [first] = objectsAt(reply.toJSON(), "messages");
   const list = (namespace: string, type: string) =>
-    listResources(address, credentials, namespace, type, answerSeconds);
+    listResources(address, credentials, namespace, type, 4 * answerSeconds, connection);
   const [
     disks,
     volumes,
@@ -244,8 +252,8 @@ export async function readHardware(
   const cause = causes.at(-1) ?? "";
   return /certificate required/i.test(cause)
     ? {
-        cause: `Talos at ${address} has a machine config already, and is not in maintenance mode`,
-        fix: "check the address and the stack. To take a machine out of its cluster: docs/machines.md#reset-a-machine",
+        cause: `Talos at ${address} has a machine config already, and is not in maintenance mode${credentials ? `. With the keys of this cluster: ${causes[0] ?? ""}` : ""}`,
+        fix: "check the address and the stack, and try again. To take a machine out of its cluster: docs/machines.md#reset-a-machine",
         hasConfig: true,
       }
     : { cause: `no Talos answers at ${address} (${cause})`, fix: absence };

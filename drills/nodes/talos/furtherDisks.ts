@@ -1,7 +1,8 @@
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Hardware, readHardware } from "../../../components/machines/own/hardware";
-import { awaitInstallation, prepareMachine } from "../../../components/machines/own/ownMachine";
+import { afterReset, planInstallation } from "../../../components/machines/own/installation";
+import { prepareMachine } from "../../../components/machines/own/ownMachine";
 import { shareMountPoint } from "../../../config/apps/machineShares";
 import { textAt } from "../../../config/json";
 import type { MachineNode } from "../../../config/planning/topology";
@@ -14,7 +15,7 @@ import { run } from "../../grounds/daemons/command";
 import type { Drill, Interruptible } from "../../harness/drill";
 import { checkEnd, type Conversation, hybrid, requireEnd, shell } from "../../harness/hybrid";
 import { checkIsolation, type Context, eventually, nodesDirectory } from "./checks";
-import { createDisk, installedGiB } from "./installer";
+import { createDisk, installedGiB, installedPartitions } from "./installer";
 import { lease, network } from "./lan";
 import { TalosNode } from "./node";
 import { Vm } from "./vm";
@@ -47,7 +48,7 @@ async function createDisks(): Promise<void> {
     ["2019/beach.jpg", 0o640],
   ] as const)
     chmodSync(`${files}/${file}`, mode);
-  await createDisk(`${directory}/system`, installedGiB);
+  await createDisk(`${directory}/system`, installedGiB, installedPartitions);
   for (const name of ["blank", "other"]) await createDisk(`${directory}/${name}`, 2);
   writeFileSync(`${directory}/other`, "the only copy", { flag: "r+" });
   for (const [name, table] of [
@@ -113,11 +114,14 @@ const owner: Conversation = {
   },
 };
 
-async function nodeAdd(flags: string, at?: Conversation["at"]): Promise<RunResult> {
+async function nodeAdd(flags: string, at?: Conversation["at"], retries = 5): Promise<RunResult> {
   const line = `node add ${address} --stack machine ${flags}`.trim();
   const end = await hybrid(line.split(" "), { ...owner, at });
   console.log(`$ hybrid ${line}\n${end.output}`.replaceAll(/^(?=.)/gm, "  | "));
-  return end;
+  // The emulated node can be too busy for the first request.
+  return retries > 0 && /^address: .*no response within/m.test(end.output)
+    ? nodeAdd(flags, at, retries - 1)
+    : end;
 }
 
 /** The code of the last disk that has this text in the list. */
@@ -146,7 +150,7 @@ const formatAndKill = (code: string): Promise<RunResult> =>
     "Talos formats the disk": (command) => command.kill("SIGKILL"),
   });
 
-/** Installs the machine, and gives the stack a state with the cluster's authorities. */
+/** Configures a machine that has Talos, and gives the stack a state with the cluster's authorities. */
 export async function install(context: Context, vm: Vm): Promise<Ground> {
   await createDisks();
   powerOn(vm);
@@ -173,14 +177,13 @@ export async function install(context: Context, vm: Vm): Promise<Ground> {
   requireEnd(context, await shell(lines, owner), 0);
   await prepareMachine(node.settings as MachineNode, node.administrator);
   await node.apply("--insecure");
-  await awaitInstallation(node.settings as MachineNode, node.administrator);
-  context.check(
-    "kexec is off before the first reboot",
-    /kexec_load_disabled is (\d)/.exec(vm.console())?.[1],
-    "1",
-  );
   await eventually(context, "the volumes are mounted", "/var/mnt/volumes", async () =>
     textAt(await node.get("mountstatus", "u-volumes"), "target"),
+  );
+  context.check(
+    "kexec is off",
+    await node.run("talosctl read /proc/sys/kernel/kexec_load_disabled"),
+    "1",
   );
   return { context, vm, node };
 }
@@ -310,7 +313,13 @@ async function powerFailure(ground: Ground): Promise<void> {
   await expectMount(ground, uuids.photos);
   await unplug(ground, "photos", 2);
   await plug(ground, "photos", 3);
-  const contents = (await hardwareOf(node)).disks.flatMap((disk) => disk.contents);
+  const hardware = await hardwareOf(node);
+  const contents = hardware.disks.flatMap((disk) => disk.contents);
+  context.check(
+    "a new installation would fit, and erase nothing",
+    planInstallation(node.settings as MachineNode, afterReset(hardware)),
+    { refusals: [], erased: [], wiped: [], keepsVolumes: true },
+  );
   context.check(
     "a disk that was unplugged is not mounted again",
     contents.find(({ uuid }) => uuid === uuids.photos)?.mountPoint,
@@ -332,7 +341,7 @@ export const furtherDisks: Drill<Interruptible> = {
     await checkIsolation(context);
     const vm = new Vm(directory);
     await vm.during(async () => {
-      const ground = await context.step("install", () => install(context, vm));
+      const ground = await context.step("configure", () => install(context, vm));
       const before = await digestOf("other");
       for (const [name, step] of Object.entries(steps))
         await context.step(name, () => step(ground));

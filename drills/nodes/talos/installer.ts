@@ -3,7 +3,7 @@ import { run } from "../../grounds/daemons/command";
 import { type Image, newImage } from "../../grounds/daemons/registry/image";
 
 /** Without a gap: STATE would take it and the number of META, which Talos then writes to the wrong partition. */
-const installedPartitions = `label: gpt
+export const installedPartitions = `label: gpt
 name=EFI, type=uefi, start=1MiB, size=2100MiB
 name=META, start=2101MiB, size=1MiB
 `;

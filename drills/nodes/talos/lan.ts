@@ -29,11 +29,11 @@ export const mirrorDocument = {
 } as const;
 
 /** One image for both services: the real etcd, and a kubelet that only answers Talos's health check. */
-async function serviceImage(): Promise<Image> {
+async function serviceImage(hasEtcd: boolean): Promise<Image> {
   const files = "/run/image";
   const programs = `${files}/usr/local/bin`;
   mkdirSync(programs, { recursive: true });
-  copyFileSync(programOf("etcd"), `${programs}/etcd`);
+  if (hasEtcd) copyFileSync(programOf("etcd"), `${programs}/etcd`);
   copyFileSync(builtFile("busybox"), `${files}/busybox`);
   writeFileSync(`${files}/healthz`, "ok");
   const kubelet = "#!/busybox sh\nexec /busybox httpd -f -p 127.0.0.1:10248 -h /\n";
@@ -66,8 +66,8 @@ const connectionLimit = `table ip lan {
 }
 `;
 
-/** Creates the node's LAN in the drill's namespace. Every name resolves to the router, which has no other link. */
-export async function openLan(): Promise<void> {
+/** Creates the node's LAN in the drill's namespace. Every name resolves to the router, which has no other link. Without etcd, the node unpacks less. */
+export async function openLan(hasEtcd = true): Promise<void> {
   const lines = [
     `tuntap add ${tapDevice} mode tap`,
     `address add ${routerAddress}/24 dev ${tapDevice}`,
@@ -86,7 +86,7 @@ export async function openLan(): Promise<void> {
     `--dhcp-host=${lease.mac},${lease.address}`,
   ]);
   await serveTime();
-  const image = await serviceImage();
+  const image = await serviceImage(hasEtcd);
   const installer = await installerImage(builtFile("busybox"));
   await serveRegistry(routerAddress, (repository) =>
     repository.startsWith("metal-installer/") ? installer : image,

@@ -249,6 +249,11 @@ async function installAndReset(
       vm.console().match(/(?<=installer got )\S+/g),
       [`--disk=/dev/${device}`],
     );
+    context.check(
+      "kexec is off before the first reboot",
+      /kexec_load_disabled is (\d)/.exec(vm.console())?.[1],
+      "1",
+    );
     await checkNode(context, node);
     return volume;
   });

@@ -15,8 +15,9 @@ runInside(
   __filename,
   () => missingPrerequisites(talosNeeds),
   async () => {
-    await openLan();
-    const chosen = options.only === furtherDisks.name ? [furtherDisks] : drills;
+    const isAlone = options.only === furtherDisks.name;
+    await openLan(!isAlone);
+    const chosen = isAlone ? [furtherDisks] : drills;
     const code = await runDrills(new AbortController(), chosen);
     keepLogs(nodesDirectory);
     return code;
