@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "protobufjs";
 import { parseAllDocuments } from "yaml";
-import { withFlowMap } from "../../cli/stack/project/stackEdit";
+import { withKeys } from "../../cli/stack/project/stackEdit";
 import { callTalos } from "../../components/gate/talosApi";
 import {
   type Content,
@@ -35,7 +35,7 @@ const messages = parse(`
 
 const address = "192.168.1.10";
 const [filmsId, newId] = [
-  "11111111-2222-4333-8444-555555555555",
+  "aaaaaaaa-2222-4333-8444-555555555555",
   "66666666-7777-4888-8999-000000000000",
 ];
 const example = exampleText("machine");
@@ -141,11 +141,11 @@ describe("a disk with files", () => {
   it.each<[string, string, MachineInput]>([
     ["an option", `--filesystem ${filmsId} --yes`, {}],
     ["a question", "", { answers: ["", "yes"] }],
-  ])("joins from USB without an id, by %s, and only adds a line", async (_, flags, input) => {
+  ])("joins from USB without an id, by %s, and only adds lines", async (_, flags, input) => {
     const { code, text } = await add(example, [system, usb(films)], flags, input);
     expect(code).toBe(0);
     expect(
-      text.replace(`  hybrid:sharedStorage: { node: home-0, filesystem: ${filmsId} }\n`, ""),
+      text.replace(`  hybrid:sharedStorage:\n    node: home-0\n    filesystem: ${filmsId}\n`, ""),
     ).toBe(example);
     expect(parseSettings(text, "main").sharedStorage).toEqual({
       node: "home-0",
@@ -178,7 +178,7 @@ describe("a disk with files", () => {
 
   it("takes the place of a missing disk only by its name, and leads to the restore", async () => {
     const before = withShares(
-      `hybrid:shares:\n    films: { node: home-0, filesystem: ${newId}, backup: true } # old`,
+      `hybrid:shares:\n    films: { node: home-0, filesystem: ${newId} } # old`,
     );
     const flags = `--filesystem ${filmsId} --yes`;
     expect(await add(before, [system, usb(films)], flags)).toMatchObject({ code: 2, text: before });
@@ -187,10 +187,26 @@ describe("a disk with files", () => {
     expect(output).toContain("Next: hybrid restore");
   });
 
-  it("does not take the place of a share that has its files", async () => {
-    const before = withShares("hybrid:shares: { films: { node: home-0 } }");
-    const flags = `--filesystem ${filmsId} --share films --yes`;
-    expect(await add(before, [system, usb(films)], flags)).toMatchObject({ code: 2, text: before });
+  it("takes the place of a directory, and says where its files stay", async () => {
+    const before = withShares("hybrid:sharedStorage: { node: home-0 }");
+    const { text, output } = await add(
+      before,
+      [system, usb(films)],
+      `--filesystem ${filmsId} --share sharedStorage --yes`,
+    );
+    expect(parseSettings(text, "main").sharedStorage).toEqual({
+      node: "home-0",
+      filesystem: filmsId,
+    });
+    expect(output).toMatch(/stay in \/var\/mnt\/volumes\/shares\/sharedStorage[^]*Next: hybrid up/);
+  });
+
+  it("does not take the place of a disk that is there", async () => {
+    const before = withShares(`hybrid:shares: { films: { node: home-0, filesystem: ${newId} } }`);
+    const disks = [system, usb(films), disk("naa.2", 931, { ...films, uuid: newId })];
+    const result = await add(before, disks, `--filesystem ${filmsId} --share films --yes`);
+    expect(result).toMatchObject({ code: 2, text: before });
+    expect(result.stderr).toContain("hybrid:shares.films has its disk");
   });
 });
 
@@ -209,7 +225,7 @@ describe("--format", () => {
     expect([code, talos.wiped, talos.config]).toEqual([0, ["sdb"], stored]);
     expect(talos.applied.map(({ mode }) => mode)).toEqual([4]);
     expect(
-      parseAllDocuments(talos.applied[0]?.data ?? "").map((one): unknown => one.toJS()),
+      parseAllDocuments(talos.applied[0]?.data ?? "").map((one) => one.toJS() as unknown),
     ).toMatchObject([
       { machine: { token: "secret-token" } },
       {
@@ -277,7 +293,9 @@ describe("--format", () => {
     ["is mounted at /var/mnt/own", example, usb({ ...films, mountPoint: "/var/mnt/own" })],
     [
       "is the disk of hybrid:shares.films",
-      withShares(`hybrid:shares: { films: { node: home-0, filesystem: ${filmsId} } }`),
+      withShares(
+        `hybrid:shares: { films: { node: home-0, filesystem: ${filmsId.toUpperCase()} } }`,
+      ),
       usb(films),
     ],
   ])("refuses a disk that %s, and prints no code for it", async (cause, text, used) => {
@@ -332,12 +350,11 @@ it.each([
   "",
   "hybrid:shares:",
   "hybrid:shares: {} # none yet",
-  "hybrid:shares: { a: { node: home-0 } } # one",
   "hybrid:shares:\n    a: # one\n      node: home-0 # here\n  # the end",
 ])("adds a share beside %j, and keeps the comments", (lines) => {
   const before = withShares(lines).replaceAll("\n", "\r\n");
   const edited =
-    withFlowMap(before, ["shares", "films"], { node: "home-0", filesystem: filmsId }) ?? "";
+    withKeys(before, "shares", { films: { node: "home-0", filesystem: filmsId } }) ?? "";
   expect(parseSettings(edited, "main").shares?.["films"]).toEqual({
     node: "home-0",
     filesystem: filmsId,

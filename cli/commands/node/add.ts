@@ -91,7 +91,14 @@ function sharesIn(sections: Readonly<Record<string, unknown>>): readonly Share[]
     ...(one as Share),
     name,
   }));
-  return [...(isRecord(sections["sharedStorage"]) ? [sections["sharedStorage"]] : []), ...named];
+  const all: readonly Share[] = [
+    ...(isRecord(sections["sharedStorage"]) ? [sections["sharedStorage"]] : []),
+    ...named,
+  ];
+  return all.map((one) => ({
+    ...one,
+    filesystem: textOrEmpty(one.filesystem).toLowerCase() || undefined,
+  }));
 }
 
 function withEntry(text: string, index: number, node: Written): Pick<Change, "lines" | "edited"> {
@@ -221,7 +228,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   terminal.print(change.lines.join("\n"));
   if (change.edited === undefined)
     throw new Error(
-      `${file}: has a form that this command cannot edit. Fix: write it in block style, or copy these lines into it`,
+      `${file}: has a form that this command cannot edit. Fix: write it in block style${change.prepare ? "" : ", or copy these lines into it"}`,
     );
   await terminal.requireConsent(change.question, {
     yes: options.yes,

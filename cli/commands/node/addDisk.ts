@@ -1,5 +1,5 @@
 import { contentsText, eraseCode, gibOf } from "../../../components/machines/own/hardware";
-import { shareKey, shareName } from "../../../config/apps/machineShares";
+import { shareDirectory, shareKey, shareName } from "../../../config/apps/machineShares";
 import { dnsLabel } from "../../../config/formats";
 import { diskSelector } from "../../../config/planning/machineSchema";
 import { formatValue } from "../../../config/problem";
@@ -8,8 +8,9 @@ import { UsageError } from "../../base/command/exitCodes";
 import type { Prompts } from "../../base/terminal/dialog";
 import { identityOf, titleOf } from "../../deploy/interview/machine";
 import type { Invocation } from "../../stack/command";
-import { withFlowMap, withValues } from "../../stack/project/stackEdit";
-import { copyFiles, hasDeadDataDisk, joinRefusal, withFilesystem } from "./disks";
+import { withKeys, withValues } from "../../stack/project/stackEdit";
+import { fileSystemOf } from "../../stack/vendors/machineDisks";
+import { copyFiles, hasDeadDataDisk, joinRefusal } from "./disks";
 import { diskWithCode, erasureText, formatDisk, readAgain, type Target, wipeDisk } from "./format";
 
 export type DiskOptions = Readonly<
@@ -28,17 +29,14 @@ export interface Change {
   readonly next: string;
 }
 
-/** The share that gets the disk: a new one, or one whose disk is missing. */
+/** The share that gets the disk: a new one, a directory of this node, or one whose disk is missing. */
 async function askShare(
   { node, hardware, shares }: Target,
   given: string | undefined,
   prompts: Prompts | undefined,
 ): Promise<Share> {
   const missing = shares.filter(
-    (one) =>
-      one.node === node.name &&
-      one.filesystem &&
-      withFilesystem(hardware, one.filesystem).length === 0,
+    (one) => one.node === node.name && one.filesystem && !fileSystemOf(hardware, one.filesystem),
   );
   const names = missing.map(shareName);
   const replaces = names.length > 0 ? `; ${names.join(" or ")} replaces its missing disk` : "";
@@ -49,9 +47,13 @@ async function askShare(
       ? "sharedStorage"
       : await prompts?.text(`Name of the share, such as films${replaces}`, names[0]));
   const old = shares.find((one) => shareName(one) === name);
-  if (old && missing.includes(old)) return old;
-  if (!old && name === "sharedStorage") return {};
-  if (!old && name !== undefined && dnsLabel.safeParse(name).success) return { name };
+  if (old && (missing.includes(old) || (old.node === node.name && !old.filesystem))) return old;
+  if (old)
+    throw new UsageError(
+      `--share: hybrid:${shareKey(old)} has its disk, or is not on ${node.name}. Fix: give another name${replaces}`,
+    );
+  if (name === "sharedStorage") return {};
+  if (name !== undefined && dnsLabel.safeParse(name).success) return { name };
   throw new UsageError(
     `--share: expected a new name of lower-case letters, digits and '-', a letter first, got ${formatValue(name)}. Fix: add --share <name>${replaces}`,
   );
@@ -60,7 +62,7 @@ async function askShare(
 function askFilesystem(target: Target, prompts: Prompts | undefined): Promise<string> | undefined {
   const choices = target.hardware.disks.flatMap((disk) =>
     disk.contents
-      .filter((one) => joinRefusal(target, disk, one) === undefined)
+      .filter((one) => joinRefusal(target, one) === undefined)
       .map((one) => ({ value: one.uuid ?? "", label: titleOf(disk), hint: contentsText([one]) })),
   );
   if (choices.length === 0) return undefined;
@@ -91,29 +93,35 @@ export async function askShareDisk(
     ? "new"
     : (options.filesystem?.toLowerCase() ?? (await askFilesystem(target, prompts)));
   if (!uuid) return undefined;
-  const [found] = withFilesystem(hardware, uuid);
-  const refusal = found ? joinRefusal(target, found.disk, found.content) : "no disk has it";
+  const found = fileSystemOf(hardware, uuid);
+  const refusal = found ? joinRefusal(target, found) : "no disk has it";
   if (!erased && refusal !== undefined)
     throw new UsageError(
       `--filesystem: ${formatValue(uuid)} cannot join: ${refusal}. Fix: take one from the list, or copy its files (${copyFiles})`,
     );
   const share = await askShare(target, options.share, prompts);
-  const keys = shareKey(share).split(".");
-  const edit = (filesystem: string): string | undefined =>
-    share.node
-      ? withValues(text, [[[...keys, "filesystem"], filesystem]])
-      : withFlowMap(text, keys, { node: node.name, filesystem });
+  const edit = (filesystem: string): string | undefined => {
+    const keys = { node: node.name, filesystem };
+    if (share.node)
+      return withValues(text, [[[...shareKey(share).split("."), "filesystem"], filesystem]]);
+    return share.name
+      ? withKeys(text, "shares", { [share.name]: keys })
+      : withKeys(text, "sharedStorage", keys);
+  };
   const kept = "The files stay as they are. Only the top directory gets another owner and mode.";
   return {
     lines: [
       `  hybrid:${shareKey(share)}: { node: ${node.name}, filesystem: ${erased ? "<its new UUID>" : uuid} }`,
       erased ? erasureText(erased) : kept,
+      ...(share.node && !share.filesystem
+        ? [`The present files of this share stay in ${shareDirectory(share)}. Nothing copies them.`]
+        : []),
     ],
-    question: `${erased ? "Erase the disk, and write" : "Write"} this share${share.node ? " in place of its missing disk" : ""}?`,
+    question: `${erased ? "Erase the disk, and write" : "Write"} this share${share.filesystem ? " in place of its missing disk" : ""}?`,
     edited: edit(uuid),
     ...(erased && { prepare: async () => edit(await formatDisk(invocation, target, erased)) }),
     // Applications must not start on a new disk that the backup can fill.
-    next: share.node
+    next: share.filesystem
       ? `hybrid restore --stack ${stack}`
       : `hybrid up --stack ${stack}. To give applications its directories: docs/apps.md#shared-directories`,
   };
@@ -148,7 +156,7 @@ export function newDataDisk(
   };
   return {
     machine: { ...others, dataDisk },
-    erases: erasureText(disk),
+    erases: `${erasureText(disk)} The dead disk has ${node.machine.dataDisk?.sizeGiB ?? 0} GiB.`,
     wipe: () => wipeDisk(invocation, target, disk),
   };
 }

@@ -27,14 +27,6 @@ export const hasDeadDataDisk = ({ node, hardware }: RunningNode): boolean =>
   node.machine.dataDisk !== undefined &&
   !hardware.disks.some((disk) => partitionOf(disk, volumesLabel));
 
-export const withFilesystem = (
-  { disks }: Hardware,
-  uuid: string,
-): readonly { readonly disk: Disk; readonly content: Content }[] =>
-  disks.flatMap((disk) =>
-    disk.contents.filter((one) => one.uuid === uuid).map((content) => ({ disk, content })),
-  );
-
 /** Why a disk cannot be formatted. */
 export function useOf(running: RunningNode, disk: Disk): string | undefined {
   const { node, hardware, shares } = running;
@@ -52,20 +44,22 @@ export function useOf(running: RunningNode, disk: Disk): string | undefined {
 /** Why a file system cannot become a share. */
 export function joinRefusal(
   { hardware, shares }: RunningNode,
-  disk: Disk,
-  { format, uuid, mountPoint }: Content,
+  content: Content,
 ): string | undefined {
-  const own = disk.contents.find(({ label }) => talosLabels.includes(label));
+  const { format, uuid, mountPoint } = content;
+  const disk = hardware.disks.find(({ contents }) => contents.includes(content));
+  const own = disk?.contents.find(({ label }) => talosLabels.includes(label));
   const share = shares.find(({ filesystem }) => uuid && filesystem === uuid);
   if (share) return `it is hybrid:${shareKey(share)}`;
   if (own) return `Talos takes the partition ${own.label} of that disk for its own`;
   if (mountPoint) return `it is mounted at ${mountPoint}`;
   // A file system on the whole disk beside partitions is a remnant, and its mount would overwrite them.
-  const hasMbr =
-    disk.contents.length > 1 && disk.contents.some(({ device }) => device === disk.device);
+  const hasMbr = content.device === disk?.device && disk.contents.length > 1;
   if (!uuid || hasMbr || !["ext4", "xfs"].includes(format))
     return "Talos mounts only ext4 and XFS, and none behind an MBR";
-  if (withFilesystem(hardware, uuid).length > 1)
+  if (
+    hardware.disks.flatMap(({ contents }) => contents).filter((one) => one.uuid === uuid).length > 1
+  )
     return "another file system has the same UUID, so unplug one of them";
   return undefined;
 }
@@ -80,7 +74,7 @@ export function diskLines(running: RunningNode): readonly string[] {
       ? identity && `--data-disk ${JSON.stringify(diskSelector(identity)[1])} `
       : "";
     const contents = disk.contents.flatMap((one) => {
-      const refusal = joinRefusal(running, disk, one);
+      const refusal = joinRefusal(running, one);
       const has = `has ${contentsText([one])}`;
       if (refusal === undefined)
         return [has, `  to keep its files: --filesystem ${one.uuid ?? ""}`];

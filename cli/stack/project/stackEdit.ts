@@ -1,4 +1,13 @@
-import { isMap, isNode, isScalar, isSeq, type Pair, stringify, type YAMLSeq } from "yaml";
+import {
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  type Pair,
+  stringify,
+  type YAMLSeq,
+} from "yaml";
 import { fullKey } from "../../../config/stackKeys";
 import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
 import { isRecord, valueAt, valueAtPath } from "../../../config/values";
@@ -53,7 +62,7 @@ function withEntries(
   const [start, end] = rangeOf(value);
   const block = (added: readonly string[], spaces: number): string =>
     ["", ...indentedLines(added, spaces)].join("\n");
-  if (isSeq(value) && value.flow !== true) {
+  if (isCollection(value) && value.flow !== true) {
     const at = blockEnd(text, end);
     return text.slice(0, at) + block([...gap, ...lines], columnOf(text, start)) + text.slice(at);
   }
@@ -207,42 +216,21 @@ export function withNode(
 }
 
 /**
- * Adds a map of plain texts in one line: as a section, or as a key of a section.
+ * Adds keys to a section, which may be absent.
  *
  * @returns undefined if the file has a form in which that would change something else
  */
-export function withFlowMap(
-  written: string,
-  [section = "", key]: readonly string[],
-  value: Readonly<Record<string, string>>,
-): string | undefined {
+export function withKeys(written: string, section: string, added: object): string | undefined {
   const { text, yaml, config } = parseStackFile(written.replaceAll("\r\n", "\n"), features);
   const [sections, name] = [yaml.nodeAt(["config"]), fullKey(section)];
-  const [own, nodes] = [pairOf(sections, section), pairOf(sections, "nodes")];
-  const added = key === undefined ? value : { [key]: value };
-  const line = stringify(added, { collectionStyle: "flow", lineWidth: 0 }).trim();
-  const lines = key === undefined ? [`${name}: ${line}`] : [`${name}:`, `  ${line.slice(2, -2)}`];
-  const after = (node: unknown, block: readonly string[], start: unknown): string => {
-    const at = lineEnd(text, rangeOf(node)[1]);
-    return (
-      text.slice(0, at) +
-      ["", ...indentedLines(block, columnOf(text, rangeOf(start)[0]))].join("\n") +
-      text.slice(at)
-    );
-  };
-  const last = isMap(own?.value) ? own.value.items.at(-1) : undefined;
-  const [, end] = rangeOf(last?.value);
-  const edited = !own
-    ? after(nodes?.value, lines, nodes?.key)
-    : !last
-      ? withEntries(text, own, [line.slice(2, -2)], columnOf(text, rangeOf(own.key)[0]))
-      : isMap(own.value) && own.value.flow
-        ? `${text.slice(0, end)}, ${line.slice(2, -2)}${text.slice(end)}`
-        : after(own.value, [line.slice(2, -2)], last.key);
-  return verified(written, edited, {
-    ...config,
-    [name]: { ...(config[name] as object), ...added },
-  });
+  if (!isMap(sections) || sections.flow === true) return undefined;
+  const [column, at] = [columnOf(text, rangeOf(sections)[0]), blockEnd(text, rangeOf(sections)[1])];
+  const heading = pairOf(sections, section) ? "" : `\n${" ".repeat(column)}${name}:`;
+  const longer = text.slice(0, at) + heading + text.slice(at);
+  const pair = pairOf(parseStackFile(longer, features).yaml.nodeAt(["config"]), section);
+  const lines = stringify(added).trimEnd().split("\n");
+  const expected = { ...config, [name]: { ...(config[name] as object), ...added } };
+  return pair && verified(written, withEntries(longer, pair, lines, column, []), expected);
 }
 
 /** @returns the text unchanged if the key is in no map */

@@ -4,7 +4,6 @@ import { resetMachines } from "../../../cli/commands/destroy/machines";
 import { planMachine, resetMachine } from "../../../cli/commands/replace-node/ownMachine";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import type { StackContext } from "../../../cli/stack/context";
-import type { Resource } from "../../../cli/stack/state/resources";
 import { machineKeysOf } from "../../../config/planning/deployedNodes";
 import { resourceType } from "../../../config/resourceTypes";
 import { sharedVolumeSpec } from "../../../config/sharedVolume";
@@ -33,10 +32,7 @@ async function contextOf(calls: (readonly string[])[]): Promise<NodeContext & St
     [resourceType.machineSecrets]: { machineSecrets: await machineSecrets() },
     [resourceType.ownMachine]: { keepers: machineKeysOf(node.machine) },
     [resourceType.configurationApply]: { node: address },
-  }).map(
-    ([type, outputs]) =>
-      ({ urn: `${parent}$${type}::${name}`, type, parent, outputs }) as unknown as Resource,
-  );
+  }).map(([type, outputs]) => ({ urn: `${parent}$${type}::${name}`, type, parent, outputs }));
   return {
     settings: { nodes: [node] },
     resources,
