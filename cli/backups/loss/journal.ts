@@ -16,8 +16,6 @@ export interface RestoreJournal {
   readonly lostNodes: readonly string[];
   /** The result of `fingerprintOf` for each lost resource. */
   readonly lostResources: readonly string[];
-  /** The nodes that keep running, and get a new `dataDisk`. */
-  readonly newDataDisks?: readonly string[];
   /** The ID of the last recovery that the cluster had at the time of the plan. */
   readonly follows?: string | undefined;
   /** The old stack of a move. */

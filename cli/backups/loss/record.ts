@@ -88,6 +88,8 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly continues?: string;
   /** After further losses, the `id` of the first plan. The NFS export can still have its half-written files. */
   readonly firstId?: string | undefined;
+  /** The nodes that keep running, and get a new `dataDisk`. They are cordoned until it is mounted. */
+  readonly newDataDisks?: readonly string[];
   /** The name of the backup of objects. */
   readonly objects?: string | undefined;
   readonly stores: readonly LostStore[];

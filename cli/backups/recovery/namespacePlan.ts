@@ -2,6 +2,7 @@ import { snapshotHosts } from "../../../components/apps/backupScripts";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../components/backup/claims/search";
+import { snapshotTags } from "../../../components/backup/series";
 import { appsIn } from "../../../config/apps/resolved";
 import {
   bucketJobName,
@@ -9,7 +10,7 @@ import {
   bucketRunMilliseconds,
   presentTag,
 } from "../../../config/backups/buckets";
-import { backupMark, tenantNamespacesOf } from "../../../config/backups/claims";
+import { backupMark, savedDirectoryMark, tenantNamespacesOf } from "../../../config/backups/claims";
 import { inventoryOf } from "../../../config/backups/inventory";
 import { type JsonObject, objectAt } from "../../../config/json";
 import { volumeName } from "../../../config/planning/appNames";
@@ -24,7 +25,7 @@ import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../loss/
 import type { LostStore, LostPart, SavedExport, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
 import { groupBy } from "../../base/groupBy";
-import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Repositories, Snapshot } from "./repositories";
 import { isSharedClaim } from "./sharedExport";
 import { bucketsOf } from "./stores";
@@ -247,11 +248,17 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   if (isBucketLost) parts.push(...(await planner.buckets(anchor())));
 
   const shared: NamespacePlan["shared"][number][] = [];
-  for (const claim of all.filter(isSharedClaim).map(nameOf)) {
+  for (const one of all.filter(isSharedClaim)) {
+    const claim = nameOf(one);
     const series = await planner.series("claim", claimPath(claim));
     // An export whose backups began after `--at` has none to offer.
     const early = series.filter(({ backup }) => lastUntil([backup], loss.at));
-    const part = planner.chosen({ kind: "claim", name: claim }, early);
+    // A machine creates the directory of a share again. Only a snapshot with files names its disk.
+    const filled = early.filter(({ tags }) =>
+      tags.some((tag) => tag.startsWith(snapshotTags.disk)),
+    );
+    const isOnMachine = annotationOf(one, savedDirectoryMark) !== "" && filled.length > 0;
+    const part = planner.chosen({ kind: "claim", name: claim }, isOnMachine ? filled : early);
     if (part) shared.push({ namespace: name, part: { ...part, isShared: true } });
   }
   const awaited = stores.filter(({ backup }) => backup !== undefined).map((store) => store.name);

@@ -106,7 +106,7 @@ export function withShares(
   const absent = unsaved.find((one) => fateOf(loss, one) === "missing" && !isPartlySaved(one));
   if (absent && loss.isNewCluster) {
     throw new Error(
-      `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}". Fix: connect it. If it is dead, remove this key: the share starts empty, and 'hybrid node add' can give it a disk later`,
+      `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}". Fix: connect it. If it is dead, remove this key: the share then starts as an empty directory beside the volumes`,
     );
   }
   const withoutBackup = unsaved

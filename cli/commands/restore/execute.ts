@@ -72,7 +72,7 @@ async function prepareState(
   );
   done.forEach(run.progress.say);
   await forgetLost(pulumi, journal.lostResources);
-  await recordDataDisks(run, journal.newDataDisks ?? []);
+  await recordDataDisks(run, journal.recovery.newDataDisks ?? []);
   await saveProgress(run);
   if (needsSnapshot(settings)) await ensureSnapshot(run, true);
   if (isContinued) await importOrphans(run, unfinished);
@@ -84,7 +84,7 @@ async function bringBack(
   tenure: Tenure,
 ): Promise<DataResult> {
   const { progress } = run;
-  const { recovery, isNewCluster, lostNodes, movedFrom, newDataDisks = [] } = journal;
+  const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
   const hold = async (): Promise<void> => {
     const context = await dataContextOf(run, tenure);
     refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
@@ -93,7 +93,7 @@ async function bringBack(
     );
   };
   const first = await checkedPlan(run, movedFrom === undefined);
-  const hasNewMachines = await untilMounted(run, isNewCluster ? [] : newDataDisks, async () => {
+  const hasNewMachines = await untilMounted(run, recovery.newDataDisks ?? [], async () => {
     if (!isNewCluster) {
       const nodes = await nodesOf(run);
       await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));

@@ -21,11 +21,15 @@ export interface MachineView {
   readonly answer: MachineAnswer;
   /** The directories of its volumes. In maintenance mode, only the existence of their partition is known. */
   readonly volumes: readonly string[] | "all" | "unknown";
-  /** Of a node that runs. */
   readonly doubt?: DiskDoubt;
   /** It runs, and its `dataDisk` replaces a dead one. */
   readonly hasNewDisk?: true;
 }
+
+const locked: DiskDoubt = {
+  cause: "its volumes are locked, because they are encrypted for another mainboard",
+  fix: "docs/machines.md#other-hardware",
+};
 
 /** @param resources of the decrypted state */
 export function askMachines(
@@ -38,7 +42,8 @@ export function askMachines(
     if ("cause" in answer) return { node, answer, volumes: "unknown" };
     if (!answer.isNode) {
       const { keepsVolumes, lock } = planInstallation(node, answer);
-      return { node, answer, volumes: lock === "locked" ? "unknown" : keepsVolumes ? "all" : [] };
+      if (lock === "locked") return { node, answer, volumes: "unknown", doubt: locked };
+      return { node, answer, volumes: keepsVolumes ? "all" : [] };
     }
     const found = await machines.directories(node, answer);
     if (found && "cause" in found && found.isReplaced)

@@ -1,4 +1,4 @@
-import { type MachineShare, shareName } from "../../../config/apps/machineShares";
+import { type MachineShare, shareKey, shareName } from "../../../config/apps/machineShares";
 import { machineSharesOf } from "../../../config/apps/shares";
 import type { Settings } from "../../../config/schema";
 import type { Loss, ShareFate } from "../../backups/loss/loss";
@@ -26,9 +26,15 @@ function exists(
   return volumes.some((name) => name.startsWith("pvc-")) || undefined;
 }
 
+/** A disk can move to another machine. */
+const whereIs = ({ node, filesystem }: MachineShare): string =>
+  filesystem === undefined ? `the volumes' disk of ${node}` : `the disk ${filesystem}`;
+
 export interface ShareSurvey extends Required<Pick<Loss, "shares">> {
   /** About each disk that a machine lacks. */
   readonly doubts: readonly string[];
+  /** The stack file gives a share that has survived another place, on which its applications would start empty. */
+  readonly refusals: readonly string[];
 }
 
 export function surveyShares(
@@ -37,6 +43,7 @@ export function surveyShares(
   views: readonly MachineView[] = [],
 ): ShareSurvey {
   const shares: Record<string, ShareFate> = {};
+  const refusals: string[] = [];
   const doubts = machineSharesOf(settings).flatMap((share) => {
     const former = deployedPlace(share, resources);
     const { node, answer } = views.find((one) => one.node.name === share.node) ?? {};
@@ -47,9 +54,14 @@ export function surveyShares(
     if (share.filesystem && exists(share, views) === false) shares[shareName(share)] = "missing";
     else if (isThere === false) shares[shareName(share)] = "lost";
     else if (former && isThere) shares[shareName(share)] = "survived";
+    if (former && isThere && whereIs(former) !== whereIs(share)) {
+      refusals.push(
+        `hybrid:${shareKey(share)}: its files are still on ${whereIs(former)}, got ${whereIs(share)}. Fix: name the former place again. If that disk is dead, unplug it`,
+      );
+    }
     return doubt ? `${share.node}: ${doubt.cause}. Fix: ${doubt.fix}` : [];
   });
-  return { shares, doubts };
+  return { shares, doubts, refusals };
 }
 
 /** For the plan. */

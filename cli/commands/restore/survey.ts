@@ -183,22 +183,22 @@ async function propose(
   const {
     unfinished,
     follows,
-    doubts: blocking,
+    doubts: ofDisks,
     harmless = [],
     ...ofClaims
   } = await surveyData(run, evidence, verdict);
   // The state of an unfinished restore can lack applications, and have shares that are half filled.
   const earlier = unfinished?.recovery ?? readJournal(run)?.recovery;
   const isSettled = earlier === undefined;
-  const { shares, doubts: ofShares } = surveyShares(
-    run.settings,
-    isSettled || !isNewCluster ? resources : [],
-    views.machines,
-  );
+  const {
+    shares,
+    doubts: ofShares,
+    refusals,
+  } = surveyShares(run.settings, isSettled || !isNewCluster ? resources : [], views.machines);
   const newDataDisks = (views.machines ?? []).flatMap((one) =>
     one.hasNewDisk ? one.node.name : [],
   );
-  const data = { ...ofClaims, shares };
+  const [data, blocking] = [{ ...ofClaims, shares }, [...ofDisks, ...refusals]];
   const hasLostData =
     data.lostClaims.length + newDataDisks.length > 0 || Object.values(shares).includes("lost");
   if (!hasLoss && !unfinished && (blocking.length > 0 || !hasLostData))
@@ -236,16 +236,12 @@ async function propose(
     ...(continued ?? planned),
     firstId: earlier?.firstId ?? earlier?.id,
     databaseNotes: earlier?.databaseNotes ?? [],
+    newDataDisks: isNewCluster
+      ? []
+      : [...new Set([...(earlier?.newDataDisks ?? []), ...newDataDisks])],
   };
   return {
-    journal: {
-      recovery,
-      follows,
-      isNewCluster,
-      lostNodes,
-      lostResources: lost.map(fingerprintOf),
-      ...(newDataDisks.length > 0 && { newDataDisks }),
-    },
+    journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
     edits: { ...edits, changes },
     created,
     notes: [

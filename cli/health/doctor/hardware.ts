@@ -32,7 +32,7 @@ function risksOf(node: MachineNode, hardware: Hardware): readonly Finding[] {
   const { name, address, machine, diskEncryption } = node;
   const boot = warning(
     name,
-    "has never had to start through its firmware, so the first power failure is its first real boot",
+    "its reboots skip the firmware, so a power failure may be its first real boot",
     `set machine.kexec to false, and run 'hybrid up'. Then, while you are at the machine: talosctl -n ${address} reboot (docs/machines.md#a-power-failure)`,
   );
   const mainboard = warning(

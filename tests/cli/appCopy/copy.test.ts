@@ -125,6 +125,20 @@ describe("a directory", () => {
     expect(statSync(`${scratch}/volume`).mode & 0o7777).toBe(0o2775);
   });
 
+  it("leaves a directory of a share as it is, and the files that another application copies", async () => {
+    const inShare = (script: string, input?: Chunks) =>
+      inVolume(`SHARE=-wiki; ${script}`, "./media", input);
+    await inVolume(
+      "mkdir -m 777 media .hybrid-copy-blog; touch media/old .hybrid-copy-blog/half",
+      ".",
+    );
+    await inShare(unpackScript, pipeThrough(context, archiverOf(`${scratch}/old one`)));
+    expect(await inShare(moveScript)).toBe("2");
+    expect(statSync(`${scratch}/volume/media`).mode & 0o7777).toBe(0o777);
+    expect(filesOf()).toEqual(expect.arrayContaining([".hybrid-copy-blog/half", "media/b/c d"]));
+    expect(filesOf()).not.toContain("media/old");
+  });
+
   it("comes through ssh, and changes nothing if the old host fails", async () => {
     await textOf(
       shell(

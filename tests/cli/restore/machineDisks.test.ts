@@ -268,7 +268,7 @@ describe("encrypted volumes of a machine in maintenance mode", () => {
 
 it.each<[string, object, Partial<Disk>, object?]>([
   ["no known risk", {}, {}],
-  ["the first power failure is its first real boot", { kexec: undefined }, {}],
+  ["a power failure may be its first real boot", { kexec: undefined }, {}],
   ["wwid eui.data may name its enclosure", {}, { transport: "usb" }],
   [
     "naa.5000000000000001 may name its enclosure",

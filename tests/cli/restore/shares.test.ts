@@ -22,6 +22,7 @@ import type { ClusterWork } from "../../../cli/stack/cluster/application";
 import type { Resource } from "../../../cli/stack/state/resources";
 import { deadDiskFix } from "../../../cli/stack/vendors/deadDisk";
 import { resetLabels } from "../../../components/machines/own/installation";
+import { savedDirectoryMark } from "../../../config/backups/claims";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import type { Share } from "../../../config/sharedStorageSchema";
@@ -36,7 +37,15 @@ import {
   systemDisk,
 } from "../../support/hardware";
 import { ago, StatusCluster } from "../../support/statusCluster";
-import { bucketWith, claim, partsOf, settingsWith, snapshot } from "../restoreData/fixtures";
+import {
+  bucketWith,
+  claim,
+  morning,
+  night,
+  partsOf,
+  settingsWith,
+  snapshot,
+} from "../restoreData/fixtures";
 
 /* A share on a machine after a loss. `make drill NAME=restore-shares` has the whole command. */
 
@@ -155,10 +164,21 @@ it.each([
   expect(doubts).toEqual(fault ? [expect.stringMatching(text)] : []);
 });
 
+it.each<[Share, number]>([
+  [onDisk(former), 0],
+  [onDisk(next), 1],
+  [directory, 1],
+])("refuses another place for a share that has survived (%#)", (share, count) => {
+  const views = [view("all", true, diskWith(former, "/var/mnt/disk"), diskWith(next))];
+  expect(surveyShares(stackWith(share), deployed(onDisk(former)), views).refusals).toHaveLength(
+    count,
+  );
+});
+
 describe("the plan", () => {
   const name = savedClaimName(films);
   const shared = (id: string): JsonObject => ({
-    ...claim(id),
+    ...claim(id, { annotations: { [savedDirectoryMark]: "." } }),
     spec: { storageClassName: "shared", volumeName: "static" },
   });
 
@@ -168,7 +188,12 @@ describe("the plan", () => {
     { backup = true, isNewCluster = true, lostExport = false } = {},
   ) {
     const settings = stackWith({ ...onDisk(next), backup });
-    const repositories = { "_repositories/shares": [snapshot("claim", `/volumes/${name}`)] };
+    const repositories = {
+      "_repositories/shares": [
+        snapshot("claim", `/volumes/${name}`, night, { tags: [`disk:${name}:1`] }),
+        snapshot("claim", `/volumes/${name}`, morning),
+      ],
+    };
     const claims = [`player/${sharedClaimName(films)}`, ...(backup ? [`shares/${name}`] : [])].map(
       shared,
     );
@@ -196,6 +221,11 @@ describe("the plan", () => {
       0,
     ]);
     expect(recovery.waiting.find((one) => one.name === "player")?.exportsOf).toEqual(["shares"]);
+  });
+
+  it("takes the last backup with files, not one of a directory that the machine has created again", async () => {
+    const { recovery } = await plan({ films: "lost" });
+    expect(recovery.waiting[0]?.parts).toMatchObject([{ time: night }]);
   });
 
   it("writes no share that has survived, also with --lost-export", async () => {

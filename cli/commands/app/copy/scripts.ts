@@ -1,10 +1,11 @@
-/* The steps of a copy, for BusyBox. They run in the root of the volume. `$1` is the target: `.`, or a directory below it. */
+/* The steps of a copy, for BusyBox. They run in the root of the volume. `$1` is the target: `.`, or a directory below it.
+   In a share, `$SHARE` is `-<application>`. */
 
 /** The files arrive here, so that a copy that fails leaves the volume as it was. */
-const staging = ".hybrid-copy";
+const staging = '.hybrid-copy"$SHARE"';
 
 const entriesOf = (directory: string): string =>
-  `find ${directory} -mindepth 1 -maxdepth 1 ! -name lost+found ! -name ${staging}`;
+  `find ${directory} -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.hybrid-copy*'`;
 
 export const cleanScript = `[ ! -e ${staging} ] || { chmod -R u+rwX ${staging}; rm -rf ${staging}; }`;
 
@@ -25,11 +26,12 @@ find ${staging} -path ${staging}/lost+found -prune -o ! -type d -print | head -n
 
 /**
  * Replaces the files of the target, and prints their number. The root of a volume keeps the mode of `fsGroup`:
- * otherwise the kubelet would make every file writable for the group.
+ * otherwise the kubelet would make every file writable for the group. A directory of a share keeps its owner and mode: others use it too.
  */
-export const moveScript = `mkdir -p "$1"
+export const moveScript = `[ -d "$1" ] && keeps=$SHARE || keeps=
+mkdir -p "$1"
 ${entriesOf('"$1"')} -exec rm -rf {} +
-if [ "$1" != . ] || { [ "$(id -u)" = 0 ] && [ ! -g . ]; }; then
+if [ -z "$keeps" ] && { [ "$1" != . ] || { [ "$(id -u)" = 0 ] && [ ! -g . ]; }; }; then
   chown "$(stat -c %u:%g ${staging})" "$1"
   chmod "$(stat -c %a ${staging})" "$1"
 fi

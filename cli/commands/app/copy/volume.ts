@@ -211,7 +211,8 @@ export async function copyIntoVolume(
     more: { readonly input?: Chunks; readonly ignoresCtrlC?: true } = {},
   ): Promise<string> => {
     const { input, ignoresCtrlC = false } = more;
-    const exec = execScript(app.name, podName, `${script}\necho ${confirmation}`);
+    const share = isShare(claim) ? `-${app.name}` : "";
+    const exec = execScript(app.name, podName, `SHARE=${share}\n${script}\necho ${confirmation}`);
     const args = [...(input ? exec.toSpliced(1, 0, "-i") : exec), directory, String(owner ?? "")];
     const failure = (reason: string): Error =>
       new Error(
@@ -283,7 +284,7 @@ export async function copyIntoVolume(
   try {
     if (isShare(claim) && isIntact && options.replace && !options.skipBackup) {
       throw new UsageError(
-        "--replace: would delete files of a share, which this command does not save. Fix: run 'hybrid backup', then add --skip-backup",
+        "--replace: would delete files of a share, which this command does not save. Fix: add --skip-backup. They are then gone for good, unless the share has a backup",
       );
     }
     await lock.removePods();

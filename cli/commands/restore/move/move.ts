@@ -124,7 +124,8 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     );
     return views;
   });
-  const { shares } = surveyShares(settings, resources, machines);
+  const { shares, refusals } = surveyShares(settings, resources, machines);
+  refuseRestore(refusals.map(inFile));
   const recovery = await progress.phase("looking for backups", async () => {
     const [bucket, at] = [bucketContextOf(old, resources), timeLimitOf(old)];
     const storage = await formerStorage(bucket, resources, at);
