@@ -24,8 +24,8 @@ export interface ClusterStorage {
   readonly backup?: Backup | undefined;
 }
 
-/** `missing`: no machine has the disk that the stack file names, which confirms no loss. */
-export type ShareFate = "survived" | "lost" | "missing";
+/** Neither confirms a loss: `missing`, no machine has the disk that the stack file names; `silent`, its machine cannot tell. */
+export type ShareFate = "survived" | "lost" | "missing" | "silent";
 
 /** What the vendors and the owner say about the disks. */
 export interface Loss {

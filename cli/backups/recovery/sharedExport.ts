@@ -87,7 +87,9 @@ const savedExportsOf = (
 ): readonly SavedExport[] =>
   [...groupBy(found, ({ part }) => programsName(part.name, target)).values()]
     .flatMap((own) => own.toSorted((a, b) => a.part.time.localeCompare(b.part.time)).slice(-1))
-    .filter(({ part }) => fateOf(loss, shareOfPart(target, part)) !== "survived")
+    .filter(
+      ({ part }) => !["survived", "silent"].includes(fateOf(loss, shareOfPart(target, part)) ?? ""),
+    )
     .map((newest) => savedExportOf(newest, loss, target));
 
 /** Adds the backups of shares to a plan. It writes those that their machines have lost, and names what has no backup. */

@@ -65,12 +65,20 @@ const incompleteLines = ({ waiting }: Recovery): readonly string[] =>
       ),
   );
 
+/** The place of an NFS export has its server before a colon. */
+const needOf = ({ missingDisk, place = "" }: LostPart): string =>
+  missingDisk
+    ? "needs a new disk, which you add when the node runs. It then "
+    : place.includes(":")
+      ? "must exist. It "
+      : "";
+
 const exportsText = (recovery: Recovery, areWritten: boolean): string =>
   (recovery.savedExports ?? [])
     .filter((saved) => isWritten(recovery, saved) === areWritten)
     .flatMap(({ namespace, part, users }) =>
       areWritten
-        ? `${part.place ?? ""} ${part.missingDisk ? "needs a new disk, for which the restore stops at its end" : "must exist"}. It gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`
+        ? `${part.place ?? ""} ${needOf(part)}gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`
         : [
             ...titledTable("Has a backup, and its share is left as it is", [
               rowOf(namespace, part),

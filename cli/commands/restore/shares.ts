@@ -46,15 +46,17 @@ export function surveyShares(
   const refusals: string[] = [];
   const doubts = machineSharesOf(settings).flatMap((share) => {
     const former = deployedPlace(share, resources);
-    const { node, answer } = views.find((one) => one.node.name === share.node) ?? {};
+    const { node, answer, volumes } = views.find((one) => one.node.name === share.node) ?? {};
     const doubt =
       node && answer && "disks" in answer && shareDoubt(settings, share, node, answer, resources);
     // Without the former place, only a new partition is certain to lack the files.
     const isThere = exists(former ?? share, views);
+    const isMoved = former && whereIs(former) !== whereIs(share);
     if (share.filesystem && exists(share, views) === false) shares[shareName(share)] = "missing";
     else if (isThere === false) shares[shareName(share)] = "lost";
     else if (former && isThere) shares[shareName(share)] = "survived";
-    if (former && isThere && whereIs(former) !== whereIs(share)) {
+    else if (former && !isMoved && volumes === "unknown") shares[shareName(share)] = "silent";
+    if (isMoved && isThere) {
       refusals.push(
         `hybrid:${shareKey(share)}: its files are still on ${whereIs(former)}, got ${whereIs(share)}. Fix: name the former place again. If that disk is dead, unplug it`,
       );
@@ -66,6 +68,9 @@ export function surveyShares(
 
 /** For the plan. */
 export const survivalNotes = ({ shares = {} }: Pick<Loss, "shares">): readonly string[] =>
-  Object.keys(shares)
-    .filter((name) => shares[name] === "survived")
-    .map((name) => `The share ${name} has survived, and stays as it is.`);
+  Object.entries(shares)
+    .filter(([, fate]) => ["survived", "silent"].includes(fate))
+    .map(
+      ([name, fate]) =>
+        `The share ${name} ${fate === "silent" ? "cannot be checked" : "has survived"}, and stays as it is.`,
+    );

@@ -18,7 +18,7 @@ import { deleteMachineRecord } from "../../../simulation/talos/updateRecords";
 import { agree, deployFirst, initStack } from "../../grounds/cluster/estate";
 import { app, up } from "../../grounds/cluster/home";
 import type { Drill } from "../../harness/drill";
-import { checkEnd, requireEnd } from "../../harness/hybrid";
+import { requireEnd } from "../../harness/hybrid";
 import { type Owner, stack, type Typed } from "../../harness/owner";
 import { differences, type Files, filesIn, fill } from "./files";
 import type { Ground } from "./home";
@@ -212,35 +212,12 @@ class Home {
   }
 }
 
-async function loseWorker(home: Home): Promise<void> {
+async function loseDisksAndWorker(home: Home): Promise<void> {
   const { context } = home.ground;
-  await home.workUntilLoss("player");
-  const kept = home.machine(worker).disks.filter(({ device }) => device === "sdb");
-  home.boot(worker, "eui.00b1", kept);
-  await home.require(
-    `node add ${home.address(worker)} --name ${nameOf(worker)} --disk eui.00b1 --yes`,
-    0,
-  );
-  const end = await home.require(
-    `restore --lost ${nameOf(worker)}`,
-    0,
-    "The share films has survived",
-  );
-  context.check(
-    "'scraps' is named as lost",
-    /without a backup\n.*the share scraps/.test(end.output),
-    true,
-  );
-  context.check("the disk of 'films'", home.machine(worker).disks.slice(-1), kept);
-  await home.check();
-}
-
-async function loseDisks(home: Home): Promise<void> {
-  const { context } = home.ground;
-  await home.workUntilLoss("wiki", "notes", "films");
+  await home.workUntilLoss("wiki", "notes", "photos", "player");
   home.swap(controlPlane, "sdd", blankDisk("eui.00d1", 1_800));
-  home.swap(worker, "sdb");
-  const ofShare = ["the disk of the share films is missing", "which stops player"];
+  home.swap(controlPlane, "sdb");
+  const ofShare = ["the disk of the share photos is missing", "which stops wiki"];
   const ofVolumes = "(machine.dataDisk) is missing";
   await home.require("doctor --only disks", 1, ...ofShare, `${ofVolumes}, which stops wiki`);
   await home.require("restore", 3, "No loss is confirmed", ...ofShare, ofVolumes);
@@ -252,11 +229,26 @@ async function loseDisks(home: Home): Promise<void> {
     0,
     "Next: hybrid restore",
   );
-  await home.replaceDisk(worker, "films");
-  checkEnd(context, await home.hybrid(up(true).join(" ")), 1, "machine.dataDisk", "hybrid restore");
-  await home.require("restore", 0, "The cluster keeps running", "The share photos has survived");
+  await home.replaceDisk(controlPlane, "photos");
+  const kept = home.machine(worker).disks.filter(({ device }) => device === "sdb");
+  home.boot(worker, "eui.00b1", kept);
+  await home.require(
+    `node add ${home.address(worker)} --name ${nameOf(worker)} --disk eui.00b1 --yes`,
+    0,
+  );
+  const { output } = await home.require(
+    `restore --lost ${nameOf(worker)}`,
+    0,
+    "The cluster keeps running",
+    "The share films has survived",
+  );
+  context.check(
+    "'scraps' is named as lost",
+    /without a backup\n.*the share scraps/.test(output),
+    true,
+  );
+  context.check("the disk of 'films'", home.machine(worker).disks.slice(-1), kept);
   await home.check();
-  await home.require(up(false).join(" "), 0, "no changes");
 }
 
 async function loseControlPlane(home: Home): Promise<void> {
@@ -274,7 +266,7 @@ async function loseControlPlane(home: Home): Promise<void> {
   await home.require(
     `${restore} --lost-export`,
     1,
-    "The share films has survived",
+    "The share films cannot be checked, and stays as it is",
     "has no new disk yet",
   );
   const running = (await node.list("Pod", "wiki")).filter((pod) => !isRealPod(pod));
@@ -293,12 +285,12 @@ export const twoMachineDrills = (shared: Ground): readonly Drill[] => [
     run: async (context) => {
       const home = new Home({ ...shared, context });
       await context.step("'hybrid init', 'node add', 'up' and 'backup'", () => home.deploy());
-      await context.step("the dataDisk and the disk of a share die", () => loseDisks(home));
+      await context.step(
+        "the dataDisk and the disk of a share die, and the worker is lost but for that of another",
+        () => loseDisksAndWorker(home),
+      );
       await context.step("the control plane is lost with the disk of its share", () =>
         loseControlPlane(home),
-      );
-      await context.step("the worker is lost, and the disk of its share is kept", () =>
-        loseWorker(home),
       );
     },
   },

@@ -126,7 +126,8 @@ it.each<[string, string | undefined, Share | undefined, Share, MachineView]>([
   ["disk is replaced", "lost", onDisk(former), onDisk(next), view("all", true, diskWith(next))],
   ["dead disk becomes a directory", "lost", onDisk(former), directory, view("all", true)],
   ["disk is unplugged", "missing", onDisk(former), onDisk(former), view("all", true)],
-  ["machine is silent", undefined, onDisk(former), onDisk(next), silent],
+  ["machine is silent", "silent", onDisk(former), onDisk(former), silent],
+  ["disk may be replaced on a silent machine", undefined, onDisk(former), onDisk(next), silent],
   [
     "former disk is not in the state",
     undefined,
@@ -143,7 +144,7 @@ it.each<[string, string | undefined, Share | undefined, Share, MachineView]>([
     view([".", "pvc-1", "shares"], true),
   ],
   ["partition may be new", undefined, directory, directory, view([".", "shares"], true)],
-  ["partition is not mounted, or locked", undefined, directory, directory, view("unknown", true)],
+  ["partition is not mounted, or locked", "silent", directory, directory, view("unknown", true)],
   ["partition is gone", "lost", directory, directory, view([], false)],
   ["partition is gone after a destruction", "lost", undefined, directory, view([], false)],
 ])("a share whose %s is %s", (_, fate, before, share, machine) => {
@@ -228,10 +229,13 @@ describe("the plan", () => {
     expect(recovery.waiting[0]?.parts).toMatchObject([{ time: night }]);
   });
 
-  it("writes no share that has survived, also with --lost-export", async () => {
-    const { recovery, questions } = await plan({ films: "survived" }, { lostExport: true });
-    expect([partsOf(recovery), questions]).toEqual([{}, 0]);
-  });
+  it.each(["survived", "silent"] as const)(
+    "writes no share that is '%s', also with --lost-export",
+    async (fate) => {
+      const { recovery, questions } = await plan({ films: fate }, { lostExport: true });
+      expect([partsOf(recovery), questions]).toEqual([{}, 0]);
+    },
+  );
 
   it("asks about a share whose fate is unknown", async () => {
     const { recovery, questions } = await plan({});
