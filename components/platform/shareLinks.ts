@@ -5,21 +5,19 @@ import { images } from "../../catalog/images";
 import {
   type MachineShare,
   onAnyDisk,
+  placeIn,
   shareDirectory,
   shareHostPaths,
   shareKey,
   shareLink,
+  shareMarks,
   shareMountPoint,
 } from "../../config/apps/machineShares";
 import { type Exports, machineSharesOf } from "../../config/apps/shares";
-import { type JsonObject, objectAt, textAt } from "../../config/json";
+import { type JsonObject, objectAt } from "../../config/json";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
 import { scriptFile } from "../../config/kubernetes/scriptFile";
-import { savedClaimName } from "../../config/sharedVolume";
-
-const shareMark = "hybrid.cluster/share";
-const diskMark = "hybrid.cluster/filesystem";
-const nodeLabel = "kubernetes.io/hostname";
+import { savedClaimName, sharedClaimName } from "../../config/sharedVolume";
 
 const script = scriptFile(__dirname, "shareLink.sh");
 
@@ -52,7 +50,7 @@ export function shareLinker(
     })),
   };
   const spec = {
-    nodeSelector: { [nodeLabel]: share.node },
+    nodeSelector: { "kubernetes.io/hostname": share.node },
     priorityClassName: "system-node-critical",
     automountServiceAccountToken: false,
     securityContext: { runAsUser: 0, seccompProfile: { type: "RuntimeDefault" } },
@@ -65,8 +63,8 @@ export function shareLinker(
   const annotations = {
     // A missing disk must not stop the deployment of everything else.
     "pulumi.com/skipAwait": "true",
-    [shareMark]: shareKey(share),
-    ...(share.filesystem !== undefined && { [diskMark]: share.filesystem }),
+    [shareMarks.key]: shareKey(share),
+    ...(share.filesystem !== undefined && { [shareMarks.disk]: share.filesystem }),
   };
   return new k8s.apps.v1.DaemonSet(
     `${name}-${objectName}`,
@@ -81,13 +79,9 @@ export function shareLinker(
 /** The shares that get another disk or machine. @param resources type and outputs of each resource of the state */
 export const movedShareWarnings = (resources: JsonObject, exports: Exports): readonly string[] =>
   machineSharesOf(exports).flatMap((share) => {
-    const before = Object.values(resources)
-      .map((one) => objectAt(one, "outputs"))
-      .find((one) => textAt(one, "metadata", "annotations", shareMark) === shareKey(share));
-    const stays =
-      textAt(before, "metadata", "annotations", diskMark) === (share.filesystem ?? "") &&
-      textAt(before, "spec", "template", "spec", "nodeSelector", nodeLabel) === share.node;
-    return before === undefined || stays
+    const objects = Object.values(resources).map((one) => objectAt(one, "outputs"));
+    const before = placeIn(objects, share) ?? share;
+    return sharedClaimName(before) === sharedClaimName(share)
       ? []
       : `hybrid:${shareKey(share)} gets another disk or machine, and nothing copies its files. If the former disk is lost, run 'hybrid restore' instead, which fills the new one from the backup.`;
   });

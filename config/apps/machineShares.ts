@@ -1,3 +1,4 @@
+import { type Json, textAt } from "../json";
 import { machineVolumesDirectory } from "../planning/volumeClasses";
 import type { Share } from "../sharedStorageSchema";
 
@@ -37,3 +38,18 @@ export const onAnyDisk = (share: Share): Share => ({ ...share, filesystem: "any"
 /** Leads to `shareDirectory` only while its disk is mounted. */
 export const shareLink = (share: Share): string =>
   `${shareLinks}/${shareName(share)}.${share.filesystem ?? "volumes"}`;
+
+/** Annotations of the DaemonSet that sets its links. */
+export const shareMarks = {
+  key: "hybrid.cluster/share",
+  disk: "hybrid.cluster/filesystem",
+} as const;
+
+/** Where a deployment has put a share; undefined if it has none. @param objects those of its state */
+export function placeIn(objects: readonly Json[], share: MachineShare): MachineShare | undefined {
+  const mark = (one: Json, key: string): string => textAt(one, "metadata", "annotations", key);
+  const linker = objects.find((one) => mark(one, shareMarks.key) === shareKey(share));
+  if (linker === undefined) return undefined;
+  const node = textAt(linker, "spec", "template", "spec", "nodeSelector", "kubernetes.io/hostname");
+  return { ...share, node, filesystem: mark(linker, shareMarks.disk) || undefined };
+}

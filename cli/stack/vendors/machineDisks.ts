@@ -6,13 +6,11 @@ import {
   partitionOf,
 } from "../../../components/machines/own/hardware";
 import { volumesLabel } from "../../../components/machines/own/installation";
-import { type MachineShare, shareKey } from "../../../config/apps/machineShares";
-import { textAt } from "../../../config/json";
+import { type MachineShare, placeIn } from "../../../config/apps/machineShares";
 import { diskName } from "../../../config/planning/machineSchema";
 import type { MachineNode } from "../../../config/planning/topology";
 import { volumesGiBOf } from "../../../config/planning/volumeClasses";
 import type { Settings } from "../../../config/schema";
-import { annotationOf } from "../cluster/objects";
 import { inputsOf, type Resource } from "../state/resources";
 import { deadDiskFix, deadDiskRunbook, missingShareText } from "./deadDisk";
 
@@ -65,22 +63,10 @@ export const fileSystemOf = ({ disks }: Hardware, uuid: string): Content | undef
   disks.flatMap(({ contents }) => contents).find((one) => one.uuid === uuid);
 
 /** Where the last deployment has put a share, by the DaemonSet that links it; undefined if the state has none. */
-export function deployedPlace(
+export const deployedPlace = (
   share: MachineShare,
   resources: readonly Resource[],
-): MachineShare | undefined {
-  const linker = resources
-    .filter(({ type }) => type.endsWith(":DaemonSet"))
-    .map(inputsOf)
-    .find((one) => annotationOf(one, "hybrid.cluster/share") === shareKey(share));
-  if (linker === undefined) return undefined;
-  const node = textAt(linker, "spec", "template", "spec", "nodeSelector", "kubernetes.io/hostname");
-  return {
-    ...share,
-    node,
-    filesystem: annotationOf(linker, "hybrid.cluster/filesystem") || undefined,
-  };
-}
+): MachineShare | undefined => placeIn(resources.map(inputsOf), share);
 
 /** @param resources of the state. Talos mounts a new disk only after a deployment */
 export function shareDoubt(
