@@ -24,7 +24,7 @@ const directory = `${nodesDirectory}/further-disks`;
 const stackFile = `${directory}/Pulumi.machine.yaml`;
 const { address, mac } = lease;
 
-/** Disks of one size and one id, as in a USB enclosure: the kernel of the drill has no USB. Talos recognizes nothing on `other`, as on exFAT. */
+/** SCSI disks of one size, which have no id, as on USB. Talos recognizes nothing on `other`, as on exFAT. */
 type FurtherDisk = "photos" | "mbr" | "blank" | "other";
 
 const uuids = {
@@ -75,7 +75,7 @@ function powerOn(vm: Vm, further?: FurtherDisk): void {
   const plugged = further ? ` -drive ${drive(further)} -device ${device(further)}` : "";
   vm.powerOn(
     "metal",
-    `-m 3G -uuid 4c4c4544-0042-3510-8052-b4c04f4d3732
+    `-m 3G -uuid 4c4c4544-0042-3510-8052-b4c04f4d3732 -device VGA,romfile=
     -drive id=system,if=none,format=raw,discard=unmap,file=system -device scsi-hd,drive=system,wwn=0x5000000000000001
     -device virtio-net-pci,netdev=lan,mac=${mac},romfile=${plugged}`,
   );
@@ -282,7 +282,7 @@ async function powerFailure(ground: Ground): Promise<void> {
   context.check("only the disk with the MBR has a code", list.output.match(/--format/g)?.length, 1);
   await formatAndKill(codeIn(list, "behind an MBR"));
   const order = await node.run("talosctl get machineconfig v1alpha1 --output yaml");
-  context.check("an order names /dev/sdb", /hybrid-disk-.*\/dev\/sdb/.test(order), true);
+  context.check("an order names /dev/sdb", /hybrid-disk-.*\/dev\/sdb/s.test(order), true);
   await vm.powerOff();
   powerOn(vm, "other");
   await eventually(
@@ -306,7 +306,7 @@ async function powerFailure(ground: Ground): Promise<void> {
   );
   context.check(
     "its mount point is an empty directory",
-    (await node.run(`talosctl list ${photosPath}`)).match(/\S+$/gm),
+    (await node.run(`talosctl list ${photosPath} 2>&1 || true`)).match(/\S+$/gm),
     ["NAME", "."],
   );
   await plug(ground, "photos", 3);
@@ -315,6 +315,7 @@ async function powerFailure(ground: Ground): Promise<void> {
   await plug(ground, "photos", 3);
   const hardware = await hardwareOf(node);
   const contents = hardware.disks.flatMap((disk) => disk.contents);
+  context.check("the PCI id of the graphics", hardware.graphics, ["1234:1111"]);
   context.check(
     "a new installation would fit, and erase nothing",
     planInstallation(node.settings as MachineNode, afterReset(hardware)),
@@ -325,6 +326,7 @@ async function powerFailure(ground: Ground): Promise<void> {
     contents.find(({ uuid }) => uuid === uuids.photos)?.mountPoint,
     "",
   );
+  // Without the shares. Talos refuses this mode for a change that needs a reboot.
   await node.apply("--mode no-reboot");
 }
 
