@@ -3,23 +3,12 @@ import { containersOf } from "../planning/appContainers";
 import { eachPort, portsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { isDatabase } from "../planning/knownImages";
+import { otherProtocols } from "../planning/knownPorts";
 import type { Problem } from "../problem";
 import { type AppEntry, appWarning, completeAppsOf, keyIn } from "./appEntries";
 import type { Check } from "./check";
 
 /* Connections that work in a compose file and fail in a cluster. The messages show no value of a variable. */
-
-/** Ports of servers that speak no HTTP. */
-const otherProtocols: Readonly<Record<number, string>> = {
-  1_883: "MQTT",
-  3_306: "MariaDB",
-  5_432: "PostgreSQL",
-  5_672: "AMQP",
-  6_379: "Redis",
-  11_211: "memcached",
-  25_565: "Minecraft",
-  27_017: "MongoDB",
-};
 
 function portOfOtherProtocol({ path, app }: AppEntry<App>): readonly Problem[] {
   const { port } = app;

@@ -1,18 +1,20 @@
-import { databasePorts } from "./databaseImages";
-
-/** Of databases and brokers. */
-export const usualPorts: Readonly<Record<string, number>> = {
-  elasticsearch: 9_200,
-  memcached: 11_211,
-  rabbitmq: 5_672,
-  ...databasePorts,
+/** Ports of servers that speak no HTTP. */
+export const otherProtocols: Readonly<Record<number, string>> = {
+  1_883: "MQTT",
+  3_306: "MariaDB",
+  5_432: "PostgreSQL",
+  5_672: "AMQP",
+  6_379: "Redis",
+  11_211: "memcached",
+  25_565: "Minecraft",
+  27_017: "MongoDB",
 };
 
-const otherProtocols = new Set(
-  [
-    21, 22, 25, 53, 110, 143, 389, 443, 465, 587, 636, 853, 993, 995, 1_883, 2_022, 2_222, 3_478,
-    6_881, 8_443, 9_443, 22_000, 51_413,
-  ].concat(Object.values(usualPorts)),
-);
+/** These usually have another protocol too, but get no warning. */
+const unlikelyPorts = [
+  21, 22, 25, 53, 110, 143, 389, 443, 465, 587, 636, 853, 993, 995, 2_022, 2_222, 3_478, 6_881,
+  8_443, 9_200, 9_443, 22_000, 51_413,
+];
 
-export const mayBeHttp = (port: number): boolean => !otherProtocols.has(port);
+export const mayBeHttp = (port: number): boolean =>
+  !(port in otherProtocols) && !unlikelyPorts.includes(port);

@@ -17,6 +17,7 @@ const apps = [
   { ...own, name: "notes", ports: [{ port: 3_001, publish: true }] },
   { ...own, name: "mqtt", node: "home-0", ports: [{ port: 1_883, publish: true }] },
   { ...own, name: "closed", port: 8_080 },
+  { ...own, name: "game", ports: [{ port: 25_565, publish: true }] },
 ];
 const gateway = { address: "10.0.3.19" };
 const sections = Object.entries({ ...exampleInput("home"), gateway, apps }).map(
@@ -76,7 +77,8 @@ it("the status has the address of the node that runs the pod", async () => {
   expect(Object.fromEntries(applications.map(({ name, urls }) => [name, urls]))).toEqual({
     jellyfin: ["http://10.0.3.17:8096"],
     notes: ["http://10.0.3.18:3001"],
-    mqtt: ["tcp://10.0.3.16:1883"],
+    mqtt: [],
+    game: [],
     closed: [],
   });
 });

@@ -2,8 +2,7 @@ import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
 import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
 import { ownValue } from "../../../config/json";
-import { databaseImageOf } from "../../../config/planning/databaseImages";
-import { usualPorts } from "../../../config/planning/knownPorts";
+import { databaseImageOf, databasePorts } from "../../../config/planning/databaseImages";
 import type { Service } from "./service";
 
 /* What a service is, by its image. */
@@ -41,6 +40,13 @@ export const readyMadeOf = (service: Service): string | undefined =>
   Object.entries<ReadyMade>(readyMadeEntries).find(([, { repositories }]) =>
     repositories.includes(repositoryOf(service.image)),
   )?.[0];
+
+const usualPorts: Readonly<Record<string, number>> = {
+  elasticsearch: 9_200,
+  memcached: 11_211,
+  rabbitmq: 5_672,
+  ...databasePorts,
+};
 
 /** The port of a database or a broker, which compose files leave out. */
 export const usualPortOf = ({ image }: Service): number | undefined =>

@@ -1,7 +1,7 @@
 import type { App, ResolvedApp } from "../../../config/apps/app";
 import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/apps/copyMark";
 import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/external";
-import { lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
+import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
 import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import { keptRelease } from "../../../config/apps/updatePath";
 import { imageVersion, versionOf } from "../../../config/apps/version";
@@ -237,7 +237,7 @@ function versionProblems(
 
 const versionOfImage = (image: string): string => (image === "" ? "" : imageVersion(image));
 
-/** Its pages, or else its published ports on the nodes that run it. */
+/** Its pages. Without `port`, these are published ports on the nodes that run it. */
 function urlsOfApp({ settings }: StatusContext, app: App, main?: Workload): readonly string[] {
   const pages = app.port === undefined ? [] : urlsOf(app.hostnames).concat(app.lanUrl ?? []);
   if (pages.length > 0) return pages;
@@ -245,7 +245,7 @@ function urlsOfApp({ settings }: StatusContext, app: App, main?: Workload): read
   const running = nodes.filter(({ name }) =>
     main?.pods.some((pod) => textAt(pod, "spec", "nodeName") === name),
   );
-  return lanAddressesOf(app, running.length > 0 ? running : nodes);
+  return lanAddressesOf(app, running.length > 0 ? running : nodes).filter(isPlainHttp);
 }
 
 /** @param all the workloads of its namespace */

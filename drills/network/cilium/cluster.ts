@@ -21,7 +21,7 @@ async function main(): Promise<number> {
   );
   const released = name === "production" ? await renderExample(name, releaseDirectory) : undefined;
   const stage = await CiliumStage.open(example, argumentOf("cgroup") ?? "");
-  return runDrills(stage, drillsFor(released));
+  return runDrills(stage, drillsFor(example, released));
 }
 
 runInside(

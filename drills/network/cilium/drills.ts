@@ -42,6 +42,12 @@ const deployment: CiliumDrill = {
   run: deploy,
 };
 
+const lanAddress: CiliumDrill = {
+  name: "lan",
+  description: "only the LAN reaches the HTTP port of an application without a domain",
+  run: async (context) => tryFlows(context, await lanAddressFlows(context)),
+};
+
 const certificates = (released?: Example): CiliumDrill => ({
   name: "certificates",
   description: "cert-manager gets a certificate for each listener of the Gateway",
@@ -89,7 +95,6 @@ const denials: CiliumDrill = {
   run: async (context) => {
     await Promise.all(denialsOf(context.stage.example).map((one) => tryFlows(context, [one])));
     await metadataIsDenied(context);
-    await tryFlows(context, await lanAddressFlows(context));
   },
 };
 
@@ -110,8 +115,9 @@ const model: CiliumDrill = {
 };
 
 /** @param released the same example in 0.3.0, whose name servers are updated */
-export const drillsFor = (released?: Example): readonly CiliumDrill[] => [
+export const drillsFor = (example: Example, released?: Example): readonly CiliumDrill[] => [
   deployment,
+  ...(example.name === "one-vm" ? [lanAddress] : []),
   certificates(released),
   flows,
   denials,
