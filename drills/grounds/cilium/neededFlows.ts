@@ -1,4 +1,5 @@
 import { parse } from "yaml";
+import { appsIn } from "../../../config/apps/resolved";
 import {
   isList,
   type Json,
@@ -65,6 +66,8 @@ function configured(example: Example): readonly Flow[] {
   const { objects, workloads, chartValues, machineConfigs } = example;
   const named = (value: Json | undefined): readonly Address[] =>
     addressesIn(textsIn(value), servicesIn(objects));
+  // An application knows its own address in the LAN, and does not call it.
+  const ownUrls = appsIn(example.settings).map(({ lanUrl }) => lanUrl);
   const ofPods = workloads.flatMap((workload) => {
     const values = chartValues.get(workload.id);
     const read = objects.filter(({ kind }) => readers[kind]?.test(workload.id));
@@ -73,6 +76,7 @@ function configured(example: Example): readonly Flow[] {
       ...named(read),
     ]
       .filter(({ host }) => !host.endsWith(".openbao-internal"))
+      .filter(({ host, port }) => !ownUrls.includes(`http://${host}:${port}`))
       .map((address) => flowTo(example, only(workload), address));
   });
   const ofNodes = named([...machineConfigs.values()]).filter(({ host }) =>

@@ -45,7 +45,12 @@ const deployment: CiliumDrill = {
 const lanAddress: CiliumDrill = {
   name: "lan",
   description: "only the LAN reaches the HTTP port of an application without a domain",
-  run: async (context) => tryFlows(context, await lanAddressFlows(context)),
+  run: async (context) => {
+    const flows = await lanAddressFlows(context);
+    const first = flows.slice(0, 1).flatMap((one) => attemptsOf(context.stage, one));
+    await context.eventually("the agent has the Service", [], () => failuresOf(first), 60);
+    await tryFlows(context, flows);
+  },
 };
 
 const certificates = (released?: Example): CiliumDrill => ({

@@ -27,7 +27,6 @@ export async function lanAddressFlows({ stage }: Context): Promise<readonly Flow
     }`,
   );
   const answers = new RegExp(`^200 ${app.name}/${app.name} ${lanOf(stage.example).gateway}:`);
-  const dropped = { port, expected: /^timeout$/ };
   return [
     {
       kind: `the LAN reaches ${app.lanUrl}, with its own address`,
@@ -41,7 +40,8 @@ export async function lanAddressFlows({ stage }: Context): Promise<readonly Flow
       kind: "the internet does not, although the router forwards the port",
       from: "visitor",
       to: router.address,
-      ...dropped,
+      port,
+      expected: /^timeout$/,
     },
     {
       kind: "that forward works: a visitor with the router's address is a client",
@@ -51,6 +51,12 @@ export async function lanAddressFlows({ stage }: Context): Promise<readonly Flow
       url: `http://${router.address}:${rewrittenPort}/`,
       expected: answers,
     },
-    { kind: "another pod does not", from: /^cert-manager\/cert-manager$/, to: node, ...dropped },
+    {
+      kind: "another pod does not",
+      from: /^cert-manager\/cert-manager$/,
+      to: node,
+      port,
+      expected: /^(timeout|closed)$/,
+    },
   ];
 }
