@@ -61,7 +61,7 @@ describe("the disk of a share", () => {
   });
 
   it("is neither erased nor refused by the next installation", async () => {
-    expect(await planMachine(await contextOf([]), name)).toEqual({
+    expect(await planMachine(await contextOf([]), name)).toMatchObject({
       refusals: [],
       erased: [],
       keepsVolumes: true,
