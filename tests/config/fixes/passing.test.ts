@@ -77,7 +77,7 @@ it.each<[object, ...string[]]>([
   [withApp({ environment: { TZ: "UTC" } }), "by 'env'"],
   [withApp({ restart: "always" }), "remove hybrid:apps[0].restart"],
   [withApp({ volumes: ["./html:/srv/html"] }), '{"/srv/html": 10}'],
-  [withApp({ podSecurity: "privileged", devices: ["/dev/dri"] }), "/dev/dri/renderD128"],
+  [withApp({ podSecurity: "privileged", devices: ["/dev/dri"] }), "graphics: true"],
   [{ dns: { target: "a1.cfargotunnel.com" } }, "tunnels are not supported"],
   [
     { sharedStorage: { server: "nas.lan", path: "//nas.lan/photos" } },
