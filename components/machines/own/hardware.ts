@@ -86,7 +86,7 @@ const messages = parse(
 /** A small machine answers slowly while it boots. */
 const answerSeconds = 15;
 
-/** Talos reads only a GPT, and discovers a disk with an MBR as empty. The kernel's `devices` have its partitions. */
+/** Talos reads only a GPT, and discovers the partitions of an MBR only by chance. The kernel's `devices` have them. */
 function contentsOf(
   device: string,
   volumes: readonly Json[],

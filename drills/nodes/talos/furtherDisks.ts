@@ -201,11 +201,7 @@ async function join(ground: Ground): Promise<void> {
     `--filesystem ${uuids.photos}`,
     "none behind an MBR",
   );
-  context.check(
-    "Talos finds no ext4 behind an MBR",
-    (await node.run("talosctl get discoveredvolumes -o yaml")).includes(uuids.mbr),
-    false,
-  );
+  context.check("the ext4 behind the MBR is not offered", list.output.includes(uuids.mbr), false);
   requireEnd(
     context,
     await nodeAdd(`--filesystem ${uuids.photos} --yes`),
@@ -280,10 +276,14 @@ async function powerFailure(ground: Ground): Promise<void> {
   const { context, vm, node } = ground;
   const list = await nodeAdd("");
   context.check("only the disk with the MBR has a code", list.output.match(/--format/g)?.length, 1);
-  await formatAndKill(codeIn(list, "behind an MBR"));
-  const order = await node.run("talosctl get machineconfig v1alpha1 --output yaml");
-  context.check("an order names /dev/sdb", /hybrid-disk-.*\/dev\/sdb/s.test(order), true);
+  const killed = await formatAndKill(codeIn(list, "behind an MBR"));
+  // At once: a busy node can take longer for an answer than the order lasts.
   await vm.powerOff();
+  context.check(
+    "Talos had taken the order",
+    killed.output.includes("Talos formats the disk"),
+    true,
+  );
   powerOn(vm, "other");
   await eventually(
     context,
