@@ -1,6 +1,10 @@
 import { z } from "zod";
 import { dnsLabel, dnsName, ipv4 } from "./formats";
 
+/** A share on a machine lacks this key. Its type has it, because the code of owners reads it. */
+const ofExport = <Type extends z.ZodType>(type: Type, description: string): z.ZodDefault<Type> =>
+  type.optional().describe(description) as unknown as z.ZodDefault<Type>;
+
 /** A share, behind the storage class `shared`: on an existing machine, or an NFS export. checks/shares.ts demands one of them. */
 export const sharedStorageSchema = z.strictObject({
   node: dnsLabel
@@ -13,19 +17,20 @@ export const sharedStorageSchema = z.strictObject({
     .describe(
       "UUID of the ext4 or XFS on a further disk of `node`. `hybrid node add` writes it. Default: a directory beside the node's volumes.",
     ),
-  server: z
-    .union([ipv4, dnsName], "an IPv4 address or a host name")
-    .optional()
-    .describe("NFS server at home, such as the Proxmox host. It must offer NFS 4."),
-  path: z
-    .string()
-    .regex(/^\/.*$/, "an absolute path such as '/tank/shared'")
-    .refine(
-      (path) => !/^\/\/[^/]+\//.test(path),
-      "the path of an NFS export such as '/volume1/photos' (SMB shares are not supported)",
-    )
-    .optional()
-    .describe("Exported directory."),
+  server: ofExport(
+    z.union([ipv4, dnsName], "an IPv4 address or a host name"),
+    "NFS server at home, such as the Proxmox host. It must offer NFS 4.",
+  ),
+  path: ofExport(
+    z
+      .string()
+      .regex(/^\/.*$/, "an absolute path such as '/tank/shared'")
+      .refine(
+        (path) => !/^\/\/[^/]+\//.test(path),
+        "the path of an NFS export such as '/volume1/photos' (SMB shares are not supported)",
+      ),
+    "Exported directory.",
+  ),
   backup: z
     .boolean()
     .optional()
@@ -42,7 +47,10 @@ export const sharesSchema = z.record(
   }),
 );
 
-export type Share = z.infer<typeof sharesSchema>[string] & {
+export type Share = z.infer<typeof sharesSchema>[string];
+
+/** A share as our code reads it. */
+export type AnyShare = Partial<Share> & {
   /** On a machine: its key in `hybrid:shares`. Absent for `hybrid:sharedStorage`. */
   readonly name?: string;
   /** On a machine: only this directory is backed up. */

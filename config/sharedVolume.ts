@@ -1,17 +1,17 @@
 import { createHash } from "node:crypto";
 import { isOnMachine, type MachineShare, shareLink, shareName } from "./apps/machineShares";
-import { type Share, sharedStorageClass } from "./sharedStorageSchema";
+import { type AnyShare, sharedStorageClass } from "./sharedStorageSchema";
 import { siteLabelKey } from "./siteLabel";
 
 const digest = (...parts: readonly (string | undefined)[]): string =>
   createHash("sha256").update(parts.join(":")).digest("hex").slice(0, 8);
 
 /** The claim through which it is backed up, which names its backups. On a machine, it outlasts the disk and the node. */
-export const savedClaimName = (share: Share): string =>
+export const savedClaimName = (share: AnyShare): string =>
   `shared-${isOnMachine(share) ? digest(shareName(share), "", share.directory) : digest(share.server, share.path)}`;
 
 /** The claim that pods mount. A volume cannot change its place. Another one gets a new claim, before the old one is deleted. */
-export const sharedClaimName = (share: Share): string =>
+export const sharedClaimName = (share: AnyShare): string =>
   `${savedClaimName(share)}${isOnMachine(share) ? `-${digest(share.node, share.filesystem)}` : ""}`;
 
 const onNodes = (key: string, value: string) => ({
@@ -22,7 +22,7 @@ const onNodes = (key: string, value: string) => ({
 
 const retained = { storageClassName: sharedStorageClass, persistentVolumeReclaimPolicy: "Retain" };
 
-const nfsSpec = ({ server = "", path = "" }: Share) => ({
+const nfsSpec = ({ server = "", path = "" }: AnyShare) => ({
   ...retained,
   nfs: { server, path },
   // NFS 3 needs rpc.statd for locks, which Talos does not run.
@@ -38,8 +38,8 @@ const machineSpec = (share: MachineShare) => ({
 });
 
 /** The spec of a PersistentVolume of the whole share, without its size and access modes. */
-export function sharedVolumeSpec(share: Share & { server: string }): ReturnType<typeof nfsSpec>;
-export function sharedVolumeSpec(share: Share): ReturnType<typeof nfsSpec | typeof machineSpec>;
-export function sharedVolumeSpec(share: Share): object {
+export function sharedVolumeSpec(share: AnyShare & { server: string }): ReturnType<typeof nfsSpec>;
+export function sharedVolumeSpec(share: AnyShare): ReturnType<typeof nfsSpec | typeof machineSpec>;
+export function sharedVolumeSpec(share: AnyShare): object {
   return isOnMachine(share) ? machineSpec(share) : nfsSpec(share);
 }

@@ -4,12 +4,11 @@ import type { App } from "../../config/apps/app";
 import { isOnMachine } from "../../config/apps/machineShares";
 import {
   distinctExports,
-  type Exports,
   inheritedBackupsOf,
   sharedDirectoriesOf,
 } from "../../config/apps/shares";
 import { backupMark, savedDirectoryMark } from "../../config/backups/claims";
-import { type Share, sharedStorageClass } from "../../config/sharedStorageSchema";
+import { type AnyShare, sharedStorageClass } from "../../config/sharedStorageSchema";
 import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
 
 export { sharedClaimName, sharedStorageClass };
@@ -22,7 +21,7 @@ export { sharedClaimName, sharedStorageClass };
 export function sharedClaim(
   name: string,
   namespace: string,
-  storage: Share,
+  storage: AnyShare,
   opts: pulumi.CustomResourceOptions,
   isBackedUp = false,
 ): k8s.core.v1.PersistentVolumeClaim {
@@ -60,7 +59,7 @@ export function sharedClaim(
 }
 
 /** Shared directories by path in the container, and their exports. */
-export interface SharedDirectories extends Exports {
+export interface SharedDirectories extends Pick<App, "sharedStorage" | "shares"> {
   readonly shared?: Readonly<Record<string, string>> | undefined;
 }
 

@@ -1,29 +1,29 @@
 import { type Json, textAt } from "../json";
 import { machineVolumesDirectory } from "../planning/volumeClasses";
-import type { Share } from "../sharedStorageSchema";
+import type { AnyShare } from "../sharedStorageSchema";
 
 /* Where a share on an existing machine is. components/platform/shareLinks.ts connects these paths. */
 
-export type MachineShare = Share & { readonly node: string };
+export type MachineShare = AnyShare & { readonly node: string };
 
-export const isOnMachine = <One extends Share>(share: One): share is One & MachineShare =>
+export const isOnMachine = <One extends AnyShare>(share: One): share is One & MachineShare =>
   share.node !== undefined;
 
 /** No key of `hybrid:shares` has a capital letter. */
-export const shareName = ({ name = "sharedStorage" }: Share): string => name;
+export const shareName = ({ name = "sharedStorage" }: AnyShare): string => name;
 
 /** Its path in the stack file. */
-export const shareKey = ({ name }: Share): string => (name ? `shares.${name}` : "sharedStorage");
+export const shareKey = ({ name }: AnyShare): string => (name ? `shares.${name}` : "sharedStorage");
 
 /** The name of its Talos volume. Talos never locates a volume again, so another disk needs another name. */
 export const diskVolumeName = (filesystem: string): string => `disk-${filesystem}`;
 
 /** The mount point of its disk, or of the partition `volumes`. Talos leaves it empty if that is missing. */
-export const shareMountPoint = ({ filesystem }: Share): string =>
+export const shareMountPoint = ({ filesystem }: AnyShare): string =>
   filesystem === undefined ? machineVolumesDirectory : `/var/mnt/${diskVolumeName(filesystem)}`;
 
 /** The directory of its files on the node. */
-export const shareDirectory = (share: Share): string =>
+export const shareDirectory = (share: AnyShare): string =>
   `${shareMountPoint(share)}${share.filesystem === undefined ? `/shares/${shareName(share)}` : ""}`;
 
 /** In memory, so a reboot empties it. The kubelet of Talos has `/run` only at this path. */
@@ -33,10 +33,10 @@ export const shareLinks = "/var/run/hybrid-shares";
 export const shareHostPaths = { disks: "/var/mnt", links: shareLinks } as const;
 
 /** For volumes that must outlast its disk, because the program does not own their claims. */
-export const onAnyDisk = (share: Share): Share => ({ ...share, filesystem: "any" });
+export const onAnyDisk = (share: AnyShare): AnyShare => ({ ...share, filesystem: "any" });
 
 /** Leads to `shareDirectory` only while its disk is mounted. */
-export const shareLink = (share: Share): string =>
+export const shareLink = (share: AnyShare): string =>
   `${shareLinks}/${shareName(share)}.${share.filesystem ?? "volumes"}`;
 
 /** Annotations of the DaemonSet that sets its links. */

@@ -1,11 +1,11 @@
-import type { Share, SharedStorage } from "../sharedStorageSchema";
+import type { AnyShare } from "../sharedStorageSchema";
 import type { App } from "./app";
 
 /* The directories that an application has in shares. */
 
 export interface Exports {
-  readonly sharedStorage?: SharedStorage | undefined;
-  readonly shares?: Readonly<Record<string, Share>> | undefined;
+  readonly sharedStorage?: AnyShare | undefined;
+  readonly shares?: Readonly<Record<string, AnyShare>> | undefined;
 }
 
 /** One entry of `shared`. */
@@ -14,12 +14,12 @@ export interface SharedDirectory {
   /** The name before the colon. Without `hybrid:shares`, a colon is part of the directory. */
   readonly share: string | undefined;
   /** Undefined if the stack lacks it, which the checks refuse. */
-  readonly storage: Share | undefined;
+  readonly storage: AnyShare | undefined;
   readonly directory: string;
 }
 
 /** The checks also pass the invalid entries of `hybrid:shares`, which are undefined. */
-export const named = (name: string, share: Share | undefined): Share | undefined =>
+export const named = (name: string, share: AnyShare | undefined): AnyShare | undefined =>
   share?.node === undefined ? share : { ...share, name };
 
 export const sharedDirectoriesOf = (

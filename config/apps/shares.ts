@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import type { Settings } from "../schema";
-import type { Share } from "../sharedStorageSchema";
+import type { AnyShare } from "../sharedStorageSchema";
 import { sharedClaimName } from "../sharedVolume";
 import type { App } from "./app";
 import { isOnMachine, type MachineShare, shareName } from "./machineShares";
@@ -11,11 +11,11 @@ import { type Exports, named, sharedDirectoriesOf } from "./sharedDirectories";
 
 export { type Exports, sharedDirectoriesOf };
 
-export const distinctExports = <One extends Share>(all: readonly One[]): readonly One[] => [
+export const distinctExports = <One extends AnyShare>(all: readonly One[]): readonly One[] => [
   ...new Map(all.map((one) => [sharedClaimName(one), one])).values(),
 ];
 
-export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly Share[] => [
+export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly AnyShare[] => [
   ...(sharedStorage ? [sharedStorage] : []),
   ...Object.entries(shares).flatMap(([name, share]) => named(name, share) ?? []),
 ];
@@ -23,16 +23,16 @@ export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly Sha
 export const machineSharesOf = (exports: Exports): readonly MachineShare[] =>
   exportsOf(exports).filter(isOnMachine);
 
-export const savedExportsOf = (exports: Exports): readonly Share[] =>
+export const savedExportsOf = (exports: Exports): readonly AnyShare[] =>
   distinctExports(exportsOf(exports).filter(({ backup }) => backup));
 
 /** Names it for the owner. On a machine, that does not change with the disk or the node. */
-export const placeOf = (share: Share): string =>
+export const placeOf = (share: AnyShare): string =>
   isOnMachine(share)
     ? posix.join(shareName(share), share.directory ?? ".")
     : `${share.server}:${share.path}`;
 
-const directoryIn = (share: Share, directory: string): Share =>
+const directoryIn = (share: AnyShare, directory: string): AnyShare =>
   isOnMachine(share)
     ? { ...share, directory: posix.join(directory, ".") }
     : { ...share, path: posix.join(share.path ?? "", directory) };
@@ -43,7 +43,7 @@ type Sharer = Pick<App, "shared" | "replacedVolumes" | "skipBackup">;
 export const inheritedBackupsOf = (
   app: Sharer,
   exports: Exports,
-): readonly (Share & { readonly mountPath: string })[] =>
+): readonly (AnyShare & { readonly mountPath: string })[] =>
   sharedDirectoriesOf(app, exports).flatMap(({ mountPath, storage, directory }) =>
     storage &&
     !storage.backup &&
@@ -54,7 +54,7 @@ export const inheritedBackupsOf = (
   );
 
 /** All that the stack file has backed up of its exports. Each has a claim of its own. */
-export const savedDirectoriesOf = (settings: Settings): readonly Share[] => [
+export const savedDirectoriesOf = (settings: Settings): readonly AnyShare[] => [
   ...savedExportsOf(settings),
   ...appsIn(settings).flatMap((app) => inheritedBackupsOf(app, settings)),
 ];

@@ -4,7 +4,7 @@ import { editFix, type Fix, placeholder, removalFix, settingFix } from "../fix";
 import { isUntainted, vendorOf } from "../planning/topology";
 import { machinesWithVolumes } from "../planning/volumeClasses";
 import { formatValue, type Problem } from "../problem";
-import type { Share } from "../sharedStorageSchema";
+import type { AnyShare } from "../sharedStorageSchema";
 import type { ValidParts } from "../validParts";
 import { duplicates } from "./appEntries";
 import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "./check";
@@ -16,7 +16,7 @@ export const shareNodesOf = (settings: PartialSettings): readonly string[] =>
 /** A share is on a machine or an NFS export. */
 function formProblems(
   path: string,
-  share: ValidParts<Share>,
+  share: ValidParts<AnyShare>,
   settings: PartialSettings,
 ): readonly Problem[] {
   // Only an entry that the schema refuses has undefined values.

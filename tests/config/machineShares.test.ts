@@ -10,7 +10,7 @@ import { volumeProblems } from "../../config/planning/appChanges";
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
-import type { Share } from "../../config/sharedStorageSchema";
+import type { AnyShare } from "../../config/sharedStorageSchema";
 import { savedClaimName, sharedClaimName } from "../../config/sharedVolume";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
@@ -249,7 +249,7 @@ describe("the objects", () => {
 
   it("tell a later deployment that a share has moved, which leads to the restore", () => {
     const state = Object.fromEntries(objects.linkers.map((outputs, index) => [index, { outputs }]));
-    const warningsOf = (sharedStorage: Share, photos: Share) =>
+    const warningsOf = (sharedStorage: AnyShare, photos: AnyShare) =>
       movedShareWarnings(state, { sharedStorage, shares: { photos, added: directory } });
     expect(warningsOf(onDisk, directory)).toEqual([]);
     expect(warningsOf({ ...onDisk, filesystem: otherDisk }, { node: "home-1" })).toEqual([

@@ -37,13 +37,6 @@ const accepted: readonly (readonly [release: string, differences: readonly RegEx
   ],
   // The union has a further kind of document.
   ["2984b9e6", [/: TalosDocument\.cluster: /]],
-  // A share on a machine has neither.
-  [
-    "b0135dea",
-    [
-      /(: Share(dStorage)?|\.sharedStorage|\.shares\[]|: shar\w+Schema.*)\.(server|path): can now be undefined$/,
-    ],
-  ],
 ];
 
 const recorded = (release: string): TypeGraph =>

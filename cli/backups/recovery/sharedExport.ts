@@ -10,7 +10,7 @@ import {
 import { backupMark } from "../../../config/backups/claims";
 import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
-import { type Share, sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { type AnyShare, sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { savedClaimName } from "../../../config/sharedVolume";
 import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
@@ -32,13 +32,13 @@ const programsName = (name: string | undefined, { sharedStorage }: Settings): st
   savedNameIn(name) ?? (sharedStorage ? savedClaimName(sharedStorage) : "");
 
 /** The share or the directory of which the stack will have a claim with the name of this backup. */
-export const shareOfPart = (settings: Settings, { name }: LostPart): Share | undefined =>
+export const shareOfPart = (settings: Settings, { name }: LostPart): AnyShare | undefined =>
   [...exportsOf(settings), ...savedDirectoriesOf(settings)].find(
     (one) => savedClaimName(one) === programsName(name, settings),
   );
 
 /** Undefined also for an NFS export. */
-const fateOf = ({ shares }: Loss, share: Share | undefined): ShareFate | undefined =>
+const fateOf = ({ shares }: Loss, share: AnyShare | undefined): ShareFate | undefined =>
   share && isOnMachine(share) ? shares?.[shareName(share)] : undefined;
 
 type Found = Pick<SavedExport, "namespace" | "part">;
@@ -102,7 +102,7 @@ export function withShares(
   const savedExports = savedExportsOf(found, loss, target);
   const places = savedExports.map(({ part }) => part.place ?? "");
   const unsaved = machineSharesOf(target).filter((one) => !places.includes(placeOf(one)));
-  const isPartlySaved = (share: Share): boolean =>
+  const isPartlySaved = (share: AnyShare): boolean =>
     places.some((one) => one.startsWith(`${placeOf(share)}/`));
   // A new cluster would wait in vain for the pods that mount it.
   const absent = unsaved.find((one) => fateOf(loss, one) === "missing" && !isPartlySaved(one));

@@ -6,7 +6,7 @@ import { linkRefusals, refusalText } from "../../../components/machines/own/inst
 import { dnsLabel } from "../../../config/formats";
 import type { MachineNode } from "../../../config/planning/topology";
 import { formatValue } from "../../../config/problem";
-import type { Share } from "../../../config/sharedStorageSchema";
+import type { AnyShare } from "../../../config/sharedStorageSchema";
 import { readStackFile } from "../../../config/stackFile";
 import { parseStackFile } from "../../../config/stackText";
 import { validate } from "../../../config/validate";
@@ -86,12 +86,12 @@ function entryIndex(nodes: readonly Written[], address: string, { name, role }: 
 }
 
 /** The shares as they are written. */
-function sharesIn(sections: Readonly<Record<string, unknown>>): readonly Share[] {
+function sharesIn(sections: Readonly<Record<string, unknown>>): readonly AnyShare[] {
   const named = Object.entries(sections["shares"] ?? {}).map(([name, one]) => ({
-    ...(one as Share),
+    ...(one as AnyShare),
     name,
   }));
-  const all: readonly Share[] = [
+  const all: readonly AnyShare[] = [
     ...(isRecord(sections["sharedStorage"]) ? [sections["sharedStorage"]] : []),
     ...named,
   ];

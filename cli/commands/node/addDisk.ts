@@ -3,7 +3,7 @@ import { shareDirectory, shareKey, shareName } from "../../../config/apps/machin
 import { dnsLabel } from "../../../config/formats";
 import { diskSelector } from "../../../config/planning/machineSchema";
 import { formatValue } from "../../../config/problem";
-import type { Share } from "../../../config/sharedStorageSchema";
+import type { AnyShare } from "../../../config/sharedStorageSchema";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Prompts } from "../../base/terminal/dialog";
 import { identityOf, titleOf } from "../../deploy/interview/machine";
@@ -34,7 +34,7 @@ async function askShare(
   { node, hardware, shares }: Target,
   given: string | undefined,
   prompts: Prompts | undefined,
-): Promise<Share> {
+): Promise<AnyShare> {
   const missing = shares.filter(
     (one) => one.node === node.name && one.filesystem && !fileSystemOf(hardware, one.filesystem),
   );

@@ -11,7 +11,7 @@ import { talosLabels, volumesLabel } from "../../../components/machines/own/inst
 import { shareKey } from "../../../config/apps/machineShares";
 import { diskSelector } from "../../../config/planning/machineSchema";
 import type { MachineNode } from "../../../config/planning/topology";
-import type { Share } from "../../../config/sharedStorageSchema";
+import type { AnyShare } from "../../../config/sharedStorageSchema";
 import { printable } from "../../base/terminal/printable";
 import { identityOf, shareOn, titleOf, unrecognized } from "../../deploy/interview/machine";
 
@@ -20,7 +20,7 @@ import { identityOf, shareOn, titleOf, unrecognized } from "../../deploy/intervi
 export interface RunningNode {
   readonly node: MachineNode;
   readonly hardware: Hardware;
-  readonly shares: readonly Share[];
+  readonly shares: readonly AnyShare[];
 }
 
 export const hasDeadDataDisk = ({ node, hardware }: RunningNode): boolean =>

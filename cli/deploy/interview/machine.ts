@@ -31,7 +31,7 @@ import {
 } from "../../../config/planning/machineSchema";
 import { systemGiB } from "../../../config/planning/systemDisk";
 import type { MachineNode } from "../../../config/planning/topology";
-import type { Share } from "../../../config/sharedStorageSchema";
+import type { AnyShare } from "../../../config/sharedStorageSchema";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { table } from "../../base/terminal/table";
@@ -83,7 +83,7 @@ export const titleOf = ({ model, transport, bytes }: Disk): string =>
 /** Talos knows neither NTFS nor exFAT. */
 export const unrecognized = "has nothing that Talos recognizes, but can have files";
 
-export const shareOn = ({ contents }: Disk, shares: readonly Share[]): Share | undefined =>
+export const shareOn = ({ contents }: Disk, shares: readonly AnyShare[]): AnyShare | undefined =>
   shares.find(({ filesystem }) => contents.some(({ uuid }) => uuid && uuid === filesystem));
 
 /** Intel's graphics since Lunar Lake and Battlemage have the driver xe. */
@@ -106,7 +106,7 @@ export function extensionsFor({ processor, graphics = [], links }: Hardware): re
   return [...new Set(names)].map((name) => `siderolabs/${name}`);
 }
 
-function hardwareLines(hardware: Hardware, shares: readonly Share[]): readonly string[] {
+function hardwareLines(hardware: Hardware, shares: readonly AnyShare[]): readonly string[] {
   const { processor, cores, memoryMiB, talosVersion, links, disks } = hardware;
   const linesOf = (disk: Disk): readonly string[] => {
     const [identity, share] = [identityOf(hardware, disk), shareOn(disk, shares)];
@@ -165,7 +165,7 @@ async function askConsent(
 async function askDisks(
   interview: Interview,
   hardware: Hardware,
-  shares: readonly Share[],
+  shares: readonly AnyShare[],
   former: Partial<MachineSettings>,
 ) {
   const usable = hardware.disks.flatMap((disk) => {
@@ -235,7 +235,7 @@ export async function askMachine(
   interview: Interview,
   { address, hardware }: Awaited<ReturnType<typeof askHardware>>,
   node: Partial<MachineNode>,
-  shares: readonly Share[] = [],
+  shares: readonly AnyShare[] = [],
 ): Promise<NodeKeys> {
   interview.setting.dialog.show(hardwareLines(hardware, shares));
   const link = hardware.links.find(({ addresses }) =>

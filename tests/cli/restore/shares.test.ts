@@ -25,7 +25,7 @@ import { resetLabels } from "../../../components/machines/own/installation";
 import { savedDirectoryMark } from "../../../config/backups/claims";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
-import type { Share } from "../../../config/sharedStorageSchema";
+import type { AnyShare } from "../../../config/sharedStorageSchema";
 import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../../config/sharedVolume";
 import { exampleInput } from "../../support/examples";
 import {
@@ -54,8 +54,8 @@ const [former, next] = [
   "00000000-0000-4000-8000-000000000001",
   "00000000-0000-4000-8000-000000000002",
 ];
-const onDisk = (filesystem: string): Share => ({ node: node.name, filesystem });
-const directory: Share = { node: node.name };
+const onDisk = (filesystem: string): AnyShare => ({ node: node.name, filesystem });
+const directory: AnyShare = { node: node.name };
 const films = { ...onDisk(former), name: "films" };
 
 const player = {
@@ -64,7 +64,7 @@ const player = {
   user: 1_000,
   shared: { "/films": "films:." },
 };
-const stackWith = (share: Share): Settings =>
+const stackWith = (share: AnyShare): Settings =>
   settingsWith([player], {
     ...exampleInput("machine"),
     tenants: undefined,
@@ -72,7 +72,7 @@ const stackWith = (share: Share): Settings =>
   });
 
 /** The DaemonSet of a share in the state. */
-const deployed = ({ node: name, filesystem }: Share): readonly Resource[] => [
+const deployed = ({ node: name, filesystem }: AnyShare): readonly Resource[] => [
   {
     urn: "linker",
     type: "kubernetes:apps/v1:DaemonSet",
@@ -101,7 +101,7 @@ const view = (
 });
 const silent: MachineView = { node, volumes: "unknown", answer: { cause: "no answer", fix: "" } };
 
-it.each<[string, string | undefined, Share | undefined, Share, MachineView]>([
+it.each<[string, string | undefined, AnyShare | undefined, AnyShare, MachineView]>([
   [
     "disk is in a new machine",
     "survived",
@@ -165,7 +165,7 @@ it.each([
   expect(doubts).toEqual(fault ? [expect.stringMatching(text)] : []);
 });
 
-it.each<[Share, number]>([
+it.each<[AnyShare, number]>([
   [onDisk(former), 0],
   [onDisk(next), 1],
   [directory, 1],
