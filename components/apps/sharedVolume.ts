@@ -2,11 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { App } from "../../config/apps/app";
 import { isOnMachine } from "../../config/apps/machineShares";
-import {
-  distinctExports,
-  inheritedBackupsOf,
-  sharedDirectoriesOf,
-} from "../../config/apps/shares";
+import { distinctExports, inheritedBackupsOf, sharedDirectoriesOf } from "../../config/apps/shares";
 import { backupMark, savedDirectoryMark } from "../../config/backups/claims";
 import { type AnyShare, sharedStorageClass } from "../../config/sharedStorageSchema";
 import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
