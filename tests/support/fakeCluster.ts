@@ -89,7 +89,7 @@ export class FakeCluster {
     public readonly kubeconfig: string,
   ) {}
 
-  public static async start(options: FakeClusterOptions = {}): Promise<FakeCluster> {
+  public static async start(options: FakeClusterOptions = {}, attempts = 3): Promise<FakeCluster> {
     const { stack = "main", controlPlanes: names = ["talos-vps-cp-0"] } = options;
     const network = `127.${randomInt(100, 250)}.${randomInt(256)}`;
     const nodes = names.map((name, index) => ({ name, address: `${network}.${index + 1}` }));
@@ -106,7 +106,14 @@ export class FakeCluster {
         void cluster.#serve(index, request, response);
       });
       cluster.#servers.push(server);
-      await once(server.listen(6443, address), "listening");
+      try {
+        await once(server.listen(6443, address), "listening");
+      } catch (error) {
+        // Another test has drawn this network.
+        if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE" || attempts === 1) throw error;
+        cluster.close();
+        return FakeCluster.start(options, attempts - 1);
+      }
       cluster.set(`/api/v1/nodes/${name}`, {});
     }
     if (stack !== null) cluster.set(clusterMarkPath, { data: { stack } });
