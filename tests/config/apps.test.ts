@@ -156,7 +156,7 @@ describe("applications in the stack file", () => {
     [
       "a published HTTP port",
       [{ ...blog, ports: [{ port: 8080, publish: true }] }],
-      "has for HTTP",
+      "expected no published HTTP port",
     ],
     ["a published port of the Gateway", [publishing(443)], "belongs to the Gateway"],
     ["a published port of DNS", [publishing(53)], "belongs to the name servers"],
