@@ -67,7 +67,7 @@ export const rejectedShapes: readonly Rejection[] = [
     "a server type on a home node",
     node("homeWorker0", { serverType: "cpx31" }),
     [
-      "nodes[3].serverType: unknown key; known keys: name, role, workloads, localPathGiB, diskEncryption, quorumMember, site, address, host, vmId, machine, cores, memoryMiB, systemDiskGiB, gpu",
+      "nodes[3].serverType: unknown key; known keys: name, role, workloads, localPathGiB, diskEncryption, quorumMember, site, address, host, vmId, machine, cores, memoryMiB, systemDiskGiB, extensions, gpu",
     ],
   ],
   [
