@@ -65,6 +65,8 @@ export class MariaDbServer {
       await run("mariadb-install-db", [
         "--no-defaults",
         `--datadir=${template}`,
+        // A server that starts deletes the temporary tables in /tmp, also those of another drill.
+        "--tmpdir=/run",
         "--user=root",
         "--skip-test-db",
         "--auth-root-authentication-method=normal",
