@@ -63,3 +63,7 @@ export function lanAddressesOf(app: App, nodes: ReturnType<typeof lanNodesOf>): 
 }
 
 export const isPlainHttp = (address: string): boolean => address.startsWith("http://");
+
+/** Those of its addresses in the LAN that a browser opens. */
+export const lanPagesOf = (app: App, nodes: ReturnType<typeof lanNodesOf>): readonly string[] =>
+  lanAddressesOf(app, nodes).filter(isPlainHttp);

@@ -1,6 +1,6 @@
 import type { ResolvedApp } from "../../../config/apps/app";
 import { isExternal, serviceOf } from "../../../config/apps/external";
-import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
+import { lanNodesOf, lanPagesOf } from "../../../config/apps/lanAddress";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { lanEdit } from "../../../config/checks/lanAddress";
 import type { PlannedAccount } from "../../../config/features/plan";
@@ -81,7 +81,7 @@ async function firstLoginOfApp(
 ): Promise<FirstLogin> {
   const { name, port } = app;
   const [hostname] = app.hostnames;
-  const inLan = lanAddressesOf(app, lanNodesOf(settings, app)).filter(isPlainHttp);
+  const inLan = lanPagesOf(app, lanNodesOf(settings, app));
   const { user, secret, path = "/", note, isReplacedByLogin } = entryOf(entry)?.firstLogin ?? {};
   const isByLogin = isReplacedByLogin === true && factsOf(entry, settings).login;
   const password =

@@ -1,4 +1,4 @@
-import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
+import { lanNodesOf, lanPagesOf } from "../../../config/apps/lanAddress";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { isStopped } from "../../../config/apps/stopped";
 import { type Json, objectAt, templateText } from "../../../config/json";
@@ -97,7 +97,7 @@ const tellsNobody = ({ features = [] }: UpResult["settings"]): boolean =>
 /** Where the changed applications are in the LAN. No task names these addresses. */
 const addressLines = ({ settings, changed = [] }: UpResult): readonly string[] =>
   resolvedAppsOf(settings).flatMap(({ entry, app }) => {
-    const pages = lanAddressesOf(app, lanNodesOf(settings, app)).filter(isPlainHttp);
+    const pages = lanPagesOf(app, lanNodesOf(settings, app));
     if (pages.length === 0 || isStopped(app) || !changed.includes(app.name)) return [];
     const login = entryOf(entry)?.firstLogin && `  First login: hybrid app password ${app.name}`;
     return [`${app.name} is at ${pages.join(" or ")}`, login ?? []].flat();

@@ -1,7 +1,7 @@
 import type { App, ResolvedApp } from "../../../config/apps/app";
 import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/apps/copyMark";
 import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/external";
-import { isPlainHttp, lanAddressesOf, lanNodesOf } from "../../../config/apps/lanAddress";
+import { lanNodesOf, lanPagesOf } from "../../../config/apps/lanAddress";
 import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
 import { keptRelease } from "../../../config/apps/updatePath";
 import { imageVersion, versionOf } from "../../../config/apps/version";
@@ -245,7 +245,7 @@ function urlsOfApp({ settings }: StatusContext, app: App, main?: Workload): read
   const running = nodes.filter(({ name }) =>
     main?.pods.some((pod) => textAt(pod, "spec", "nodeName") === name),
   );
-  return lanAddressesOf(app, running.length > 0 ? running : nodes).filter(isPlainHttp);
+  return lanPagesOf(app, running.length > 0 ? running : nodes);
 }
 
 /** @param all the workloads of its namespace */
