@@ -10,7 +10,7 @@ const on = settingsWith(features, { probe: { forbidden: "b" } });
 const off = settingsWith(features, {});
 
 it("adds the doctor's checks of enabled features only", () => {
-  const ofCore = coreChecks
+  const ofCore = coreChecks()
     .map(({ name }) => name)
     .filter((name) => !["machines", "disks", "hardware"].includes(name));
   expect(checksFor(off, sources).map(({ name }) => name)).toEqual(ofCore);

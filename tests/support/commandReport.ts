@@ -35,7 +35,7 @@ function linesOf(command: CommandDefinition): readonly string[] {
 /** One line for each thing that a script or a pipeline of an owner can name. */
 export const commandReport = (): readonly string[] => [
   ...commands.filter(isCommand).flatMap(linesOf),
-  ...coreChecks.map(({ name }) => `hybrid doctor: --only ${name}`),
+  ...coreChecks().map(({ name }) => `hybrid doctor: --only ${name}`),
   ...Object.entries(exitCodes).map(([name, code]) => `exit code ${code}: ${name}`),
   ...(readFileSync(path.join(root, "Makefile"), "utf8").match(/^[a-z-]+(?=:.*## )/gm) ?? []).map(
     (target) => `make ${target}`,

@@ -17,7 +17,7 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
   const names = checks.map(({ name }) => name);
   const unknownName = only.find((name) => !names.includes(name));
   if (unknownName !== undefined) {
-    const site = coreChecks.find(({ name }) => name === unknownName)?.site;
+    const site = coreChecks().find(({ name }) => name === unknownName)?.site;
     if (site !== undefined) {
       throw new UsageError(
         `--only: the stack has no node at the site ${site}, got '${unknownName}'. Fix: use one of ${names.join(", ")}`,

@@ -6,7 +6,7 @@ import {
 import { diskName, diskSelector } from "../../../config/planning/machineSchema";
 import type { MachineNode } from "../../../config/planning/topology";
 import { type Check, type Finding, ok, warning } from "../checks/check";
-import { askMachines } from "./machines";
+import type { AskMachines } from "./machines";
 
 /** Bridges to SATA report these for each disk. */
 const bridgeIds = /^(naa\.500000000000000[01]|0+|0?123456789[\dA-F]*)$/i;
@@ -49,10 +49,10 @@ function risksOf(node: MachineNode, hardware: Hardware): readonly Finding[] {
 }
 
 /** Warns of what a running machine shows only at its next incident. The check `disks` reports one that does not answer. */
-export const hardware: Check = {
+export const hardware = (ask: AskMachines): Check => ({
   name: "hardware",
   run: async (context) =>
-    (await askMachines(context)).flatMap(({ node, answer, hasJoined }) =>
+    (await ask(context)).flatMap(({ node, answer, hasJoined }) =>
       !hasJoined || "cause" in answer || !answer.isNode ? [] : risksOf(node, answer),
     ),
-};
+});

@@ -11,7 +11,7 @@ import { clock } from "./clock";
 import { hardware } from "./hardware";
 import { hetznerTokens } from "./hetznerTokens";
 import { lock } from "./lock";
-import { machineDisks, machines } from "./machines";
+import { type AskMachines, askMachines, machineDisks, machines } from "./machines";
 import { pins } from "./pins";
 import { placeholders } from "./placeholders";
 import { prices } from "./prices";
@@ -25,8 +25,15 @@ import { support } from "./support";
 import { versions } from "./versions";
 import { orphanedDisks } from "./volumes";
 
+/** The checks of existing machines. They share one answer of each, so they serve one run. */
+function machineChecks(): readonly Check[] {
+  let answers: ReturnType<AskMachines> | undefined;
+  const ask: AskMachines = (context) => (answers ??= askMachines(context));
+  return [machines(ask), machineDisks(ask), hardware(ask)];
+}
+
 /** The checks of the core in the order of the report. Each check follows the checks of its prerequisites. */
-export const coreChecks: readonly Check[] = [
+export const coreChecks = (hasMachines = true): readonly Check[] => [
   versions,
   secretsSet,
   placeholders,
@@ -34,9 +41,7 @@ export const coreChecks: readonly Check[] = [
   addresses,
   proxmoxToken,
   proxmoxHosts,
-  machines,
-  machineDisks,
-  hardware,
+  ...(hasMachines ? machineChecks() : []),
   space,
   clock,
   certificates,
@@ -58,12 +63,9 @@ export const coreChecks: readonly Check[] = [
  * @param sources the folder that contains `features`
  */
 export const checksFor = (settings: Settings, sources?: string): readonly Check[] => [
-  ...coreChecks
-    .filter(({ site }) => site === undefined || hasAccountAt(settings, site))
-    .filter(
-      (check) =>
-        ![machines, machineDisks, hardware].includes(check) || hasVendor(settings, "nobody"),
-    ),
+  ...coreChecks(hasVendor(settings, "nobody")).filter(
+    ({ site }) => site === undefined || hasAccountAt(settings, site),
+  ),
   ...(settings.features ?? []).flatMap(
     ({ key }) => (featureFile(key, "doctor", sources) as readonly Check[] | undefined) ?? [],
   ),

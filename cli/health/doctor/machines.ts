@@ -6,7 +6,6 @@ import {
 } from "../../../components/machines/own/installation";
 import { machineSharesOf } from "../../../config/apps/shares";
 import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
-import { once } from "../../base/once";
 import { bootstrapOf } from "../../stack/state/resources";
 import { stoppedText } from "../../stack/vendors/deadDisk";
 import { shareDoubt } from "../../stack/vendors/machineDisks";
@@ -65,8 +64,16 @@ function otherVersion(
   return [warning(name, seen, "run 'hybrid upgrade' after the deployment")];
 }
 
-/** What each existing machine answers. The checks of one run share it. */
-export const askMachines = once(async (context: CheckContext) => {
+interface AskedMachine {
+  readonly node: MachineNode;
+  readonly answer: MachineAnswer;
+  readonly hasJoined: boolean;
+}
+
+/** What each existing machine answers. */
+export type AskMachines = (context: CheckContext) => Promise<readonly AskedMachine[]>;
+
+export const askMachines: AskMachines = async (context) => {
   const { resources } = (await context.state.decrypted()).deployment;
   const configured = deployedMachines(resources).filter(({ address }) => address !== "");
   return Promise.all(
@@ -77,11 +84,11 @@ export const askMachines = once(async (context: CheckContext) => {
         Boolean(bootstrapOf(resources)) && configured.some(({ name }) => name === node.name),
     })),
   );
-});
+};
 
-async function run(context: CheckContext): Promise<readonly Finding[]> {
+async function run(context: CheckContext, ask: AskMachines): Promise<readonly Finding[]> {
   const { stack, settings } = context;
-  return (await askMachines(context)).flatMap(({ node, answer, hasJoined }) => {
+  return (await ask(context)).flatMap(({ node, answer, hasJoined }) => {
     if (!hasJoined)
       return [
         ...installationFindings(node, answer),
@@ -97,7 +104,10 @@ async function run(context: CheckContext): Promise<readonly Finding[]> {
 }
 
 /** Compares each existing machine with its node. */
-export const machines: Check = { name: "machines", run };
+export const machines = (ask: AskMachines): Check => ({
+  name: "machines",
+  run: (context) => run(context, ask),
+});
 
 async function diskFindings(
   context: CheckContext,
@@ -124,11 +134,11 @@ async function diskFindings(
 }
 
 /** Checks that each running machine has its disks, and lists its volumes. Unlike `machines`, it stops no deployment. */
-export const machineDisks: Check = {
+export const machineDisks = (ask: AskMachines): Check => ({
   name: "disks",
   run: async (context) => {
-    const joined = (await askMachines(context)).filter(({ hasJoined }) => hasJoined);
+    const joined = (await ask(context)).filter(({ hasJoined }) => hasJoined);
     const findings = joined.map(({ node, answer }) => diskFindings(context, node, answer));
     return (await Promise.all(findings)).flat();
   },
-};
+});

@@ -60,7 +60,7 @@ export function checkContext(input: ContextInput): StackContext {
 export const runCheck = (context: CheckContext, name: string): Promise<readonly CheckResult[]> =>
   runChecks(
     context,
-    coreChecks.filter((check) => check.name === name),
+    coreChecks().filter((check) => check.name === name),
   );
 
 /** Findings as `problem hcloudToken`. */

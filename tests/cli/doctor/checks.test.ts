@@ -408,7 +408,7 @@ describe("the doctor", () => {
     });
     const found = await runChecks(
       context,
-      coreChecks.filter(({ name }) => ["hetzner", "proxmox", "prices"].includes(name)),
+      coreChecks().filter(({ name }) => ["hetzner", "proxmox", "prices"].includes(name)),
     );
     expect(found.map(({ check, outcome }) => `${check} ${outcome}`)).toEqual([
       "hetzner unknown",
@@ -424,7 +424,7 @@ describe("the doctor", () => {
     const context = checkContext({ origin: stub.origin, settings: backupSettings });
     await runChecks(
       context,
-      coreChecks.filter(({ name }) => name !== "lock"),
+      coreChecks().filter(({ name }) => name !== "lock"),
     );
     const changes = stub.requests.filter((request) => !/^(GET|HEAD) /.test(request));
     expect([...new Set(changes)]).toEqual(["PUT /v1/servers/0"]);

@@ -287,3 +287,18 @@ it.each<[string, object, Partial<Disk>, object?]>([
     },
   ]);
 });
+
+it("asks a machine once in each run of the doctor", async () => {
+  jest.mocked(callTalos).mockResolvedValue(listed);
+  const readHardware = jest.fn(() => Promise.resolve(running(system, data)));
+  const state = { decrypted: () => Promise.resolve({ deployment: { resources } }) };
+  const context = { settings, readHardware, state } as unknown as CheckContext;
+  const names = new Set(["machines", "disks", "hardware"]);
+  for (const runs of [1, 2]) {
+    await runChecks(
+      context,
+      checksFor(settings).filter(({ name }) => names.has(name)),
+    );
+    expect(readHardware).toHaveBeenCalledTimes(runs);
+  }
+});
