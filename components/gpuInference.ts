@@ -24,11 +24,11 @@ import { gatewayEgress, loginEgress, networkPolicies } from "./inference/network
 import { proxyFileTexts } from "./inference/proxyFiles";
 import { routeSpec } from "./inference/route";
 import { operatorObject } from "./platform/operatorObject";
-import { proxmoxStorageClass } from "./platform/proxmoxCsiValues";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
 import type { Vault } from "./vault";
 import { ownNameRules } from "../config/networkRules";
 import { hasGpu } from "../config/nodeLabels";
+import { proxmoxStorageClass } from "../config/planning/volumeClasses";
 
 export interface GpuInferenceArgs extends Dependencies {
   /** A validated stack file with a GPU node. */

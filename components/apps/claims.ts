@@ -2,9 +2,11 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { backupMark } from "../../config/backups/claims";
 import type { App } from "../../config/planning/apps";
-import { homeClassOfVolume } from "../../config/planning/volumeClasses";
-import { hcloudStorageClass } from "../platform/hcloudCsiValues";
-import { proxmoxStorageClass } from "../platform/proxmoxCsiValues";
+import {
+  hcloudStorageClass,
+  homeClassOfVolume,
+  proxmoxStorageClass,
+} from "../../config/planning/volumeClasses";
 import { volumeName } from "./names";
 
 /** On a claim whose class follows from `datastores`, and not from a transformation. */

@@ -6,8 +6,8 @@ import type { DeployedApp, DeployedMount, DeployedVolume } from "../../config/pl
 import { resourceType } from "../../config/resourceTypes";
 import { deployedResources } from "../../config/stackState";
 import { toStrings } from "../../config/values";
+import { hcloudStorageClass } from "../../config/planning/volumeClasses";
 import { homeAccessLabel } from "../home/names";
-import { hcloudStorageClass } from "../platform/hcloudCsiValues";
 import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";
 import { sharedStorageClass } from "./sharedVolume";

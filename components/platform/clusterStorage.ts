@@ -4,7 +4,12 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { machineVolumes } from "../../catalog/localPath";
 import { machineSharesOf } from "../../config/apps/shares";
-import { machineStorageClass, machinesWithVolumes } from "../../config/planning/volumeClasses";
+import {
+  hcloudStorageClass,
+  machineStorageClass,
+  machinesWithVolumes,
+  proxmoxStorageClass,
+} from "../../config/planning/volumeClasses";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import { hasOtherLocations } from "../../config/nodeLabels";
 import type { Settings } from "../../config/schema";
@@ -14,10 +19,10 @@ import { awaitRollout } from "./chartRollout";
 import { installChart } from "./charts";
 import { defaultStorageClass } from "./defaultStorageClass";
 import { rejectDatastoreChange } from "./fixedDatastores";
-import { hcloudCsiValues, hcloudSecret, hcloudStorageClass } from "./hcloudCsiValues";
+import { hcloudCsiValues, hcloudSecret } from "./hcloudCsiValues";
 import { localPathNodes, localPathValues, machineVolumesValues } from "./localPathValues";
 import { proxmoxCsiAccount } from "./proxmoxCsiAccount";
-import { proxmoxCsiSecret, proxmoxCsiValuesOf, proxmoxStorageClass } from "./proxmoxCsiValues";
+import { proxmoxCsiSecret, proxmoxCsiValuesOf } from "./proxmoxCsiValues";
 import { shareLinker } from "./shareLinks";
 import { openDigest } from "./storageSecrets";
 

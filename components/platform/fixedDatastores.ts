@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { changeCommand } from "../../config/fix";
 import { formatValue } from "../../config/problem";
+import { proxmoxStorageClass } from "../../config/planning/volumeClasses";
 import { resourceHook } from "../hooks";
-import { proxmoxStorageClass } from "./proxmoxCsiValues";
 
 /** Datastores by StorageClass, from the inputs of the Proxmox CSI driver's release. */
 function datastoresIn(inputs: unknown): ReadonlyMap<string, string> {

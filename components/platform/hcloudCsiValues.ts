@@ -2,11 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import type { TopologyNode } from "../../config/planning/topology";
+import { hcloudStorageClass } from "../../config/planning/volumeClasses";
 import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
-
-/** StorageClass of Hetzner volumes. */
-export const hcloudStorageClass = "hcloud-volumes";
 
 export const hcloudSecret = { name: "hcloud", key: "token" } as const;
 

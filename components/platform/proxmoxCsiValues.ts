@@ -4,11 +4,9 @@ import { hasVendor } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import { homeRegion, instanceTypeKey, instanceTypes } from "../../config/nodeLabels";
+import { proxmoxStorageClass } from "../../config/planning/volumeClasses";
 import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
-
-/** StorageClass of the volumes in `volumeDatastore`. */
-export const proxmoxStorageClass = "proxmox";
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 export const proxmoxCsiSecret = { name: "proxmox-csi-config", key: "config.yaml" } as const;

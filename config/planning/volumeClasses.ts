@@ -3,6 +3,11 @@ import type { Site } from "../schema";
 import { valueAt } from "../values";
 import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "./topology";
 
+/** The StorageClass of Hetzner volumes. */
+export const hcloudStorageClass = "hcloud-volumes";
+/** The StorageClass of the volumes in Proxmox's `volumeDatastore`. */
+export const proxmoxStorageClass = "proxmox";
+
 /** The StorageClass of directories in the partition `volumes` of existing machines. */
 export const machineStorageClass = "machine-volumes";
 export const machineProvisioner = "hybrid.cluster/machine-volumes";
@@ -34,16 +39,16 @@ export const volumeNodesAtHome = ({ nodes = [] }: Cluster): readonly TopologyNod
  * one, so that a further node changes no claim.
  */
 export function volumeClassOf(cluster: Cluster, site: Site, nodeName?: string): string {
-  if (site === "vps") return "hcloud-volumes";
+  if (site === "vps") return hcloudStorageClass;
   const named = cluster.nodes?.find((one) => nodeName !== undefined && one?.name === nodeName);
   const node = named ?? volumeNodesAtHome(cluster)[0];
-  return node?.machine === undefined ? "proxmox" : machineStorageClass;
+  return node?.machine === undefined ? proxmoxStorageClass : machineStorageClass;
 }
 
 /** The site of a class whose volumes are disks of a vendor. Undefined for any other class. */
 export function siteOfClass(name: string): Site | undefined {
-  if (name === "hcloud-volumes") return "vps";
-  return name.split("-")[0] === "proxmox" ? "home" : undefined;
+  if (name === hcloudStorageClass) return "vps";
+  return name.split("-")[0] === proxmoxStorageClass ? "home" : undefined;
 }
 
 /** The existing machine that has the volumes of an application; undefined if they are elsewhere. */
@@ -60,4 +65,6 @@ export const homeClassOfVolume = (
   { volumesOn, datastores }: Pick<App, "volumesOn" | "datastores">,
   path: string,
 ): string =>
-  volumesOn ? machineStorageClass : ["proxmox", datastores?.[path] ?? []].flat().join("-");
+  volumesOn
+    ? machineStorageClass
+    : [proxmoxStorageClass, datastores?.[path] ?? []].flat().join("-");

@@ -1,10 +1,10 @@
 import { charts } from "../../../../catalog";
-import { hcloudStorageClass } from "../../../../components/platform/hcloudCsiValues";
 import { controlPlaneToleration } from "../../../../components/platform/placement";
 import { datastoresByClass } from "../../../../components/platform/proxmoxCsiValues";
 import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/json";
 import { hasSite, hasVendor } from "../../../../config/planning/topology";
 import {
+  hcloudStorageClass,
   machineStorageClass,
   machinesWithVolumes,
 } from "../../../../config/planning/volumeClasses";
