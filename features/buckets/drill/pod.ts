@@ -1,6 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { type JsonObject, objectsAt, textAt } from "../../../config/json";
 import { run, waitFor } from "../../../drills/grounds/daemons/command";
 import { programOf, searchPath } from "../../../drills/grounds/daemons/prerequisites";
@@ -25,8 +33,10 @@ const containers = serverObjects({
 }).flatMap((one) => objectsAt(one as JsonObject, "spec", "template", "spec", "containers"));
 
 export async function prepare(): Promise<void> {
-  for (const one of ["data", "etc/s3", "tmp"])
+  for (const one of ["bin", "data", "etc/s3", "tmp"])
     mkdirSync(`${directory}/${one}`, { recursive: true });
+  // The pod's own /tmp hides a checkout below /tmp.
+  copyFileSync(programOf("weed"), `${directory}/bin/weed`);
   const files = {
     "etc/s3/identities.json": JSON.stringify({ identities: [identityOf("drill", key, key)] }),
     "etc/s3/iam.json": JSON.stringify(iamConfig([{ namespace: "drill", buckets: "*" }], undefined)),
@@ -44,7 +54,7 @@ function start(container: JsonObject, output: number) {
   const variables = objectsAt(container, "env").map(
     (one) => [textAt(one, "name"), textAt(one, "value") || key] as const,
   );
-  const env = { ...Object.fromEntries(variables), PATH: `${programOf("")}:${searchPath}` };
+  const env = { ...Object.fromEntries(variables), PATH: `${directory}/bin:${searchPath}` };
   // The server has its sockets in /tmp.
   const withTmp = ["--mount", "sh", "-c", 'mount --bind tmp /tmp && exec "$@"', "sh"];
   return spawn("unshare", [...withTmp, ...command], {
