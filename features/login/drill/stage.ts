@@ -135,11 +135,9 @@ export class LoginStage {
   }
 
   #pod(host: Host, name: string, files?: Readonly<Record<string, string>>): Pod {
-    const workload = this.objects.find(
-      (one) =>
-        ["Deployment", "Job"].includes(textAt(one, "kind")) &&
-        textAt(one, "metadata", "name").startsWith(name),
-    );
+    const workload = ["Deployment", "Job"]
+      .flatMap((wanted) => this.objects.filter(({ kind }) => kind === wanted))
+      .find((one) => textAt(one, "metadata", "name").startsWith(name));
     if (workload === undefined) throw new Error(`the program renders no workload ${name}`);
     return new Pod(host, workload, this.objects, files);
   }
