@@ -1,12 +1,25 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readdirSync, rmdirSync } from "node:fs";
 import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../config/messageOf";
 import { run } from "../../../config/processes";
+import { holdSocket } from "../../../lab/supervisor/supervisorSocket";
 import { options, runDrills } from "../daemons/run";
 import { cannotRun, type Drill, type Interruptible } from "../../harness/drill";
 import { removeAtExit } from "../realNode/cgroups";
 import { changes, machineState, unifiedCgroup } from "./machine";
+
+/** The kernel does not say which drill a BPF object belongs to, so only one runs Cilium at a time. */
+async function takeTurn(): Promise<void> {
+  for (let waited = 0; ; waited += 1) {
+    const turn = await holdSocket("\0hybrid-cilium", () => undefined);
+    // The kernel frees the socket when this process ends.
+    if (turn?.unref()) return;
+    if (waited % 60 === 0) console.log("waiting for another drill of Cilium …");
+    await sleep(1_000);
+  }
+}
 
 const drillOf = (
   name: string,
@@ -60,14 +73,14 @@ export function runExamples(
     process.exitCode = cannotRun;
     return;
   }
-  runDrills(
-    new AbortController(),
-    names.map((name) => drillOf(name, cluster, unifiedCgroup())),
-  ).then(
-    (code) => (process.exitCode = code),
-    (error: unknown) => {
-      console.error(messageOf(error));
-      process.exitCode = 1;
-    },
-  );
+  const drills = names.map((name) => drillOf(name, cluster, unifiedCgroup()));
+  takeTurn()
+    .then(() => runDrills(new AbortController(), drills))
+    .then(
+      (code) => (process.exitCode = code),
+      (error: unknown) => {
+        console.error(messageOf(error));
+        process.exitCode = 1;
+      },
+    );
 }
