@@ -113,13 +113,17 @@ export async function renderExample(
     } else objects.push(inputs as ApiObject, ...workloadsFor(inputs as ApiObject));
   }
   const workloads = workloadsIn(objects);
+  const services = workloads.flatMap(servicesFor);
+  // The Service of a model can lack the selector.
+  const isReplaced = (object: ApiObject): boolean =>
+    object.kind === "Service" && services.some((one) => idOf(one) === idOf(object));
   const rules = ofType(/:Firewall$/).flatMap(({ inputs }) => objectsAt(inputs, "rules"));
   return {
     name,
     settings,
     workloads,
     chartValues,
-    objects: [...objects, ...workloads.flatMap(servicesFor)],
+    objects: [...objects.filter((one) => !isReplaced(one)), ...services],
     firewall: rules.filter((rule) => "port" in rule) as unknown as FirewallRule[],
     machineConfigs: new Map(
       ofType(/:ConfigurationApply$/).map((one) => [

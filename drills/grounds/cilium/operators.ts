@@ -39,11 +39,14 @@ export function workloadsFor(object: ApiObject): readonly ApiObject[] {
   return isTenant ? [podsOf(metadata.name, "app", {}, [{ containerPort: 8_080 }])] : [];
 }
 
+/** The workloads of PostgreSQL, without the Jobs of its namespace. */
+export const postgresServers = /^databases\/(postgres|.+-db)$/;
+
 /** A workload, and the name, port and target port of its Service. */
 const services: readonly (readonly [RegExp, string, number, number?])[] = [
   [/^dns\/galera$/, "galera-primary", 3_306],
   [/^vault\/openbao$/, "openbao-active", 8_200],
-  [/^databases\/(.*)/, "$1-rw", 5_432],
+  [postgresServers, "$1-rw", 5_432],
   [/^harbor\/harbor-nginx$/, "harbor", 80, 8_080],
   [/^harbor\/harbor-core$/, "harbor-core", 80, 8_080],
   ...[kourier.external, kourier.internal].map(

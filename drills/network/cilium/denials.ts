@@ -1,6 +1,7 @@
 import { nodes, router, stranger } from "../../grounds/daemons/mesh/network";
 import type { Example } from "../../grounds/cilium/example";
 import type { Flow } from "../../grounds/cilium/flow";
+import { postgresServers } from "../../grounds/cilium/operators";
 import { lanOf } from "../../grounds/cilium/world";
 
 const denial = (
@@ -36,7 +37,7 @@ export function denialsOf(example: Example): readonly Flow[] {
       denial("the firewall closes node ports", "visitor", nodes.vps0.address, 30_055),
       denial("Galera admits pods by label", unlimited, /^dns\/galera$/, 3_306),
       denial("Vault admits only its clients", unlimited, /^vault\/openbao$/, 8_200),
-      denial("PostgreSQL admits pods by namespace", unlimited, /^databases\//, 5_432),
+      denial("PostgreSQL admits pods by namespace", unlimited, postgresServers, 5_432),
       denial("Loki admits only the monitoring", unlimited, /^monitoring\/loki$/, 3_100),
       denial(
         "a scrape opens only its port",
