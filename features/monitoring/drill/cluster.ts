@@ -9,7 +9,6 @@ import type { RealNodeOptions } from "../../../drills/grounds/realNode/stage";
 import { exampleInput } from "../../../tests/support/examples";
 import { authorizationKey } from "../../telemetry/schema";
 import { images } from "../images";
-import { additionsSecret } from "../operator";
 import { urlSecrets } from "../schema";
 import {
   builtImage,
@@ -85,10 +84,6 @@ export function featureOf(key: string) {
   return found;
 }
 
-/** Prometheus 2 does not know this field. */
-const forVersion2 = (text: string): string =>
-  text.replaceAll(/^ *fallback_scrape_protocol: .*\n/gm, "");
-
 /** The drill does not wait for minutes. */
 const impatient = (rules: string): string =>
   rules.replaceAll(
@@ -113,22 +108,12 @@ function withoutEvents(text: string): string {
 
 function adapted(object: JsonObject): JsonObject {
   const [kind, name] = [object["kind"], nameOf(object)];
-  if (kind === "Secret" && name === additionsSecret.name) {
-    const files = objectAt(object, "stringData");
-    for (const key of Object.keys(files))
-      Object.assign(files, { [key]: forVersion2(textAt(files, key)) });
-  }
   if (kind === "ConfigMap" && name === "collector") {
     const text = withoutEvents(textAt(object, "data", "collector.yaml"));
     Object.assign(objectAt(object, "data"), { "collector.yaml": text });
   }
   const rules = textAt(object, "data", "rules.yaml");
-  if (rules !== "") {
-    Object.assign(objectAt(object, "data"), {
-      "prometheus.yaml": forVersion2(textAt(object, "data", "prometheus.yaml")),
-      "rules.yaml": impatient(rules),
-    });
-  }
+  if (rules !== "") Object.assign(objectAt(object, "data"), { "rules.yaml": impatient(rules) });
   // The nodes of the drill have no resolver.
   const hostAliases = [{ ip: drillAddress, hostnames: [hostname] }];
   if (kind === "Deployment") {

@@ -40,11 +40,23 @@ export const prometheusImages = (): readonly Image[] => [
   { name: coreImages.busybox, files: { "/bin/flock": "/usr/bin/flock" } },
 ];
 
-/** The operator writes the configuration for the version that the spec states. */
-export const forPackage = (object: JsonObject): JsonObject =>
-  object["kind"] === "Prometheus"
-    ? { ...object, spec: { ...objectAt(object, "spec"), version: "v2.34.0" } }
-    : object;
+/** Prometheus 2 does not know this field. */
+const forVersion2 = (files: JsonObject): JsonObject =>
+  Object.fromEntries(
+    Object.keys(files).map((name) => [
+      name,
+      textAt(files, name).replaceAll(/^ *fallback_scrape_protocol: .*\n/gm, ""),
+    ]),
+  );
+
+/** Adapts an object to the package of Prometheus. The operator writes its files for the version in the spec. */
+export function forPackage(object: JsonObject): JsonObject {
+  if (object["kind"] === "Prometheus")
+    return { ...object, spec: { ...objectAt(object, "spec"), version: "v2.34.0" } };
+  if (textAt(object, "metadata", "namespace") !== namespace) return object;
+  const key = object["kind"] === "Secret" ? "stringData" : "data";
+  return key in object ? { ...object, [key]: forVersion2(objectAt(object, key)) } : object;
+}
 
 /** The CRDs of the operator's module that the values of the chart leave on. */
 export function definitionObjects(): readonly JsonObject[] {
