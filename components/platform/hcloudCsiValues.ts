@@ -6,6 +6,8 @@ import { hcloudStorageClass } from "../../config/planning/volumeClasses";
 import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
 
+export { hcloudStorageClass };
+
 export const hcloudSecret = { name: "hcloud", key: "token" } as const;
 
 export interface HcloudCsiSettings {

@@ -8,6 +8,8 @@ import { proxmoxStorageClass } from "../../config/planning/volumeClasses";
 import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
 
+export { proxmoxStorageClass };
+
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 export const proxmoxCsiSecret = { name: "proxmox-csi-config", key: "config.yaml" } as const;
 
