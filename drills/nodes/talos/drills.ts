@@ -2,6 +2,7 @@ import { listEtcdMembers } from "../../../components/gate/etcdMembers";
 import { hasEtcdData, machineStage } from "../../../components/gate/machineState";
 import { localPathDirectory, localPathVolumes } from "../../../components/talos/volumes";
 import { textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
 import { ephemeralMiB, systemDiskGiB } from "../../../config/planning/systemDisk";
 import type { Needs } from "../../grounds/daemons/prerequisites";
 import type { Drill, Interruptible } from "../../harness/drill";
@@ -64,6 +65,16 @@ const expectPreparing = (context: Context, node: TalosNode): Promise<void> =>
     "Preparing",
     async () => /^STATE +(\w+)/m.exec(await node.run("talosctl service etcd"))?.[1],
   );
+
+/** Repeats the command while the container runtime is not healthy, as the runbook says. */
+async function bootstrap(context: Context, node: TalosNode, command: string): Promise<void> {
+  let error = "";
+  await eventually(context, "Talos is ready for the bootstrap", true, async () => {
+    error = await node.run(command).then(() => "", messageOf);
+    return !error.includes("bootstrap is not available yet");
+  });
+  if (error !== "") throw new Error(error);
+}
 
 /** Waits for the volumes, and prints their sizes. */
 async function volumesOf(context: Context, node: TalosNode): Promise<Volumes> {
@@ -151,7 +162,7 @@ async function restore(context: Context, node: TalosNode): Promise<void> {
   });
   const first = await volumesOf(context, node);
   await context.step("bootstrap", async () => {
-    await node.run("talosctl bootstrap");
+    await bootstrap(context, node, "talosctl bootstrap");
     await expectRunning(context, node);
     await node.run('talosctl etcd snapshot "$WORK/etcd.snapshot"');
   });
@@ -164,7 +175,7 @@ async function restore(context: Context, node: TalosNode): Promise<void> {
   await reset(context, node, first);
   await context.step("restore etcd as in the runbook", async () => {
     await node.run(etcdRestore.raise);
-    await node.run(talosRestore.bootstrap);
+    await bootstrap(context, node, talosRestore.bootstrap);
     await expectRunning(context, node);
     const summary = await node.run('talosctl etcd snapshot "$WORK/restored.snapshot"');
     context.check(
