@@ -62,10 +62,11 @@ async function kill(
 
 /** Kills three runs of `up` and two of `destroy`. Each continues where the one before was killed. */
 async function round(context: DrillContext, seed: number): Promise<void> {
-  const { lab } = context.stage;
+  const { lab, stackFile } = context.stage;
   const random = randomNumbers(seed);
   const lines = (): number => 1 + Math.floor(random() * 35);
   await lab.start();
+  lab.configure(stackFile);
   for (const victim of ["engine", "program", "hcloud"] as const) {
     await context.step(`seed ${seed}: 'up' loses ${victim}`, async () => {
       await kill(context, victim, lines(), () => lab.up());
