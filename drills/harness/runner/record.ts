@@ -44,9 +44,12 @@ export function readRecord(file: string): Map<string, Row> {
   return new Map(rows.map((row) => [row.drill, row]));
 }
 
-/** Replaces the row of one drill. */
+/** Replaces the row of one drill. A machine that cannot run the drill keeps the result of another. */
 export function record(file: string, row: Row): void {
-  const lines = [...readRecord(file).set(row.drill, row).values()].map((one) =>
+  const rows = readRecord(file);
+  const former = rows.get(row.drill)?.outcome ?? "not run";
+  if (row.outcome === "not run" && former !== "not run") return;
+  const lines = [...rows.set(row.drill, row).values()].map((one) =>
     [one.drill, one.commit, one.ended, one.outcome, one.checks, one.processorSeconds].join("\t"),
   );
   writeAtomically(file, `${[header, ...lines.toSorted()].join("\n")}\n`);

@@ -74,9 +74,14 @@ export async function runChain(
   closeSync(log);
   if (results.every(({ outcome }) => outcome === "passed")) {
     const last = results[names.length - 1];
-    if (last === undefined) endNext("failed");
-    // Its lab was not removed.
-    else if (code !== 0) unlessStopped(report, { ...last, outcome: "failed" });
+    if (last === undefined) {
+      const cause = signal.aborted ? "stopped" : `its process ended with exit code ${code}`;
+      console.log(`${names[results.length] ?? ""}: no result, ${cause}`);
+      endNext("failed");
+    } else if (code !== 0) {
+      // Its lab was not removed.
+      unlessStopped(report, { ...last, outcome: "failed" });
+    }
   }
   return chain.slice(results.length);
 }

@@ -39,11 +39,17 @@ describe("the record", () => {
   it("keeps only the latest result of each drill, sorted by name", () => {
     const latest: readonly Row[] = [
       { ...row, drill: "a" },
-      { ...row, outcome: "not run" },
+      { ...row, outcome: "failed" },
     ];
     for (const one of [row, ...latest]) record(file, one);
     writeFileSync(file, readFileSync(file, "utf8").replaceAll("\n", "\r\n"));
     expect([...readRecord(file).values()]).toEqual(latest);
+  });
+
+  it.each(["passed", "failed"] as const)("keeps a drill that has %s and cannot run", (outcome) => {
+    const notRun: Row = { ...row, commit: "4567cdef", outcome: "not run" };
+    for (const one of [notRun, { ...row, outcome }, notRun]) record(file, one);
+    expect([...readRecord(file).values()]).toEqual([{ ...row, outcome }]);
   });
 
   it("refuses a line that is no result", () => {
