@@ -193,7 +193,7 @@ const labRules = [
     excludeFiles: ["lab/tests/**"],
   },
   forbidImports("features/*/lab.ts", [noDrills], [fastCheck, ...onlySpawn]),
-  ...[1, 2, 3].map((depth) => ({
+  ...[1, 2, 3, 4].map((depth) => ({
     ...forbidImports(
       `drills/${"*/".repeat(depth)}*`,
       [

@@ -20,7 +20,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function isNotified(withinMilliseconds = 60_000): Promise<boolean> {
+async function isNotified(withinMilliseconds = hour / 2): Promise<boolean> {
   const signal = AbortSignal.timeout(withinMilliseconds);
   await changes.next(hour, signal);
   return !signal.aborted;
