@@ -75,8 +75,7 @@ export async function runChain(
   if (results.every(({ outcome }) => outcome === "passed")) {
     const last = results[names.length - 1];
     if (last === undefined) {
-      const cause = signal.aborted ? "stopped" : `its process ended with exit code ${code}`;
-      console.log(`${names[results.length] ?? ""}: no result, ${cause}`);
+      console.log(`${names[results.length] ?? ""}: ended without a result, exit code ${code}`);
       endNext("failed");
     } else if (code !== 0) {
       // Its lab was not removed.
