@@ -57,7 +57,7 @@ interface Suite {
 const suites: readonly Suite[] = [
   { commit: releaseCommit, command: "make" },
   { commit: "HEAD", command: "npm", target: 0.25 },
-  { commit: "HEAD", command: "make", target: 0.85 },
+  { commit: "HEAD", command: "make", target: 0.7 },
 ];
 
 /** A failed test does not void the measurement: the summary reports it. */

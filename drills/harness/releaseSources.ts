@@ -8,10 +8,11 @@ export const releaseCommits = {
   "0.3.0": "f328bef9",
   "0.4.0": "2984b9e6",
   "0.5.0": "b0135dea",
+  "0.6.0": "fe4f3618",
 } as const;
 
 /** The last release. */
-export const releaseCommit: string = releaseCommits["0.5.0"];
+export const releaseCommit: string = releaseCommits["0.6.0"];
 
 /** Unpacks the sources of a release. They run with the packages and tools of this checkout. */
 export function checkOutRelease(root: string, directory: string, commit: string): void {

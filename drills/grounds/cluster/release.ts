@@ -5,10 +5,11 @@ import { plugins } from "../../../catalog/plugins";
 import { bridgeWithPartialTimeouts, talosBridgeSetting } from "../../../simulation/plugins/bridge";
 import { schematic, snapshotLabels } from "../../../components/schematic";
 import { guestAgent } from "../../../config/talosExtensions";
+import { isOlder } from "../../../config/versions";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { changeSetting } from "../../../simulation/settings";
-import { checkOutRelease } from "../../harness/releaseSources";
+import { checkOutRelease, releaseCommits } from "../../harness/releaseSources";
 import type { Stage } from "./stage";
 
 /** Runs work with the sources of a release, and with a Talos plugin that can deploy them. */
@@ -24,7 +25,10 @@ export async function withRelease<T>(
   const [, version = ""] = /"talosVersion": {[^}]*?"default": "(.+?)"/.exec(schema) ?? [];
   if (version !== defaultVersions.talos)
     addSnapshot(new HetznerCloud(lab.world), snapshotLabels(version, schematic([guestAgent]).id));
-  changeSetting(lab.world, talosBridgeSetting, bridgeWithPartialTimeouts);
+  const failsWithPin = Object.entries(releaseCommits).some(
+    ([release, own]) => own === commit && isOlder(release, "0.6.0"),
+  );
+  if (failsWithPin) changeSetting(lab.world, talosBridgeSetting, bridgeWithPartialTimeouts);
   const result = await work(sources);
   changeSetting(lab.world, talosBridgeSetting, plugins.talos.bridge);
   return result;

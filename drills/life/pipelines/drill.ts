@@ -11,7 +11,7 @@ import { dummySetting } from "../../../simulation/engine/dummyStack";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { prepareForLab } from "../../harness/owner";
-import { checkOutRelease, releaseCommit } from "../../harness/releaseSources";
+import { checkOutRelease, releaseCommits } from "../../harness/releaseSources";
 import type { Finished } from "../../../lab/lab";
 import { writeFiles } from "../package/npmUser";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
@@ -176,7 +176,7 @@ async function jobs(context: DrillContext, api: string, notes: readonly string[]
   );
 
   await push(changed.replace("www.", "blog."));
-  checkOutRelease(root, runner.at("release"), releaseCommit);
+  checkOutRelease(root, runner.at("release"), releaseCommits["0.5.0"]);
   const released = (name: string, event: string) =>
     runner.run(
       githubSteps(runner.at("release", "docs", "ci", `github-${name}.yml`), event, contexts),
