@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { readHardware } from "../../components/machines/own/hardware";
 import { PassphraseCipher } from "../../config/passphraseCipher";
 import { run, type RunOptions, type RunResult } from "../../config/processes";
+import { simulatedVariable } from "../../config/simulatedRun";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
 import type { Clock } from "./wait";
@@ -30,6 +31,8 @@ export interface Machine {
   readonly run: typeof run;
   readonly ensureTools: typeof ensureTools;
   readonly readHardware: typeof readHardware;
+  /** Whether a command may send requests to this discovery service. */
+  readonly mayAskDiscovery: (endpoint: URL) => boolean;
 }
 
 export const thisMachine: Machine = {
@@ -46,4 +49,8 @@ export const thisMachine: Machine = {
   run: (...args) => run(...args),
   ensureTools: (...args) => ensureTools(...args),
   readHardware: (...args) => readHardware(...args),
+  // Simulated nodes register nowhere. A drill with real Talos has a service of its own.
+  mayAskDiscovery: ({ hostname }) =>
+    !(simulatedVariable in process.env) ||
+    ("HYBRID_REAL_TALOS" in process.env && !/\btalos\.dev\.?$/.test(hostname)),
 };

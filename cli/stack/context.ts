@@ -44,6 +44,7 @@ export interface StackContext {
   readonly proxmox: Proxmox;
   /** Asks the Talos API of an existing machine. */
   readonly readHardware: Machine["readHardware"];
+  readonly mayAskDiscovery: Machine["mayAskDiscovery"];
   readonly keyMaker: Machine["keyMaker"];
   readonly terminal: Terminal;
   /** On standard output, or with `--json` on standard error. */

@@ -28,6 +28,7 @@ export interface ContextRequest extends Pick<
 > {
   readonly rewritesStackFile?: boolean | undefined;
   readonly ignoresCapacity?: boolean | undefined;
+  readonly deploysEdits?: boolean | undefined;
   readonly isVerbose?: boolean;
   readonly printsJson?: boolean;
 }
@@ -119,6 +120,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       return new Proxmox(this);
     },
     readHardware: machine.readHardware,
+    mayAskDiscovery: machine.mayAskDiscovery,
     keyMaker: machine.keyMaker,
     terminal,
     progress,

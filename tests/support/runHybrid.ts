@@ -102,6 +102,7 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
     calls,
     streams: { stdin, stdout, stderr },
     keyMaker,
+    mayAskDiscovery: ({ hostname }) => hostname === "127.0.0.1",
     readHardware: (address) =>
       Promise.resolve(
         given.hardware?.[address] ?? { cause: `no Talos answers at ${address}`, fix: "start it" },
