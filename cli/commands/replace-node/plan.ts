@@ -179,8 +179,7 @@ export function describePlan({
         ? `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`
         : `reset Talos${machine.keepsVolumes ? ", keep the volumes of applications" : ""}, and configure the machine at ${newAddress}`,
     ...(machine?.erased ?? []),
-    "wait until the new node and its pods are ready" +
-      (responds ? "" : ". KubeSpan may not reach it until 30 minutes after the old one stopped"),
+    "wait until the new node and its pods are ready",
   ];
   return [
     `${node.name} ${responds ? "responds" : "is lost"}. Plan:`,

@@ -17,7 +17,9 @@ import type { DeployedNode } from "../../stack/cluster/fromState";
 import { extended } from "../../stack/context";
 import { namedVersions } from "../../stack/state/clusterVersions";
 import { rejectedTokens } from "../../stack/vendors/rejectedToken";
+import { findOldEntries, withoutOldEntries } from "./discovery";
 import { hetznerRefusals } from "./hetzner";
+import { creationRefusals } from "./newMachine";
 import {
   addressAfter,
   describePlan,
@@ -69,10 +71,11 @@ async function checkedPlan(
   options: ReplaceOptions,
 ): Promise<ReplacementPlan> {
   const plan = await planReplacement(context, node, options);
+  const ofAccount = await hetznerRefusals(context, node);
   const found = [
     ...(await versionRefusals(context, namedVersions(context))),
     ...schematicRefusals(context, node),
-    ...(await hetznerRefusals(context, node)),
+    ...(ofAccount.length > 0 ? ofAccount : await creationRefusals(context, plan)),
     ...refusals(plan, options, context.command),
   ];
   if (found.length === 0) return plan;
@@ -121,11 +124,14 @@ export async function replaceNode(
   const plan = isOld ? await confirmedPlan(context, node, options) : undefined;
   if (recorded === undefined) await createRecord(context, node.name, identity);
   try {
+    const entries = await findOldEntries(context, node, isOld);
     if (plan !== undefined) await retire(context, plan);
     // The stack file may have changed since the first run, so a continued run has its own preview.
     if (!isOld) await preview(context, node, false);
     const up = ["--skip-preview", ...pulumiOptions(context, node, isOld)];
-    await deployNodes(context, up, replacing(node));
+    await withoutOldEntries(context, entries, plan?.node, () =>
+      deployNodes(context, up, replacing(node)),
+    );
     const controlPlanes = context.controlPlanes.map((one) =>
       one.name === node.name ? { ...one, address: addressAfter(context, node) } : one,
     );

@@ -77,10 +77,7 @@ async function reset(context: NodeContext, node: DeployedNode, isGraceful: boole
   await talosctl(context, node, ["reset", ...options, ...wipe]);
 }
 
-/**
- * Only a reset removes a node from the discovery service. Otherwise its entry stays for 30 minutes, and
- * KubeSpan may route the address of the new node to the old one.
- */
+/** In a reset, a node deletes its own entry from the discovery service, which this machine may not reach. */
 async function leaveDiscovery(context: NodeContext, node: DeployedNode): Promise<void> {
   context.progress.say(`  resetting ${node.name} …`);
   try {
@@ -90,9 +87,7 @@ async function leaveDiscovery(context: NodeContext, node: DeployedNode): Promise
     );
   } catch (error) {
     context.interruption.throwIfAborted();
-    context.progress.say(
-      `  warning: the new node may need 30 minutes to join: ${messageOf(error)}`,
-    );
+    context.progress.say(`  warning: ${node.name} is deleted without a reset: ${messageOf(error)}`);
   }
 }
 

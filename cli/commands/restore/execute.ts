@@ -20,6 +20,7 @@ import { engineDeployer } from "./data/deployer";
 import { holdBack } from "../../backups/recovery/hold";
 import { type DataResult, restoreData } from "./data/run";
 import { notRestoredText } from "../../backups/recovery/text";
+import { removeLostEntries } from "./discovery";
 import { forgetLost } from "./lostResources";
 import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } from "./machines";
 import { takeOverDns } from "./move/dns";
@@ -99,6 +100,7 @@ async function bringBack(
       await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));
       await hold();
     }
+    await removeLostEntries(run, lostNodes);
     return createMachines(run, first);
   });
   if (hasNewMachines) await saveProgress(run);

@@ -3,6 +3,7 @@ import { recoveryVariable } from "../../../config/keys/recoveryRun";
 import { resourceType } from "../../../config/resourceTypes";
 import { valueAt } from "../../../config/values";
 import { isReplacedOrDeleted, type Plan, type PlannedResource } from "../../deploy/guard/plan";
+import { refuseSoldOutChanges } from "../../deploy/nodes/newMachines";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import { canAsk } from "../../deploy/up/context";
 import { guardPlan } from "../../deploy/up/guard";
@@ -30,6 +31,7 @@ export async function checkedPlan(run: RestoreRun, isGuarded: boolean): Promise<
   if (await refreshMovedVms(run, preview)) preview = await previewDeployment(run);
   const { plan, report } = preview;
   if (plan === undefined) throw new Error(`${report}\nThe preview failed.`);
+  await refuseSoldOutChanges(run, plan);
   if (isGuarded) await guardRestore(run, plan);
   return plan;
 }

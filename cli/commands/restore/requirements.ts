@@ -1,12 +1,10 @@
-import { networkOf, overlap } from "../../../config/cidr";
-import { locationOf } from "../../../config/nodeLabels";
 import { deployedStackOf } from "../../../config/planning/deployedSettings";
 import { fixedSettingProblems } from "../../../config/planning/fixedSettings";
-import { hasAccountAt, hostOf, isVm } from "../../../config/planning/topology";
+import { hasAccountAt } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
-import { serverTypes } from "../../../config/serverTypes";
 import { maskSecrets } from "../../base/terminal/printable";
+import { foreignLan, soldOut } from "../../deploy/nodes/newMachines";
 import { runChecks } from "../../health/checks/runChecks";
 import { bucket } from "../../health/doctor/bucket";
 import { hetznerTokens } from "../../health/doctor/hetznerTokens";
@@ -48,47 +46,6 @@ function conflictsOf(
       return [];
     return `${entry}.primaryIpv4: the Hetzner project lacks this address, got the ID ${wanted}. Fix: remove the key, and the server gets a new address`;
   });
-}
-
-async function soldOut(
-  { hetzner, settings }: RestoreRun,
-  created: readonly string[],
-): Promise<readonly string[]> {
-  const { nodes, sites } = settings;
-  if (!nodes.some(({ name, site }) => site === "vps" && created.includes(name))) return [];
-  const offers = await hetzner.offers();
-  return nodes.flatMap((node, index) => {
-    if (node.site !== "vps" || !created.includes(node.name)) return [];
-    const place = locationOf(node, sites);
-    const types = offers
-      .filter(({ type, location }) => location === place && type in serverTypes)
-      .map(({ type }) => type);
-    if (types.includes(node.serverType)) return [];
-    return `hybrid:nodes[${index}].serverType: is sold out in ${place}, got "${node.serverType}". Fix: wait, or set one of ${types.join(", ")}`;
-  });
-}
-
-/** A new VM with an address of another network would start, and never respond. */
-export async function foreignLan(
-  { proxmox, settings }: Pick<RestoreRun, "proxmox" | "settings">,
-  created: readonly string[],
-): Promise<readonly string[]> {
-  const { nodes, sites } = settings;
-  const hosts = nodes.flatMap((node) =>
-    isVm(node) && created.includes(node.name) ? hostOf(node, sites) : [],
-  );
-  const problems = [...new Set(hosts)].map(async (host) => {
-    const {
-      lanCidr,
-      proxmox: { bridge, vlanId },
-    } = sites.home;
-    const all = await proxmox.interfaces(host).catch(() => []);
-    const name = vlanId === undefined ? bridge : `${bridge}.${vlanId}`;
-    const own = all.find(({ iface }) => iface === name)?.cidr;
-    if (!own || all.some(({ cidr }) => cidr && overlap(cidr, lanCidr))) return [];
-    return `hybrid:sites.home.lanCidr: ${name} of ${host} is in ${networkOf(own)}, got "${lanCidr}". Fix: set that network, with its gateway, nameservers and addresses of nodes. If the bridge has both networks, give the host an address in yours`;
-  });
-  return (await Promise.all(problems)).flat();
 }
 
 /** @param created the nodes that get a new machine @returns the problems, each with its fix */

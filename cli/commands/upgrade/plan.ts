@@ -5,6 +5,8 @@ import { clusterMtu } from "../../../config/planning/mtuChain";
 import { needsReboot } from "../../deploy/guard/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";
+import { machineOf } from "../../deploy/nodes/machine";
+import { soldOut } from "../../deploy/nodes/newMachines";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
 import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
@@ -56,6 +58,18 @@ export async function otherChangeRefusals(
   const targets = [...nodes].flatMap((node) => ["--target", configurationUrn(context, node)]);
   const { output } = await pulumiOf(context, wholeStack).run(["preview", ...targets]);
   return otherChanges(context, output);
+}
+
+/** The last step also applies another `serverType`, for which it powers the server off. */
+export function rescaleRefusals(context: NodeContext): Promise<readonly string[]> {
+  const rescaled = context.nodes.filter((node) => {
+    const deployed = machineOf(context, node)?.inputs?.["serverType"];
+    return node.site === "vps" && deployed !== undefined && deployed !== node.serverType;
+  });
+  return soldOut(
+    context,
+    rescaled.map(({ name }) => name),
+  );
 }
 
 /** The nodes that the last step reboots, such as for their first device. */

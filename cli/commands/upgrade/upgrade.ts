@@ -18,6 +18,7 @@ import {
   healthRefusals,
   lastReboots,
   otherChangeRefusals,
+  rescaleRefusals,
   showDeprecatedApis,
   showPreview,
 } from "./plan";
@@ -97,6 +98,7 @@ export async function upgrade(
     ...pairRefusals(target, running),
     ...patchRefusals(settings, steps),
     ...installerRefusals(settings, steps),
+    ...(await rescaleRefusals(context)),
   ]);
   if (isNew) refuseUpgrade(await healthRefusals(context));
   const drains = await forecastDrains(context, steps);

@@ -27,6 +27,24 @@ export async function createRecord(
   await cluster.create(configMaps, body);
 }
 
+/** The IDs of the old machine in the discovery service. */
+export async function recordedEntries(
+  { cluster }: NodeContext,
+  nodeName: string,
+): Promise<readonly string[]> {
+  return textAt(await cluster.find(pathOf(nodeName)), "data", "affiliates")
+    .split(" ")
+    .filter(Boolean);
+}
+
+export async function recordEntries(
+  { cluster }: NodeContext,
+  nodeName: string,
+  ids: readonly string[],
+): Promise<void> {
+  await cluster.patch(pathOf(nodeName), { data: { affiliates: ids.join(" ") } });
+}
+
 export async function deleteRecord({ cluster }: NodeContext, nodeName: string): Promise<void> {
   await cluster.remove(pathOf(nodeName));
 }

@@ -12,6 +12,7 @@ import { extended } from "../../stack/context";
 import { firstNames } from "../../stack/texts";
 import { recoverAccess, silentServers } from "../adminAddress/recover";
 import type { Plan } from "../guard/plan";
+import { refuseSoldOutChanges } from "../nodes/newMachines";
 import { withEditedKeys } from "../preview/editedKeys";
 import { hasMachineSecrets } from "../recovery/machineSecrets";
 import { refuseDuringDestruction } from "../../stack/state/destruction";
@@ -170,6 +171,7 @@ export async function prepare(
   interruption.throwIfAborted();
   progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
+  if (!skipped.includes("hetzner")) await refuseSoldOutChanges(context, plan);
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }

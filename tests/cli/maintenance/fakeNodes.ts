@@ -87,6 +87,8 @@ export class FakeNodes {
   public talosctlVersion: string = defaultVersions.talos;
   /** The command of talosctl that fails. */
   public failing = "";
+  /** The resources `Affiliates` of each node. */
+  public affiliates: Record<string, { nodename: string }> | undefined;
   #heartbeat = 0;
 
   private constructor(
@@ -203,7 +205,10 @@ export class FakeNodes {
       { ca: authority.certificatePem, cert, key },
       () => members,
       undefined,
-      { stage: () => this.machine(name).stage },
+      {
+        stage: () => this.machine(name).stage,
+        hardware: (_, type) => (type.startsWith("Affiliates.") ? this.affiliates : undefined),
+      },
     );
     cleanUps.push(talosApi.close);
     this.#machines.push({ ...machine, talosApi });

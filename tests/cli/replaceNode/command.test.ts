@@ -79,7 +79,7 @@ describe("hybrid replace-node", () => {
   it("continues with a warning if the reset fails", async () => {
     fake.failing = "reset";
     const { code, stdout } = await replace("worker --yes");
-    expect(stdout).toMatch(/warning: the new node may need 30 minutes.*disk error/);
+    expect(stdout).toMatch(/warning: worker is deleted without a reset.*disk error/);
     expect([code, fake.actions]).toEqual([0, ["drain", "replace", "uncordon"]]);
   });
 

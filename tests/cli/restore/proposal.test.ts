@@ -3,7 +3,7 @@ import { bucketContextOf } from "../../../cli/backups/recovery/context";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { pendingEditsOf } from "../../../cli/commands/restore/pendingEdits";
 import { proposalText } from "../../../cli/commands/restore/proposal";
-import { foreignLan } from "../../../cli/commands/restore/requirements";
+import { foreignLan } from "../../../cli/deploy/nodes/newMachines";
 import type { Resource } from "../../../cli/stack/state/resources";
 import { repositoryKey } from "../../../components/backup/key";
 import { deriveKey } from "../../../config/keys/derive";
