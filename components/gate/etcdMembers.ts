@@ -1,6 +1,6 @@
 import { parse } from "protobufjs";
 import type { ClientCredentials } from "../certificates/clientCertificate";
-import { callTalos } from "./talosApi";
+import { callTalos, type TalosTarget } from "./talosApi";
 
 /** The messages of the Talos machine API that the gate uses. */
 const schema = parse(
@@ -78,10 +78,13 @@ const isForeignCertificate = (detail: string): boolean =>
  * Lists the voting etcd members through one control plane. etcd answers with a quorum only, so the
  * list is the cluster's and includes lost members.
  */
-export const listEtcdMembers: ListEtcdMembers = async (address, credentials) => {
+export const listEtcdMembers = async (
+  target: TalosTarget,
+  credentials: ClientCredentials,
+): Promise<EtcdMembersResult> => {
   // Queries this node's own etcd: two control planes may belong to two etcd clusters.
   const request = membersRequest.encode({ query_local: true }).finish();
-  const response = await callTalos(address, credentials, membersMethod, request);
+  const response = await callTalos(target, credentials, membersMethod, request);
   if ("messages" in response) {
     const members = response.messages.flatMap((bytes) =>
       votingMembers(membersResponse.decode(bytes) as Parameters<typeof votingMembers>[0]),

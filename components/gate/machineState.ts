@@ -3,7 +3,7 @@ import { parse as parseYaml } from "yaml";
 import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
 import { messageOf } from "../../config/messageOf";
 import type { ClientCredentials } from "../certificates/clientCertificate";
-import { callTalos, type Connection } from "./talosApi";
+import { callTalos, type Connection, type TalosTarget } from "./talosApi";
 
 const schema = parse(
   `
@@ -29,7 +29,7 @@ const encode = (type: string, message: object): Uint8Array =>
  * @throws Error with the cause alone
  */
 export async function listResources(
-  address: string,
+  target: TalosTarget,
   credentials: ClientCredentials | undefined,
   namespace: string,
   type: string,
@@ -38,7 +38,7 @@ export async function listResources(
 ): Promise<readonly JsonObject[]> {
   const request = encode("ResourcesRequest", { namespace, type: `${type}.talos.dev` });
   const response = await callTalos(
-    address,
+    target,
     credentials,
     "/cosi.resource.State/List",
     request,

@@ -11,11 +11,12 @@ export interface Caller {
   readonly certificatePem: string;
 }
 
-/** The spec of a KubeSpanPeerStatus. */
+/** The spec of a KubeSpanPeerStatus, with the addresses of its KubeSpanPeerSpec. */
 export interface PeerStatus {
   /** The name of the peer's node. */
   readonly label: string;
   readonly state: "unknown" | "up" | "down";
+  readonly allowedIPs: readonly string[];
 }
 
 /** Operations on simulated machines. @throws VendorError with the gRPC status */

@@ -72,10 +72,10 @@ export function listResources(
       }),
     );
   }
-  if (type === peerStatuses.type) {
-    return peers().map((peer, index) =>
-      response(peerStatuses.namespace, peerStatuses.type, `key-${index}`, {
-        yaml_spec: stringify(peer),
+  if (type === peerStatuses.type || type === "KubeSpanPeerSpecs.kubespan.talos.dev") {
+    return peers().map(({ label, state, allowedIPs }, index) =>
+      response(peerStatuses.namespace, type, `key-${index}`, {
+        yaml_spec: stringify(type === peerStatuses.type ? { label, state } : { label, allowedIPs }),
       }),
     );
   }

@@ -29,8 +29,8 @@ import { upContext } from "../support/upContext";
 /* `make drill NAME=verify` runs the command on real nodes. These are the cases that they cannot show. */
 
 const settings = parseSettings(exampleText("hybrid"));
-const { run, interruption } = fakeContext();
-const common = { talosconfig: "", run, interruption };
+const { interruption } = fakeContext();
+const common = { talosconfig: "", joined: () => Promise.resolve(new Map()), interruption };
 
 afterEach(closeFakes);
 

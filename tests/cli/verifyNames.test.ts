@@ -4,7 +4,6 @@ import { type AddressInfo, connect } from "node:net";
 import type { Finding } from "../../cli/health/checks/check";
 import { referralProblem } from "../../cli/health/verify/checks/delegation";
 import { pendingReason } from "../../cli/health/verify/checks/https";
-import { peerFindings } from "../../cli/health/verify/checks/kubeSpan";
 import { discoveryVerdict, loginsOf } from "../../cli/health/verify/checks/login";
 import { parseResponse, tcpQuery } from "../../cli/health/verify/dnsMessage";
 import { hostnamesOf } from "../../cli/health/verify/hostnames";
@@ -28,7 +27,6 @@ const app = (label: string, more: object = {}) => ({
   hostname: `${label}.example.org`,
   ...more,
 });
-const hybrid = settingsWith(exampleInput("hybrid"));
 const home = settingsWith({ ...exampleInput("home"), dns: {}, apps: [app("www")] });
 const proxied = {
   ...home,
@@ -43,25 +41,6 @@ const certificate = (
 const answered = (status: number, body = ""): Visit => ({
   certificate: certificate(),
   response: { status, body, location: "" },
-});
-
-it.each([
-  ["is up", ["b up"], hybrid, /^ok/],
-  ["was replaced, beside a removed one", ["b down", "b up", "c down"], hybrid, /^ok/],
-  ["has no handshake yet", ["b unknown"], hybrid, /^problem.*dropped/],
-  ["is down in a cluster at home", ["b down"], home, /^problem.*not encrypted/],
-  ["is not listed", [], hybrid, /^problem.*discovery service/],
-])("judges a KubeSpan peer that %s", (_, peers, settings, expected) => {
-  const output = peers
-    .map((peer) => peer.split(" "))
-    .map(([label, state]) => `${JSON.stringify({ spec: { label, state } }, undefined, 4)}\n`);
-  const findings = peerFindings(
-    { name: "a", address: "192.0.2.1" },
-    ["b"],
-    output.join(""),
-    settings,
-  );
-  expect(findings.map(lineOf)).toEqual([expect.stringMatching(expected)]);
 });
 
 describe("a referral", () => {

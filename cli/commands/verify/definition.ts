@@ -22,10 +22,7 @@ export const verifyCommand = defineCommand({
     },
     json: jsonOption,
   },
-  needs: ({ only }) => ({
-    tools: only.length === 0 || only.includes("kubespan") ? ["kubectl", "talosctl"] : ["kubectl"],
-    passphrase: "stored",
-  }),
+  needs: () => ({ tools: ["kubectl"], passphrase: "stored" }),
   examples: ["hybrid verify", "hybrid verify --only network --only gateway --json"],
   load: () => import("./run"),
 });

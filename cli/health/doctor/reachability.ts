@@ -1,12 +1,10 @@
-import { parse } from "yaml";
 import { z } from "zod";
-import { decoded } from "../../../components/certificates/credentials";
 import { noteFailedConnection } from "../../../components/gate/failedConnections";
 import { machineStage } from "../../../components/gate/machineState";
-import { type Json, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { isOwnMachine } from "../../../config/planning/topology";
 import { tcpError } from "../../base/tcp";
+import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 
 const timeoutMilliseconds = 10_000;
@@ -40,13 +38,7 @@ const fixOf = (site: string, isOwn: boolean): string =>
     : `run this command in the home LAN. ${isOwn ? "Check the power, the cable and the screen of the machine" : "If the VM is stopped, start it in Proxmox VE"}`;
 
 async function checkStage(subject: string, address: string, talosconfig: string): Promise<Finding> {
-  const file = parse(talosconfig) as Json;
-  const own = (key: string): string => textAt(file, "contexts", textAt(file, "context"), key);
-  const client = decoded({
-    caCertificate: own("ca"),
-    clientCertificate: own("crt"),
-    clientKey: own("key"),
-  });
+  const { client } = readTalosconfig(talosconfig);
   const fix = `talosctl -n ${address} services, then docs/talos.md#a-node-reboots-every-70-minutes`;
   try {
     const stage = await machineStage(address, client);

@@ -4,10 +4,12 @@ import type { Finding } from "../checks/check";
 import type { Probes } from "./probes";
 import type { Sandbox } from "./sandbox";
 
-export interface VerifyContext extends Pick<StackContext, "settings" | "run" | "interruption"> {
+export interface VerifyContext extends Pick<StackContext, "settings" | "interruption"> {
   readonly sandbox: Sandbox;
   /** The file with the credentials for the Talos API. */
   readonly talosconfig: string;
+  /** The addresses of the nodes that Kubernetes lists; empty if it does not respond. */
+  readonly joined: () => Promise<ReadonlyMap<string, string>>;
   /** Starts the pods on all nodes, once. */
   readonly probes: () => Promise<Probes>;
 }

@@ -1,6 +1,9 @@
+/** They need only the Talos API, and no namespace. */
+export const talosChecks = ["kubespan", "etcd"] as const;
+
 /** In the order in which they run. `policy` restricts the pods of the checks before it. */
 export const checkNames = [
-  "kubespan",
+  ...talosChecks,
   "pods",
   "network",
   "services",

@@ -1,7 +1,7 @@
 import { inParallel } from "../../stack/inParallel";
 import type { Finding } from "../checks/check";
 
-/** A check can run kubectl or talosctl, which take 50 MiB. */
+/** A check can run kubectl, which takes 50 MiB. */
 const batchSize = 8;
 
 /** Checks a few subjects at a time. */

@@ -1,19 +1,21 @@
 import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { once } from "../../base/once";
+import { isOfServer } from "../../stack/cluster/apiServers";
 import type { ClusterWork } from "../../stack/cluster/application";
 import { nameOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import type { Finding } from "../checks/check";
 import type { CheckResult } from "../checks/runChecks";
 import type { VerifyContext } from "./check";
-import { checkNames } from "./checkNames";
+import { type CheckName, checkNames, talosChecks } from "./checkNames";
 import { checks } from "./checks";
 import { failed, notChecked } from "./diagnosis";
+import { nodeAddresses } from "./nodeAddresses";
 import { startProbes } from "./probes";
 import { Sandbox } from "./sandbox";
 
-type Verifier = ClusterWork & Pick<StackContext, "settings" | "progress" | "run">;
+type Verifier = ClusterWork & Pick<StackContext, "settings" | "progress">;
 
 export interface Verification {
   readonly talosconfig: string;
@@ -25,11 +27,12 @@ export interface Verification {
 async function runChecks(
   context: VerifyContext,
   progress: Verifier["progress"],
+  names: readonly CheckName[],
   only: readonly string[],
 ): Promise<readonly CheckResult[]> {
   const { settings, interruption } = context;
   const results: CheckResult[] = [];
-  for (const check of checkNames.filter((name) => only.length === 0 || only.includes(name))) {
+  for (const check of names) {
     const { title, run, lacking } = checks[check];
     const [lack, omit] = [lacking?.(settings), `omit --only ${check}`];
     if (lack !== undefined) {
@@ -69,26 +72,12 @@ async function leftovers(sandbox: Sandbox): Promise<readonly Finding[]> {
   );
 }
 
-/**
- * Runs the checks in a new namespace, and removes it.
- *
- * @throws Error after Ctrl-C, and if the cluster is another one or does not respond
- */
-export async function verifyCluster(
-  context: Verifier,
-  verification: Verification,
+/** Runs checks in a new namespace, and removes it. */
+async function inNamespace(
+  { cluster, progress, interruption }: Verifier,
+  sandbox: Sandbox,
+  work: () => Promise<readonly CheckResult[]>,
 ): Promise<readonly CheckResult[]> {
-  // An invalid stack file ends the command before it creates anything.
-  const { settings, cluster, progress, interruption } = context;
-  const sandbox = new Sandbox(context, verification.timeoutSeconds);
-  const checkContext: VerifyContext = {
-    settings,
-    sandbox,
-    interruption,
-    talosconfig: verification.talosconfig,
-    run: context.run,
-    probes: once(() => startProbes(sandbox, settings.nodes)),
-  };
   const remove = (): Promise<void> =>
     sandbox.remove().catch((error: unknown) => {
       progress.say(
@@ -97,12 +86,8 @@ export async function verifyCluster(
       throw error;
     });
   try {
-    await cluster.announce();
     progress.say(`verifying ${await cluster.server()} in the namespace ${sandbox.name}`);
-    const results = await sandbox
-      .open()
-      .then(() => runChecks(checkContext, progress, verification.only))
-      .finally(remove);
+    const results = await sandbox.open().then(work).finally(remove);
     const left = await progress.phase("removing the namespace", () => leftovers(sandbox));
     return [...results, ...left.map((finding) => ({ check: "cleanup", ...finding }))];
   } catch (error) {
@@ -111,4 +96,46 @@ export async function verifyCluster(
       cause: error,
     });
   }
+}
+
+/**
+ * Checks the nodes through Talos, and then the rest in Kubernetes.
+ *
+ * @throws Error after Ctrl-C, if the cluster is another one, and if it does not respond and Talos shows no cause
+ */
+export async function verifyCluster(
+  context: Verifier,
+  { talosconfig, only, timeoutSeconds }: Verification,
+): Promise<readonly CheckResult[]> {
+  // An invalid stack file ends the command before it creates anything.
+  const { settings, cluster, progress, interruption } = context;
+  const silence = await cluster.announce().catch((error: unknown) => {
+    if (!isOfServer(error)) throw error;
+    return error as Error;
+  });
+  const sandbox = new Sandbox(context, timeoutSeconds);
+  const checkContext: VerifyContext = {
+    settings,
+    sandbox,
+    interruption,
+    talosconfig,
+    joined: once(async () => (silence ? new Map() : nodeAddresses(sandbox))),
+    probes: once(() => startProbes(sandbox, settings.nodes)),
+  };
+  const run = (names: readonly CheckName[]): Promise<readonly CheckResult[]> =>
+    runChecks(checkContext, progress, names, only);
+  const isChosen = (name: string): boolean => only.length === 0 || only.includes(name);
+  const results = await run(talosChecks.filter(isChosen));
+  const hasProblem = results.some(({ outcome }) => outcome === "problem");
+  if (silence && !hasProblem) throw silence;
+  const later = checkNames.slice(talosChecks.length).filter(isChosen);
+  const [next] = later;
+  if (next === undefined) return results;
+  // Each later check would wait for its timeout.
+  if (silence || (hasProblem && only.length === 0)) {
+    const fix = `fix the problems above${silence ? "" : `, or name a check: hybrid verify --only ${next}`}`;
+    const seen = silence ? "the Kubernetes API does not respond" : "they need every node";
+    return [...results, { check: next, ...notChecked("and later checks", seen, fix) }];
+  }
+  return [...results, ...(await inNamespace(context, sandbox, () => run(later)))];
 }

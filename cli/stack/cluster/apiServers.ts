@@ -18,7 +18,7 @@ export const isCut = (error: unknown): boolean =>
   (error instanceof ApiError && error.status === 502);
 
 /** Whether another API server may do better, as after the loss of an etcd member. */
-const isOfServer = (error: unknown): boolean =>
+export const isOfServer = (error: unknown): boolean =>
   isCut(error) || (error instanceof ApiError && error.status >= 500);
 
 /** What is known of the cluster that has answered. */

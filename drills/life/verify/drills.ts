@@ -30,7 +30,7 @@ import {
 import { exporterImage, kubeSpan, tunnelMetrics } from "./tunnelScenarios";
 
 export const verifyNeeds = {
-  programs: [policyProgram, "talosctl"],
+  programs: [policyProgram],
   commands: { nginx: "nginx" },
 } as const satisfies Needs;
 

@@ -61,7 +61,7 @@ async function startTalosApi(context: Context, peers: MachineOperations["peers"]
 
 export const kubeSpan = scenario(
   "tunnels: peers",
-  "talosctl and a simulated Talos API: up, down, not discovered, no response",
+  "a simulated Talos API: up, down, not discovered, no response",
   async (context) => {
     const call = { args: [...only("kubespan"), "--timeout", "20"] };
     const home = nodeOf(context, "home-0");
@@ -69,12 +69,12 @@ export const kubeSpan = scenario(
     await startTalosApi(context, ({ endpoint, node }) => {
       if (endpoint !== node && state !== "up")
         throw new VendorError("no route to the node", "Unavailable");
-      const label = node === home.address ? "vps-0" : "home-0";
+      const { name, address } = node === home.address ? nodeOf(context, "vps-0") : home;
       return state === undefined
         ? []
         : [
-            { label: "removed", state: "down" },
-            { label, state },
+            { label: "removed", state: "down", allowedIPs: [] },
+            { label: name, state, allowedIPs: [`${address}/32`] },
           ];
     });
     const findings = await context.step("up", () => expectReport(context, call, 0, {}));
@@ -86,16 +86,16 @@ export const kubeSpan = scenario(
     state = "down";
     await context.step("down", () =>
       expectReport(context, call, 1, {
-        "problem kubespan vps-0": /no tunnel to home-0.*dropped.*51820/,
-        "problem kubespan home-0": /no tunnel to vps-0/,
+        "problem kubespan vps-0": /no tunnel from home-0.*dropped.*51820/,
+        "problem kubespan home-0": /not reachable from vps-0.*link between the sites/,
       }),
     );
     state = undefined;
     await context.step("not discovered, and the owner is not at home", () =>
       dropping(home, { input: `tcp dport ${talosPort}` }, () =>
         expectReport(context, call, 1, {
-          "problem kubespan vps-0": /has not discovered home-0.*discovery service/,
-          "unknown kubespan home-0": /does not respond.*port 50000/,
+          "unknown kubespan vps-0": /no request has passed/,
+          "problem kubespan home-0": /not reachable from vps-0.*is off.*discovery service/,
         }),
       ),
     );

@@ -3,6 +3,7 @@ import type { ClusterCheck } from "../check";
 import type { CheckName } from "../checkNames";
 import { delegation } from "./delegation";
 import { dns } from "./dns";
+import { etcd } from "./etcd";
 import { gateway } from "./gateway";
 import { https } from "./https";
 import { kubeSpan } from "./kubeSpan";
@@ -25,6 +26,7 @@ const pods: ClusterCheck = {
 
 export const checks: Readonly<Record<CheckName, ClusterCheck>> = {
   kubespan: kubeSpan,
+  etcd,
   pods,
   network,
   services,

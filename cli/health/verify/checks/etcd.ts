@@ -1,0 +1,52 @@
+import { listEtcdMembers } from "../../../../components/gate/etcdMembers";
+import { type Finding, ok } from "../../checks/check";
+import type { ClusterCheck } from "../check";
+import { failed } from "../diagnosis";
+import { noTalosApi, onTalosNodes } from "../talosNodes";
+
+const isControlPlane = ({ role }: { readonly role: string }): boolean => role === "controlplane";
+
+export const etcd: ClusterCheck = {
+  title: "asking etcd on each control plane",
+  lacking: ({ nodes }) =>
+    nodes.filter(isControlPlane).length > 1
+      ? undefined
+      : ["nodes", "the stack has one control plane"],
+  run: (context) =>
+    onTalosNodes(context, (nodes, client) => {
+      const controlPlanes = nodes.filter(isControlPlane);
+      const namesOf = (list: readonly { readonly name: string }[]): string =>
+        list
+          .map(({ name }) => name)
+          .toSorted()
+          .join(", ");
+      const expected = namesOf(context.settings.nodes.filter(isControlPlane));
+      return Promise.all(
+        controlPlanes.map(async ({ name, address: node }): Promise<Finding> => {
+          // From outside the LAN, only another control plane reaches one at home.
+          const results = await Promise.all(
+            controlPlanes.map(({ address }) =>
+              listEtcdMembers({ endpoint: address, node }, client),
+            ),
+          );
+          const result =
+            results.find(({ kind }) => kind === "members") ??
+            results.find(({ kind }) => kind === "etcd unavailable") ??
+            results[0];
+          if (result?.kind === "members") {
+            const members = namesOf(result.members);
+            if (members === expected) return ok(name, "votes in etcd, which has a quorum");
+            return failed(name, `expected the etcd members ${expected}, got ${members}`, {
+              cause: "a control plane has not joined, or a removed one has not left",
+              fix: "hybrid up",
+            });
+          }
+          if (result?.kind !== "etcd unavailable") return noTalosApi(name, result?.detail ?? "");
+          return failed(name, result.detail, {
+            cause: "the node is off, its etcd does not run, or it does not reach a majority",
+            fix: "docs/runbooks/etcd.md",
+          });
+        }),
+      );
+    }),
+};

@@ -1,0 +1,22 @@
+import { parse } from "yaml";
+import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
+import { decoded } from "../../../components/certificates/credentials";
+import { type Json, objectAt, templateText, textAt } from "../../../config/json";
+
+/** The credentials and the default nodes of the current context. */
+export function readTalosconfig(text: string): {
+  readonly client: ClientCredentials;
+  readonly addresses: readonly string[];
+} {
+  // Otherwise an error quotes the lines of the file.
+  const file = parse(text, { prettyErrors: false }) as Json;
+  const context = objectAt(file, "contexts", textAt(file, "context"));
+  return {
+    client: decoded({
+      caCertificate: textAt(context, "ca"),
+      clientCertificate: textAt(context, "crt"),
+      clientKey: textAt(context, "key"),
+    }),
+    addresses: [context["nodes"] ?? []].flat().map(templateText),
+  };
+}
