@@ -21,6 +21,7 @@ import { joinAddress, kubePrismUrl, nearestControlPlane } from "./talos/cluster"
 import { serializeDocument } from "./talos/document";
 import { addressDocument, nodeDocuments } from "./talos/machineDocuments";
 import { heldVersionPatches } from "./talos/versions";
+import { VxlanPeers } from "./talos/vxlanPeers";
 import { type OwnMachineArgs, TalosNode, type TalosNodeArgs } from "./talosNode";
 
 export interface ClusterMembersArgs {
@@ -114,6 +115,7 @@ export function clusterMembers(
     })),
   });
 
+  const vxlanPeers = new VxlanPeers(settings);
   const argsOf = (node: NodeSettings, order: Order, hooks: NodeHooks): NodeArgs => {
     const peer = node.role === "controlplane" ? joinAddress(settings.nodes, node.name) : undefined;
     const common = {
@@ -123,6 +125,7 @@ export function clusterMembers(
         ...nodeDocuments(settings, node, mtu),
         ...heldVersionPatches(node.role, upgrade),
       ].map(serializeDocument),
+      lateDocuments: vxlanPeers.register(node),
       isUpgrade: upgrade !== undefined,
       addressDocument: (address: string) => serializeDocument(addressDocument(node, address)),
       ...(peer !== undefined && { firstApiServerAddress: pulumi.output(peer) }),

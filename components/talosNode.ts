@@ -21,6 +21,8 @@ interface CommonNodeArgs {
   readonly clientConfiguration: pulumi.Output<talos.types.output.machine.ClientConfiguration>;
   /** Serialized patches of that configuration. Each is an element of its own, so a preview shows its changes. */
   readonly documents: readonly string[];
+  /** Replacements of `documents` whose content is known only later. */
+  readonly lateDocuments?: ReadonlyMap<string, Promise<string>>;
   /** Returns the patch with the node's address, which the provider may assign. */
   readonly addressDocument: (address: string) => string;
   /** API server that the node connects to first; default: the node's own address. */
@@ -147,7 +149,7 @@ export class TalosNode extends pulumi.ComponentResource {
         clientConfiguration,
         machineConfigurationInput: machineConfiguration,
         configPatches: [
-          ...documents,
+          ...documents.map((text) => args.lateDocuments?.get(text) ?? text),
           machine.address.apply(addressDocument),
           (args.firstApiServerAddress ?? machine.address).apply((address) =>
             serializeDocument(endpointDocument(address)),

@@ -31,6 +31,7 @@ import {
   type VolumeConfig,
   volumeDocuments,
 } from "./volumes";
+import { vxlanRules } from "./vxlanRule";
 
 export type TalosDocument =
   | MachinePatch
@@ -70,7 +71,7 @@ export function machineDocuments(
   ];
 }
 
-/** The same with its static hosts, the disks of its shares and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
+/** The same with its static hosts, the disks of its shares, its firewall rule and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
 export const nodeDocuments = (
   settings: Settings,
   node: NodeSettings,
@@ -79,6 +80,7 @@ export const nodeDocuments = (
   ...machineDocuments(settings, node, mtu),
   ...staticHosts(settings, node),
   ...shareDisks(settings, node),
+  ...vxlanRules(settings, node),
   ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {}, nodePatches = {} } }) => [
     ...(talosPatches.all ?? []),
     ...(talosPatches[node.role] ?? []),

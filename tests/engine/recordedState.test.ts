@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { objectAt, objectsAt, textAt } from "../../config/json";
 import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
+import { patchesOf } from "../../config/planning/deployedNodes";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,
@@ -58,14 +60,19 @@ const unprotected = ({ steps, protectedUrns }: RecordedPreview): readonly string
     .filter((step) => protectedUrns.has(step.old?.urn ?? "") && step.new?.protect === false)
     .map(({ urn }) => urn);
 
-/** For each node, the changed inputs that reach it. The provider keeps `timeouts` to itself. */
+/** For each node, the changed inputs that can reboot it. The provider keeps `timeouts` to itself. */
 const machineConfigChanges = (steps: readonly Step[]): readonly (readonly string[])[] =>
   steps
     .filter(({ type }) => type.endsWith(":ConfigurationApply"))
-    .map(({ op, diffs, detailedDiff }) => {
+    .map(({ op, diffs, detailedDiff, old, new: next }) => {
       const changed = [...(diffs ?? []), ...Object.keys(detailedDiff ?? {})];
+      const isFirewall = changesOnlyFirewall(
+        patchesOf(old?.inputs ?? {}),
+        patchesOf(next?.inputs ?? {}),
+      );
+      const harmless = isFirewall ? /^(timeouts|configPatches)/ : /^timeouts/;
       if (op === "update" && changed.length > 0)
-        return changed.filter((key) => !key.startsWith("timeouts"));
+        return changed.filter((key) => !harmless.test(key));
       return op === "same" ? [] : [op];
     });
 
@@ -185,7 +192,7 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
   });
 
   if (release === "b0135dea") {
-    it("changes no machine config, so no node reboots", () => {
+    it("changes only the firewall in the machine configs, so no node reboots", () => {
       expect(machineConfigChanges(preview.steps)).toEqual([[], [], [], [], []]);
     });
 

@@ -111,6 +111,13 @@ export function needsReboot(old: readonly Json[], next: readonly Json[]): boolea
   return minorDistance("v1.14.0", version) < 0 && !isDeepStrictEqual(valuesIn(old), valuesIn(next));
 }
 
+/** Whether two lists of patches differ only in rules of the firewall, which Talos applies at once. */
+export function changesOnlyFirewall(old: readonly Json[], next: readonly Json[]): boolean {
+  const others = (patches: readonly Json[]): readonly Json[] =>
+    patches.filter((one) => valueAt(one, "kind") !== "NetworkRuleConfig");
+  return !isDeepStrictEqual(old, next) && isDeepStrictEqual(others(old), others(next));
+}
+
 /** The change that restarts a machine, or may restart it; undefined if there is none. */
 export function restartCause(resource: PlannedResource): string | undefined {
   if (resource.action !== "update") return undefined;

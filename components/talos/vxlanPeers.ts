@@ -1,0 +1,49 @@
+import { textAt, valueAt } from "../../config/json";
+import { warn } from "../../config/pulumi/wording";
+import { resourceType } from "../../config/resourceTypes";
+import type { NodeSettings, Settings } from "../../config/schema";
+import { deployedResources } from "../../config/stackState";
+import { serializeDocument } from "./document";
+import { vxlanRules, worksWithoutTunnels } from "./vxlanRule";
+
+/** Adds the workers that a program creates after its cluster to the VXLAN rule of every node. */
+export class VxlanPeers {
+  readonly #declared: string[] = [];
+  #all: Promise<readonly string[]> | undefined;
+
+  public constructor(private readonly settings: Settings) {}
+
+  /** @returns what replaces the rule among the serialized documents of the node */
+  public register(node: NodeSettings): ReadonlyMap<string, Promise<string>> {
+    const { settings } = this;
+    if (node.site !== "home" || !worksWithoutTunnels(settings)) return new Map();
+    this.#declared.push(node.address);
+    const ruleWith = (added: readonly string[]): string =>
+      vxlanRules(settings, node, added).map(serializeDocument).join("");
+    const rule = (this.#all ??= this.#addresses()).then(async (all) => {
+      if (!all.includes(node.address)) {
+        await warn(
+          `${node.name}: is created after an 'await', so the other nodes accept its pod traffic only through KubeSpan. Fix: deploy once more`,
+        );
+      }
+      return ruleWith(all);
+    });
+    return new Map([[ruleWith([]), rule]]);
+  }
+
+  /** Only the state has a worker that the program creates after an `await`. */
+  async #addresses(): Promise<readonly string[]> {
+    const names = this.settings.nodes.map(({ name }) => name);
+    const deployed = Object.values(await deployedResources()).filter(
+      (one) =>
+        textAt(one, "type") === resourceType.talosNode &&
+        textAt(one, "outputs", "site") === "home" &&
+        valueAt(one, "outputs", "isInStackFile") !== true &&
+        !names.includes(textAt(one, "outputs", "hostname")),
+    );
+    return [
+      ...this.#declared,
+      ...deployed.flatMap((one) => textAt(one, "outputs", "address") || []),
+    ];
+  }
+}

@@ -1,0 +1,84 @@
+import { type ClusterSettings, HybridCluster, setMocks, TalosNode } from "../../../api";
+import { vxlanRules } from "../../../components/talos/vxlanRule";
+import { allSecretKeys } from "../../../config/secrets";
+import { validate } from "../../../config/validate";
+import { exampleInput } from "../../support/examples";
+
+/** The last numbers of the addresses in a rule. */
+const hostsIn = (text = ""): string => text.match(/\d+(?=\/32)/g)?.join() ?? "no rule";
+
+const patched = (patch: object) => ({
+  talosPatches: { "home-1": [{ apiVersion: "v1alpha1", ...patch }] },
+});
+const ownRule = (ports: unknown) =>
+  patched({
+    kind: "NetworkRuleConfig",
+    name: "own",
+    portSelector: { ports: [ports], protocol: "udp" },
+    ingress: [{ subnet: "192.168.1.0/24" }],
+  });
+
+it.each<[string, string, object, string[]]>([
+  ["hybrid", "its defaults", {}, ["10", "11"]],
+  ["hybrid", "a bypass", { cluster: { name: "a", allowDownPeerBypass: true } }, ["10,11", "10,11"]],
+  [
+    "hybrid",
+    "a route past the tunnel",
+    patched({ kind: "RoutingRuleConfig", name: "1000", dst: "192.168.1.0/24", table: "main" }),
+    ["10,11", "10,11"],
+  ],
+  ["hybrid", "an own rule", ownRule(8_472), ["10", "no rule"]],
+  ["hybrid", "an own range", ownRule("8000-9000"), ["10", "no rule"]],
+  ["hybrid", "a rule for another port", ownRule(53), ["10", "11"]],
+  [
+    "hybrid",
+    "an own firewall",
+    patched({ kind: "NetworkDefaultActionConfig", ingress: "block" }),
+    ["10", "no rule"],
+  ],
+  ["entry", "its defaults", {}, ["10,11,12", "10,11,12", "10,11,12"]],
+  ["home", "its defaults", {}, ["16,17,18", "16,17,18", "16,17,18"]],
+])("limits VXLAN at home in the shape %s with %s", (shape, _, changes, expected) => {
+  const { settings, problems } = validate({ ...exampleInput(shape), ...changes });
+  if (settings === undefined) throw new Error(JSON.stringify(problems));
+  const rulesAt = (site: string) =>
+    settings.nodes.filter((node) => node.site === site).map((node) => vxlanRules(settings, node));
+  expect(rulesAt("home").map((rules) => hostsIn(JSON.stringify(rules)))).toEqual(expected);
+  expect(rulesAt("vps").flat()).toEqual([]);
+});
+
+const extra = { name: "extra", site: "home", address: "192.168.1.99" } as const;
+
+it.each([
+  { when: "at once", isLate: false, isDeployed: false, first: "10,99" },
+  { when: "after an await, and that is deployed", isLate: true, isDeployed: true, first: "10,99" },
+  { when: "after an await, with a warning", isLate: true, isDeployed: false, first: "10" },
+])("admits a worker that the program creates $when", async ({ isLate, isDeployed, first }) => {
+  const warn = jest.spyOn(console, "warn").mockImplementation(() => undefined);
+  const deployed = { type: "hybrid:cluster:TalosNode", outputs: { ...extra, hostname: "extra" } };
+  const run = await setMocks(
+    {
+      call: ({ token }) =>
+        token.endsWith("readStackResourceOutputs")
+          ? { outputs: isDeployed ? { deployed } : {} }
+          : {},
+    },
+    "project",
+    "stack",
+    false,
+    "organization",
+  );
+  const settings = exampleInput("one-vm") as ClusterSettings;
+  const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, key]));
+  const cluster = new HybridCluster(settings.cluster.name, { settings, secrets });
+  if (isLate) await run.resources();
+  const node = { ...extra, role: "worker", vmId: 2_299, cores: 4, memoryMiB: 8_192 } as const;
+  new TalosNode("extra", { cluster, node });
+  const rules = (await run.resources())
+    .filter(({ type }) => type.endsWith(":ConfigurationApply"))
+    .map(({ inputs }) => /hybrid-vxlan.*?"/.exec(JSON.stringify(inputs))?.[0]);
+  const printed = warn.mock.calls.join();
+  warn.mockRestore();
+  expect(rules.map(hostsIn)).toEqual([first, "10,99"]);
+  expect(printed.includes("deploy once more")).toBe(first === "10");
+});
