@@ -72,7 +72,7 @@ const cluster = z.strictObject({
   discoveryEndpoint: httpsUrl
     .optional()
     .describe(
-      "URL of your own Talos discovery service, through which KubeSpan finds its peers. It must run outside the cluster. Default: `https://discovery.talos.dev/`.",
+      "URL of your own Talos discovery service, through which KubeSpan finds its peers. It must run outside the cluster, and needs a commercial licence. Default: `https://discovery.talos.dev/`.",
     ),
   etcd: z
     .strictObject({

@@ -190,3 +190,25 @@ describe("the report of a preview", () => {
     expect(previewReport("prod", readEvents(""))).toBe("");
   });
 });
+
+it.each([
+  ["NetworkRuleConfig", false],
+  ["OtherConfig", true],
+])("with a new %s in a machine config, warns of a restart: %s", (kind, warns) => {
+  const type = `${nodeType}$talos:machine/configurationApply:ConfigurationApply`;
+  const change = step("update", type, "cp-0", {
+    old: { inputs: { configPatches: ["machine: {}"] } },
+    new: { inputs: { configPatches: [`kind: ${kind}`, "machine: {}"] } },
+    detailedDiff: { "configPatches[0]": {} },
+  });
+  expect(reportOf(change).includes("perhaps")).toBe(warns);
+});
+
+it("prints the failure impact of the discovery service", () => {
+  const outputs = { survival: failureImpactSummary(settings()) };
+  const metadata = { type: "pulumi:pulumi:Stack", new: { outputs } };
+  const events = eventsOf([step("same", nodeType, "cp-0"), { resOutputsEvent: { metadata } }]);
+  expect(previewReport("prod", events, {}, [], settings())).toMatch(
+    /if the discovery service fails.*\n.*CUT OFF if it restarts.*\n.*all tunnels can drop/,
+  );
+});
