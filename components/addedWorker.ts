@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { checks } from "../config/checks";
+import { toleranceOfRun, withTolerance } from "../config/checks/tolerance";
 import { cleanArguments } from "../config/cleanForm";
+import { formatProblem } from "../config/configError";
 import { textFix } from "../config/fix";
 import { nodeSchema } from "../config/nodeSchema";
 import { belowNode, deployedNodes } from "../config/planning/deployedNodes";
@@ -8,13 +10,13 @@ import { nodeChanges } from "../config/planning/nodeChanges";
 import { hasVendor, vendorOf } from "../config/planning/topology";
 import type { Problem } from "../config/problem";
 import { guardRun } from "../config/pulumi/refusal";
-import { forCode } from "../config/pulumi/wording";
+import { forCode, warn } from "../config/pulumi/wording";
 import { replacedNode } from "../config/replaceRun";
 import { resourceType } from "../config/resourceTypes";
 import type { NodeSettings, Settings } from "../config/schema";
 import { schemaProblems } from "../config/schemaProblems";
 import { lateValues, throwProblems, type WrittenNode } from "../config/pulumi/settingsInCode";
-import { deployedResources } from "../config/stackState";
+import { deployedResources, exportedResources } from "../config/stackState";
 import { claimNames } from "./clusterDefaults";
 
 /** A worker that is not in the settings of its cluster. */
@@ -63,12 +65,9 @@ export function checkedWorkerArgs<Args>(
   claimNames("node", [node.name]);
   const all = { ...settings, nodes: [...settings.nodes, node] };
   const index = settings.nodes.length;
-  throwProblems(
-    ofEntry(
-      checks.flatMap((check) => check(all)),
-      index,
-    ),
-  );
+  const found = checks.flatMap((check) => check(all));
+  throwProblems(ofEntry(withTolerance(found, toleranceOfRun(exportedResources)), index));
+  for (const tolerated of ofEntry(found, index)) void warn(formatProblem(tolerated));
   void guardRun(
     deployedResources().then((resources) => {
       // It can have any parent.

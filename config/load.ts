@@ -7,6 +7,7 @@ import { storedSecretKeys } from "./apps/storedSecrets";
 import { appStorageBudget } from "./checks/appStorageBudget";
 import type { PartialSettings } from "./checks/check";
 import { dnsTokenProblems } from "./checks/dnsProvider";
+import { toleranceOfRun } from "./checks/tolerance";
 import { ConfigError, joinProblems } from "./configError";
 import { encryptionWarnings } from "./encryptedSettings";
 import { withDeployedDatabases } from "./deployedDatabases";
@@ -169,7 +170,8 @@ function readConfig(
       ofState.push(...problems);
     }
   }
-  const { settings, problems: settingProblems, warnings } = validate(sections, features);
+  const validated = validate(sections, features, undefined, toleranceOfRun(exportedResources));
+  const { settings, problems: settingProblems, warnings } = validated;
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
   const enabled = enabledFeatures(sections, features);
   const ofFeatures = neededSecrets(enabled);

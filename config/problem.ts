@@ -4,6 +4,9 @@ import { remedyIn } from "./untypedFix";
 export type { Change } from "./fix";
 export { changesOf, removeCommand, setCommand } from "./untypedFix";
 
+/** A resource in the state: a part of its URN, then whole strings in its plain inputs, or patterns for their JSON. */
+export type ResourcePattern = readonly [urnPart: string, ...values: (string | RegExp)[]];
+
 /** A problem in the stack file. */
 export interface Problem {
   /** Path below the project's namespace, such as `nodes[2].serverType`. */
@@ -28,6 +31,11 @@ export interface Problem {
   readonly isMisread?: true;
   /** The setting may be intended. It is reported, and does not stop a command. */
   readonly isWarning?: true;
+  /**
+   * Set if an earlier release accepted the setting: the resources that a state has once the fault is deployed.
+   * The problem then stops only a deployment whose state lacks one of them: see `checks/tolerance.ts`.
+   */
+  readonly deployedAs?: readonly ResourcePattern[];
 }
 
 const maximumLength = 80;

@@ -22,13 +22,7 @@ export const sharedStorageSchema = z.strictObject({
     "NFS server at home, such as the Proxmox host. It must offer NFS 4.",
   ),
   path: ofExport(
-    z
-      .string()
-      .regex(/^\/.*$/, "an absolute path such as '/tank/shared'")
-      .refine(
-        (path) => !/^\/\/[^/]+\//.test(path),
-        "the path of an NFS export such as '/volume1/photos' (SMB shares are not supported)",
-      ),
+    z.string().regex(/^\/.*$/, "an absolute path such as '/tank/shared'"),
     "Exported directory.",
   ),
   backup: z

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Check } from "./checks/check";
+import { type Tolerance, tolerateAll, tolerateDeployed } from "./checks/tolerance";
 import { ConfigError, joinProblems } from "./configError";
 import { stateReader, type ReadState, withDeployedDatabases } from "./deployedDatabases";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
@@ -28,6 +29,7 @@ const notDecrypted = (path: string): Problem => ({
  * @param features default: only the sections of the core are valid
  * @param readState default: the stack is new
  * @param checks default: all
+ * @param tolerates default: the faults that the state has
  * @throws ConfigError with all problems of the file
  */
 export function parseSettings(
@@ -38,12 +40,13 @@ export function parseSettings(
   features?: Features,
   readState: ReadState = () => [],
   checks?: readonly Check[],
+  tolerates: Tolerance = tolerateDeployed(readState),
 ): Settings {
   const file = parseStackFile(text, features);
   const { sections, locate } = withFilesBeside(directory, file.sections);
   const deployed =
     features === undefined ? sections : withDeployedDatabases(sections, readState).sections;
-  const { settings, problems, warnings } = validate(deployed, features, checks);
+  const { settings, problems, warnings } = validate(deployed, features, checks, tolerates);
   const encrypted = encryptedPaths(file).map((path) => z.core.toDotPath(path));
   const causes = new Set(
     problems.map(
@@ -75,6 +78,8 @@ export const loadSettings = (root: string, stack: string, features?: Features): 
     root,
     features,
     stateReader(stack, root),
+    undefined,
+    tolerateAll,
   );
 
 /** @deprecated Use `loadSettings`. */

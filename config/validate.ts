@@ -12,6 +12,7 @@ import { featureHelmValues } from "./checks/helmValues";
 import { vendorKeys } from "./checks/machines";
 import { withMarkedValues } from "./checks/markedValues";
 import { unknownServerTypes } from "./checks/serverLocations";
+import { type Tolerance, withTolerance } from "./checks/tolerance";
 import { unreadMetrics } from "./checks/unreadKeys";
 import { cleanForm } from "./cleanForm";
 import {
@@ -60,6 +61,7 @@ function evaluate(
   written: Sections,
   features: Features | undefined,
   checks: readonly Check[],
+  tolerates: Tolerance | undefined,
 ): { readonly found: readonly Problem[]; readonly settings: Settings | undefined } {
   const input = withFeatureKeys(written, features);
   const { core: schema } = stackSchemaOf(features);
@@ -102,7 +104,10 @@ function evaluate(
     ...ofVendors,
   ];
   const missing = missingNeeds(enabled, features);
-  const checked = enabled.map((one) => ({ ...one, problems: ownProblems(one, parts, enabled) }));
+  const checked = enabled.map((one) => ({
+    ...one,
+    problems: withTolerance(ownProblems(one, parts, enabled), tolerates),
+  }));
   const problemsOf = (settings: PartialSettings): readonly Problem[] => [
     ...ofSchema.map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
     ...checks.flatMap((check) => check(settings)),
@@ -116,7 +121,8 @@ function evaluate(
     ...missing,
     ...checked.flatMap(({ problems }) => problems),
   ];
-  if (core === undefined) return { found: problemsOf(parts), settings: undefined };
+  if (core === undefined)
+    return { found: withTolerance(problemsOf(parts), tolerates), settings: undefined };
   const accepted = checked.filter(({ problems }) => !problems.some(isError));
   const plans = attempt(() => plansOf(accepted, withAbsentHome(core), features));
   const planned: Settings = plans.length > 0 ? { ...core, features: plans } : core;
@@ -126,7 +132,7 @@ function evaluate(
   );
   const warnings = plans.flatMap(({ plan }) => plan.warnings ?? []);
   const found = [
-    ...problemsOf(settings),
+    ...withTolerance(problemsOf(settings), tolerates),
     ...warnings.map((one): Problem => ({ ...one, isWarning: true })),
   ];
   if (failures.length > 0 && !found.some(isError)) throw failures[0];
@@ -138,19 +144,21 @@ function evaluate(
  * Validates the settings of a stack file against the schema and all checks.
  *
  * @param features default: only the sections of the core are valid
+ * @param tolerates default: the stack is new
  */
 export function validate(
   input: Sections,
   features?: Features,
   checks: readonly Check[] = allChecks,
+  tolerates?: Tolerance,
 ): ValidationResult {
-  const { found: evaluated, settings } = evaluate(input, features, checks);
+  const { found: evaluated, settings } = evaluate(input, features, checks, tolerates);
   const found = withMarkedValues(input["apps"], evaluated);
   const problems = found.filter(isError);
   const warnings = found.filter(({ isWarning }) => isWarning);
   if (settings !== undefined && problems.length === 0) return { settings, problems: [], warnings };
   const clean = cleanForm(stackSchemaOf(features).sections, input);
   const problemsOf = (tried: unknown): readonly Problem[] =>
-    evaluate(tried as Sections, features, checks).found;
+    evaluate(tried as Sections, features, checks, tolerates).found;
   return { problems: withSettledFixes(problems, clean, problemsOf), warnings };
 }

@@ -1,5 +1,7 @@
 import path from "node:path";
 import { checks, checksWithoutCapacity } from "../../config/checks";
+import { tolerateAll, tolerateDeployed } from "../../config/checks/tolerance";
+import { ConfigError, formatProblem } from "../../config/configError";
 import { type ReadState, stateReader } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
@@ -14,6 +16,7 @@ export interface SettingsOptions {
   /** The engine runs next, which reports the warnings itself, and can rewrite the file. */
   readonly rewritesStackFile?: boolean | undefined;
   readonly ignoresCapacity?: boolean | undefined;
+  readonly deploysEdits?: boolean | undefined;
   readonly warn?: (message: string) => void;
   readonly readState?: ReadState;
 }
@@ -27,6 +30,7 @@ export function readSettings(
   const {
     rewritesStackFile,
     ignoresCapacity,
+    deploysEdits,
     warn,
     readState = stateReader(stack, directory),
   } = options;
@@ -42,5 +46,21 @@ export function readSettings(
     features,
     readState,
     ignoresCapacity ? checksWithoutCapacity : checks,
+    deploysEdits ? tolerateDeployed(readState) : tolerateAll,
   );
+}
+
+/** For a command that deploys a stack file in any case: a warning for each problem at which `hybrid up` would stop. */
+export function undeployedFaults(
+  directory: string,
+  stack: string,
+  readState: ReadState,
+): readonly string[] {
+  try {
+    readSettings(directory, stack, { deploysEdits: true, readState });
+    return [];
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    return error.problems.map((one) => `warning: ${formatProblem(one, stack)}`);
+  }
 }

@@ -1,4 +1,5 @@
 import { checksWithoutCapacity } from "../../config/checks";
+import { tolerateAll } from "../../config/checks/tolerance";
 import { notesWithoutState, type ReadState } from "../../config/deployedDatabases";
 import { decryptSettings } from "../../config/encryptedSettings";
 import type { Settings } from "../../config/schema";
@@ -28,7 +29,16 @@ export interface Wanted {
 export function wantedOf(directory: string, stack: string): Wanted {
   const text = decryptSettings(directory, stack, readStackFile(directory, stack), features);
   const parse = (readState: ReadState): Settings =>
-    parseSettings(text, stack, undefined, directory, features, readState, checksWithoutCapacity);
+    parseSettings(
+      text,
+      stack,
+      undefined,
+      directory,
+      features,
+      readState,
+      checksWithoutCapacity,
+      tolerateAll,
+    );
   const dependsOnState = notesWithoutState(parseStackFile(text, features).sections).length > 0;
   if (!dependsOnState) return { stack, settings: parse(() => []) };
   const valid = (readState: ReadState): Settings | undefined => {

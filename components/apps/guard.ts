@@ -5,6 +5,7 @@ import { checks } from "../../config/checks";
 import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
 import { appStorageBudget } from "../../config/checks/appStorageBudget";
 import type { PartialSettings } from "../../config/checks/check";
+import { toleranceOfRun, withTolerance } from "../../config/checks/tolerance";
 import { ConfigError, formatProblem } from "../../config/configError";
 import { editFix, textFix } from "../../config/fix";
 import {
@@ -22,7 +23,7 @@ import { guardRun, refuse } from "../../config/pulumi/refusal";
 import { warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
-import { deployedResources } from "../../config/stackState";
+import { deployedResources, exportedResources } from "../../config/stackState";
 import { movedShareWarnings } from "../platform/shareLinks";
 import { publishedPorts } from "../publishedPorts";
 import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
@@ -109,7 +110,9 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
       ? [...volumeProblems(deployed, entries, settings), ...takeoverProblems(deployed, entries)]
       : []
   ).map(named);
-  const ofChecks = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];
+  const found = inCode.length > 0 ? checks.flatMap((check) => check(all)) : [];
+  const ofChecks = withTolerance(found, toleranceOfRun(exportedResources));
+  const tolerated = ofChecks.filter((one) => !found.includes(one)).map(named);
   const problems = [
     ...[...ofChecks.filter(({ isWarning }) => !isWarning), ...closedPorts(settings, inCode)].map(
       named,
@@ -124,7 +127,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   problems.push(...lacks.filter(({ isWarning }) => !isWarning));
   const refused = refusesOnlyData ? ofData : problems;
   const warnings = [
-    ...problems
+    ...[...problems, ...tolerated]
       .filter((one) => !refused.includes(one))
       .map((one) => formatProblem(one, pulumi.getStack())),
     ...lacks.filter(({ isWarning }) => isWarning).map(lackText),

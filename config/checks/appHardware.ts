@@ -63,7 +63,8 @@ function deviceProblems({ path, app }: AppEntry<App>): readonly Problem[] {
       directory === "/dev/dri"
         ? "replace it by 'graphics: true'"
         : `name each device, such as ${directory}/${deviceIn.get(directory) ?? ""},`;
-    return [appProblem(path, "devices", message, edit)];
+    const deployedAs = [[":App$", app.name, directory]] as const;
+    return [{ ...appProblem(path, "devices", message, edit), deployedAs }];
   }
   if ((app.devices ?? []).length === 0 || app.podSecurity === "privileged") return [];
   const message = `expected "privileged" beside 'devices', got "${app.podSecurity}"; only a privileged container can open a device, and it controls its node`;

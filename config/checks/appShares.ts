@@ -81,12 +81,17 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
           : [];
       }
       // Earlier releases have accepted the other cases.
-      return (replaces || share !== undefined ? appProblem : appWarning)(
+      const problem = (replaces || share !== undefined ? appProblem : appWarning)(
         path,
         "shared",
         `expected a path without a database, got ${formatValue(mountPath)}; ${storage?.node === undefined ? "a database on NFS can be corrupted" : "only the backup of a volume has a consistent copy of it"}`,
         "keep that path on a volume, and share only the directories with your files,",
       );
+      // They also knew fewer images of databases.
+      return {
+        ...problem,
+        deployedAs: [[":App$", app.name, mountPath, /"claimName":"shared/]] as const,
+      };
     }),
     ...unconfirmable.map((one) =>
       appWarning(

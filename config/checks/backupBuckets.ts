@@ -9,6 +9,7 @@ import { completeAppsOf } from "./appEntries";
 import { rootProblems } from "./certificateAuthority";
 import type { Check, PartialSettings } from "./check";
 import { credentialProblems } from "./endpoints";
+import { containing } from "./tolerance";
 
 /** The namespace in the name of a Service, such as `minio.storage.svc`. */
 const serviceNamespace = (host: string): string | undefined =>
@@ -39,7 +40,7 @@ function placeProblems(path: string, url: URL, settings: PartialSettings): reado
   const fix = settingFix(path, placeholder("URL of a NAS or of a provider's S3 service"));
   if (isOwnBucket(host, settings)) {
     const message = `${expected}, the cluster's own buckets; the backups would be lost with the cluster`;
-    return [{ path, message, ...fix }];
+    return [{ path, message, ...fix, deployedAs: [["", containing(url.host + url.pathname)]] }];
   }
   if (!isInCluster(host, url.port, settings)) return [];
   const message = `${expected}, which the cluster serves; after its loss, nothing reaches the backups there`;
@@ -60,7 +61,13 @@ function addressProblems({ path: parent, bucket }: WrittenBucket, url: URL): rea
       changes.push({ path: `${parent}.bucket`, value: name });
     const message = `expected the URL of the service without the bucket, got ${formatValue(url.origin + url.pathname)}`;
     // A proxy of the owner can serve S3 below a path that equals the name of the bucket.
-    problems.push({ path, message, ...changesFix(changes), ...(!address && { isWarning: true }) });
+    problems.push({
+      path,
+      message,
+      ...changesFix(changes),
+      deployedAs: [["", containing(url.host + url.pathname)]],
+      ...(!address && { isWarning: true }),
+    });
   }
   if (address?.region !== undefined && address.region !== (bucket.region ?? address.region)) {
     const path = `${parent}.region`;

@@ -51,6 +51,8 @@ function targetProblems(settings: PartialSettings): readonly Problem[] {
         path,
         message,
         ...editFix("write your router's public name, or add a VPS as the entry (docs/internet.md)"),
+        // Without a zone, no resource has the target.
+        deployedAs: [zones.length > 0 ? [":Gateway::", target] : [":Gateway::"]],
       },
     ];
   }

@@ -44,7 +44,7 @@ function serviceProblem(
   });
   if (waiting.length === 0) return undefined;
   const message = `expected an ${kind} named ${service} in hybrid:talosPatches for ${nodeNames(waiting)}, got ${formatValue(name)} without one; a node would reboot every 70 minutes. Add the document (docs/talos.md#extensions-with-a-service), or remove the extension`;
-  return { path, message, ...removalFix(path) };
+  return { path, message, ...removalFix(path), deployedAs: [[":Schematic::", RegExp(name)]] };
 }
 
 /** Rejects misspelt and unconfigured Talos extensions, GPU drivers, and a home image without the QEMU guest agent. */

@@ -32,7 +32,10 @@ export const localPathSize: Check = (settings) =>
     const maximumGiB = Math.floor(diskGiB) - systemGiB;
     const path = `${nodePath}.localPathGiB`;
     const message = `expected at most ${maximumGiB} (disk of ${Math.floor(diskGiB)} GiB minus ${systemGiB} for the system), got ${node.localPathGiB}`;
-    if (!isAccepted) return [{ path, message, ...settingFix(path, maximumGiB) }];
+    const deployedAs = [
+      [`:ConfigurationApply::${node.name ?? ""}`, RegExp(` ${node.localPathGiB}GiB`)],
+    ] as const;
+    if (!isAccepted) return [{ path, message, ...settingFix(path, maximumGiB), deployedAs }];
     const fix = editFix(`set it to ${maximumGiB}, and replace the node if it runs already`);
     return [{ path, message, ...fix, isWarning: true }];
   });

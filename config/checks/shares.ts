@@ -6,12 +6,26 @@ import { machinesWithVolumes } from "../planning/volumeClasses";
 import { formatValue, type Problem } from "../problem";
 import type { AnyShare } from "../sharedStorageSchema";
 import type { ValidParts } from "../validParts";
-import { duplicates } from "./appEntries";
+import { completeAppsOf, duplicates } from "./appEntries";
 import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "./check";
 
 /** The machines that can have a share. */
 export const shareNodesOf = (settings: PartialSettings): readonly string[] =>
   machinesWithVolumes(settings).flatMap((node) => (isUntainted(node) ? (node.name ?? []) : []));
+
+function smbProblem(path: string, value: string, settings: PartialSettings): Problem {
+  const message = `expected the path of an NFS export such as '/volume1/photos' (SMB shares are not supported), got ${formatValue(value)}`;
+  const fix = settingFix(path, placeholder("exported directory"));
+  const isMounted = completeAppsOf(settings).some(
+    ({ app }) => Object.keys(app.shared ?? {}).length > 0,
+  );
+  return {
+    path,
+    message,
+    ...fix,
+    deployedAs: [isMounted ? [":PersistentVolume::", value] : [":HybridCluster::"]],
+  };
+}
 
 /** A share is on a machine or an NFS export. */
 function formProblems(
@@ -42,6 +56,7 @@ function formProblems(
     const fix = settingFix(`${path}.node`, node ?? placeholder("machine that has the disk"));
     return [missing("node", "the machine that has the files", fix)];
   }
+  if (share.path?.match(/^\/\/[^/]+\//)) return [smbProblem(`${path}.path`, share.path, settings)];
   return Object.entries(ofNfs)
     .filter(([key]) => !written.includes(key))
     .map(([key, text]) =>

@@ -4,6 +4,7 @@ import { isTypoOf, nearest } from "../nearest";
 import { formatValue, type Problem } from "../problem";
 import { pluginKinds, pluginLibrary } from "../planning/talosLibrary";
 import { type Check, nodesOf, type PartialSettings } from "./check";
+import { undeployable } from "./tolerance";
 
 const groups = ["all", "controlplane", "worker"];
 
@@ -21,6 +22,7 @@ const newerKeys = (patch: Readonly<Record<string, unknown>>, at: string): readon
       path: `${at}.${key}`,
       message: `expected a key of Talos ${pluginLibrary.talos}, with which the provider reads patches, got the newer ${formatValue(key)}`,
       ...removalFix(`${at}.${key}`),
+      deployedAs: undeployable,
     }));
 
 function unknownKind({ kind }: Readonly<Record<string, unknown>>, at: string): readonly Problem[] {
@@ -31,7 +33,7 @@ function unknownKind({ kind }: Readonly<Record<string, unknown>>, at: string): r
     similar === undefined
       ? editFix(`remove hybrid:${at}, or write it with the keys below machine and cluster`)
       : editFix(`set hybrid:${at}.kind to ${similar}`);
-  return [{ path: `${at}.kind`, message, ...fix }];
+  return [{ path: `${at}.kind`, message, ...fix, deployedAs: undeployable }];
 }
 
 /** Talos resolves such a size against the free space, which is smaller after a reset. */

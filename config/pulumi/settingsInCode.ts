@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { toleranceOfRun } from "../checks/tolerance";
 import { ConfigError, joinProblems } from "../configError";
 import { withDeployedVersions } from "../deployedVersions";
 import { unlistedFeature } from "../features/unlisted";
@@ -112,7 +113,8 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, () =>
     exportedResources()?.filter((one) => valueAt(one, "inputs", "cluster", "name") === name),
   );
-  const { settings, problems, warnings } = validate(sections);
+  const tolerates = toleranceOfRun(exportedResources);
+  const { settings, problems, warnings } = validate(sections, undefined, undefined, tolerates);
   const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);

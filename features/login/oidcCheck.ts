@@ -37,6 +37,7 @@ function unusedClient(one: LoginOfApp, { title, firstLogin }: ReadyMade): readon
       message: `has no effect with 'oidc': no setting of ${title} refers to an OIDC_ variable, so ${protection ?? "everyone would get in"}`,
       ...(protection !== undefined && { isWarning: true }),
       ...editFix(edit),
+      deployedAs: [[":App$", one.app, "OIDC_CLIENT_ID"]],
     },
   ];
 }

@@ -28,11 +28,14 @@ export function imageProblems(parent: string, image: string | undefined): readon
   const variant = images.postgres.replace(/.*:[\d.]+/, "");
   const hasMore = /postgis|immich/.test(match[0]);
   const official = settingFix(path, `${officialRepository}:${major}${variant}`);
-  return [{ path, message, ...(hasMore ? anyImage : official) }];
+  return [
+    { path, message, ...(hasMore ? anyImage : official), deployedAs: [[":Cluster::", image]] },
+  ];
 }
 
 function extensionProblems({
   path: parent,
+  name: database,
   extensions: wanted = [],
 }: Database): readonly Problem[] {
   const known = [...extensions, "pgvector"];
@@ -42,11 +45,16 @@ function extensionProblems({
     const meant = nearest(name, known);
     const message = `expected an extension that comes with PostgreSQL, pgvector or pgaudit, got ${formatValue(name)}, which the image lacks`;
     const edit = `remove ${name}, or name an image that has it (${ownImages})`;
-    return [{ path, message, ...(meant === undefined ? editFix(edit) : settingFix(path, meant)) }];
+    const fix = meant === undefined ? editFix(edit) : settingFix(path, meant);
+    return [{ path, message, ...fix, deployedAs: [[":Database::", database, name]] }];
   });
 }
 
-function localeProblems({ path: parent, locale = "C" }: Database): readonly Problem[] {
+function localeProblems({
+  path: parent,
+  name: database,
+  locale = "C",
+}: Database): readonly Problem[] {
   const [, name, language = ""] = /^((\w+)_\w+)\./.exec(locale) ?? [];
   if (name === undefined || locales.includes(name)) return [];
   const path = `${parent}.locale`;
@@ -57,7 +65,8 @@ function localeProblems({ path: parent, locale = "C" }: Database): readonly Prob
     .find((one) => locales.includes(one));
   const isCertain = meant !== undefined && language.length === 2;
   const fix = settingFix(path, `${meant ?? "C"}.UTF-8`);
-  return [{ path, message, ...fix, ...(!isCertain && { isWarning: true }) }];
+  const deployedAs = [[":Database::", database, locale]] as const;
+  return [{ path, message, ...fix, deployedAs, ...(!isCertain && { isWarning: true }) }];
 }
 
 /** The extensions and the locale that its image lacks. Only the contents of the official images are known. */

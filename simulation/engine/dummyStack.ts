@@ -1,5 +1,6 @@
 import { Document, visit } from "yaml";
 import { storedSecretKeys } from "../../config/apps/storedSecrets";
+import { tolerateAll } from "../../config/checks/tolerance";
 import { dummySetting } from "../../config/encryptedSettings";
 import { enabledFeatures, neededSecrets } from "../../config/features/enabled";
 import type { Features } from "../../config/features/feature";
@@ -78,7 +79,9 @@ export function dummyStackFile(text: string, encryptionSalt?: string, features?:
   const enabled = enabledFeatures(sections, features);
   // A plan can name a bucket, whose keys are secrets of the core.
   const planned =
-    (enabled.length === 0 ? undefined : validate(sections, features).settings) ?? valid;
+    (enabled.length === 0
+      ? undefined
+      : validate(sections, features, undefined, tolerateAll).settings) ?? valid;
   const ofApps = storedSecretKeys(planned).map((key) => `apps:${key}`);
   const settings = Object.entries(config as YamlMap);
   return stackFileYaml({

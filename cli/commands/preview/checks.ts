@@ -1,4 +1,5 @@
 import { placeholderProblems } from "../../../config/checks/placeholders";
+import { type Tolerance, tolerateAll } from "../../../config/checks/tolerance";
 import { ConfigError } from "../../../config/configError";
 import type { ReadState } from "../../../config/deployedDatabases";
 import type { Settings } from "../../../config/schema";
@@ -7,10 +8,30 @@ import { features } from "../../../features";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";
 import type { StackContext } from "../../stack/context";
 
+interface PreviewKind {
+  readonly isLive: boolean;
+  readonly readState?: ReadState;
+  /** An offline preview of a stack that may be deployed. */
+  readonly isStateUnknown?: boolean;
+}
+
 /** The settings of a stack file; undefined if it has problems, which the program reports. */
-function validSettings(text: string, readState?: ReadState): Settings | undefined {
+function validSettings(
+  text: string,
+  readState?: ReadState,
+  tolerates?: Tolerance,
+): Settings | undefined {
   try {
-    return parseSettings(text, undefined, undefined, undefined, features, readState);
+    return parseSettings(
+      text,
+      undefined,
+      undefined,
+      undefined,
+      features,
+      readState,
+      undefined,
+      tolerates,
+    );
   } catch (error) {
     if (error instanceof ConfigError) return undefined;
     throw error;
@@ -36,9 +57,9 @@ function placeholderNote(settings: Settings): string | undefined {
 export async function checkBeforePreview(
   text: string,
   { stack, terminal }: Pick<StackContext, "stack" | "terminal">,
-  { isLive, readState }: { readonly isLive: boolean; readonly readState?: ReadState },
+  { isLive, readState, isStateUnknown }: PreviewKind,
 ): Promise<Settings | undefined> {
-  const settings = validSettings(text, readState);
+  const settings = validSettings(text, readState, isStateUnknown ? tolerateAll : undefined);
   if (settings === undefined) return undefined;
   const notes = [
     await validateMachineConfigs(settings, stack),

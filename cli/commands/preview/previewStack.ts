@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { unknownStateVariable } from "../../../config/checks/tolerance";
 import { formatProblem } from "../../../config/configError";
 import { notesWithoutState } from "../../../config/deployedDatabases";
 import { decryptSettings } from "../../../config/encryptedSettings";
@@ -29,6 +30,7 @@ import { readEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
+import { mayBeDeployed } from "../../stack/selectStack";
 import { checkBeforePreview } from "./checks";
 import { provideSnapshot } from "./simulatedSnapshot";
 import { summaryOf } from "./summary";
@@ -167,7 +169,8 @@ export async function offlinePreview(
   checkWithEngine(stack, written);
   const text = decryptSettings(root, stack, written, features);
   refuseSecretsInClear(text, stack, features);
-  const settings = await checkBeforePreview(text, context, { isLive: false });
+  const isStateUnknown = mayBeDeployed(written);
+  const settings = await checkBeforePreview(text, context, { isLive: false, isStateUnknown });
   const work = path.join(root, ".lab", "preview");
   const directories = { home: path.join(work, "home"), state: path.join(work, "state") };
   mkdirSync(directories.state, { recursive: true });
@@ -197,7 +200,7 @@ export async function offlinePreview(
   writeFileSync(configFile, dummyStackFile(text, salt, features));
   const code = await runPreview(context, options, settings, {
     args: ["--config-file", configFile],
-    env,
+    env: { ...env, [unknownStateVariable]: String(isStateUnknown) },
     summaryFile,
   });
   const notes = code === 0 ? [] : notesWithoutState(parseStackFile(text, features).sections);

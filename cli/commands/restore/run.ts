@@ -9,6 +9,7 @@ import { printStatus } from "../../health/status/printStatus";
 import { writeCredentials } from "../../stack/cluster/credentials";
 import { extended } from "../../stack/context";
 import { labStack } from "../../stack/selectStack";
+import { undeployedFaults } from "../../stack/settings";
 import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
@@ -137,7 +138,11 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const planned = await openStack(target);
   let proposed = await askAboutExport(planned, found.journal);
   refuseIdleExport(planned, proposed);
-  const notes = [...found.notes, ...checkSkipped(proposed.recovery, options.skip)];
+  const notes = [
+    ...found.notes,
+    ...checkSkipped(proposed.recovery, options.skip),
+    ...undeployedFaults(directory, target.stack, planned.state.resourcesNow),
+  ];
   if (proposed.recovery.id !== proposed.follows) {
     const bucket = extended(opened, { identity: undefined });
     const recovery = await matchDatabases(bucket, proposed.recovery, momentOptionsOf(planned));

@@ -1,4 +1,5 @@
 import { storedSecretKeys } from "../../../config/apps/storedSecrets";
+import { tolerateAll } from "../../../config/checks/tolerance";
 import { enabledFeatures, neededSecrets } from "../../../config/features/enabled";
 import { stackSchemaOf } from "../../../config/features/stackSchema";
 import { withFilesBeside } from "../../../config/filesBeside";
@@ -24,7 +25,7 @@ interface Entry {
 function neededKeys(directory: string, { file }: StackSecrets): ReadonlyMap<string, Fix> {
   const { sections } = withFilesBeside(directory, file.sections);
   const valid = validParts(stackSchemaOf(features).core, coreSections(sections));
-  const { settings } = validate(sections, features);
+  const { settings } = validate(sections, features, undefined, tolerateAll);
   const specs = [
     ...neededCoreSecrets(settings ?? valid),
     ...neededSecrets(enabledFeatures(sections, features)),

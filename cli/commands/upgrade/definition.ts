@@ -24,6 +24,7 @@ export const upgradeCommand = defineCommand({
     ),
     stack,
   ],
+  deploysEdits: true,
   needsNewestState: true,
   examples: ["hybrid upgrade", "hybrid upgrade --stack lab --gpu"],
   load: () => import("./run"),

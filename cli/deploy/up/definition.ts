@@ -29,5 +29,6 @@ export const deployment = {
     passphrase: "required",
   }),
   rewritesStackFile: true,
+  deploysEdits: true,
   needsNewestState: true,
 } as const;

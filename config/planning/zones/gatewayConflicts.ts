@@ -66,7 +66,12 @@ function cnameConflicts(
   const isCname = context.hasCnames && context.routes.includes(name) && name !== zone.name;
   if (!isCname || recordsAt(name, context.zones).some(routesTraffic)) return [];
   const message = `expected no ${type} record for ${name}, got one; its route has a CNAME, because hybrid:dns.target is a name`;
-  return [{ path, message, ...removalFix(path) }];
+  const deployedAs = [
+    [":ClusterRRset::", `${name}.`, type],
+    [":HTTPRoute::", name],
+    [":Gateway::", /\/target":"[^"]*[a-z]/],
+  ] as const;
+  return [{ path, message, ...removalFix(path), deployedAs }];
 }
 
 /** cert-manager adds a TXT value for each DNS-01 challenge, and the authority must find it. */

@@ -1,0 +1,18 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type ClusterSettings, validatedSettings } from "../../config/pulumi/settingsInCode";
+import { exportedResources } from "../../config/stackState";
+import { settingsInput } from "../support/settings";
+
+jest.mock("../../config/stackState", () => ({ exportedResources: jest.fn() }));
+
+it("refuses a newer check's fault in settings in code only if it is not deployed", async () => {
+  await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) });
+  const warn = jest.spyOn(pulumi.log, "warn").mockResolvedValue();
+  const target = "a1.cfargotunnel.com";
+  const given = settingsInput({ dns: { target } }) as ClusterSettings;
+  jest.mocked(exportedResources).mockReturnValue([]);
+  expect(() => validatedSettings(given)).toThrow("tunnels are not supported");
+  jest.mocked(exportedResources).mockReturnValue([{ urn: "v1:Gateway::a", inputs: { target } }]);
+  expect(validatedSettings(given).dns.target).toBe(target);
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^settings.dns.target: .*tunnels/));
+});
