@@ -116,7 +116,7 @@ async function writeTrial(
   parseSettings(text, stack, dialog.warn, directory, features);
   const { todos } = writeProjectFiles(directory);
   createFile(stackPath(directory, stack), text);
-  dialog.show(trialSummaryOf(stack, todos));
+  dialog.show(trialSummaryOf(directory, stack, todos));
 }
 
 /** Asks the remaining questions. @returns the text of the stack file */

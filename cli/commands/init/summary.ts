@@ -1,8 +1,13 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { defaultVersions } from "../../../catalog/images";
+import { readStackFile } from "../../../config/stackFile";
+import { parseStackFile } from "../../../config/stackText";
+import { textOrEmpty, valueAt } from "../../../config/values";
 import { linuxProblem } from "../../base/lab/linux";
 import { table } from "../../base/terminal/table";
 import { type Backend, describeBackend } from "../../deploy/interview/backend";
+import { talosSupportLines } from "../../deploy/preview/talosSupport";
 import { identityFile, keysFolder } from "../../stack/passphrase";
 
 type Row = readonly [name: string, meaning: string];
@@ -10,8 +15,22 @@ type Row = readonly [name: string, meaning: string];
 const todoLines = (todos: readonly string[]): readonly string[] =>
   todos.length === 0 ? [] : ["", "To do:", ...todos.map((todo) => `  ${todo}`)];
 
-export const trialSummaryOf = (stack: string, todos: readonly string[]): readonly string[] => [
+function talosLines(directory: string, stack: string): readonly string[] {
+  const { sections } = parseStackFile(readStackFile(directory, stack));
+  const named = (key: string): string => textOrEmpty(valueAt(sections, "cluster", key));
+  return talosSupportLines({
+    talosVersion: named("talosVersion") || defaultVersions.talos,
+    kubernetesVersion: named("kubernetesVersion") || defaultVersions.kubernetes,
+  });
+}
+
+export const trialSummaryOf = (
+  directory: string,
+  stack: string,
+  todos: readonly string[],
+): readonly string[] => [
   `Wrote Pulumi.${stack}.yaml with example values.`,
+  ...talosLines(directory, stack),
   ...todoLines(todos),
   "",
   "Next:",
@@ -57,6 +76,7 @@ export function summaryOf(result: Result): readonly string[] {
           `The passphrase is in no file of the project. Commands read ${passphraseSource}, or ask for it.`,
         ]),
     ...describeBackend(backend),
+    ...talosLines(directory, stack),
     ...todoLines(todos),
     "",
     "Next:",

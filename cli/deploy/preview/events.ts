@@ -1,3 +1,4 @@
+import { type ClusterVersions, deployedVersions } from "../../../config/deployedVersions";
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { gatewayName } from "../../../config/planning/gatewayListeners";
 import { resourceType } from "../../../config/resourceTypes";
@@ -71,6 +72,8 @@ export interface PreviewEvents {
   /** Absent until `withEditedKeys` has looked. */
   readonly edits?: readonly KeyEdit[] | "unknown";
   readonly unchangedCount: number;
+  /** Those that the program plans. The stack file need not name them. */
+  readonly clusterVersions?: ClusterVersions | undefined;
   readonly versions: readonly VersionChange[];
   readonly findings: readonly PolicyFinding[];
   readonly errors: readonly string[];
@@ -231,6 +234,7 @@ export function readEvents(log: string): PreviewEvents {
   return {
     changes,
     unchangedCount: steps.filter((step) => textAt(step, "op") === "same").length,
+    clusterVersions: deployedVersions(steps.map((step) => step["new"])),
     versions: versionChanges(
       steps.map((step) => ({
         urn: textAt(step, "urn"),

@@ -1,5 +1,6 @@
 import type { PlannedFeature } from "../../../config/features/plan";
 import { deepEqual, type JsonObject, objectAt, templateText, textAt } from "../../../config/json";
+import { hasSite } from "../../../config/planning/topology";
 import type { Settings } from "../../../config/schema";
 import { splitOffer } from "../../../policies/engine/stackFileLine";
 import { groupBy } from "../../base/groupBy";
@@ -16,6 +17,7 @@ import {
 } from "./events";
 import { fixesIn, offeredSection } from "./fixes";
 import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
+import { talosSupportLines } from "./talosSupport";
 import { downgradeWarnings } from "./versionChanges";
 
 const maxProperties = 3;
@@ -118,6 +120,19 @@ const explainImpact = (impact: string, members: readonly string[]): string =>
     .replaceAll("pods managed", "pods run")
     .replaceAll("pods unmanaged", "pods run, but cannot be changed");
 
+/** The stack output `survival` has only the failures of the cluster's own parts. */
+const discoveryImpact = ({ nodes, cluster }: Settings): readonly string[] =>
+  nodes.length === 1
+    ? []
+    : [
+        "if the discovery service fails (docs/network.md#discovery-service):",
+        "  tunnels stay, but a node is CUT OFF if it restarts, or alone lacks the service for 15 minutes",
+        ...(cluster.allowDownPeerBypass
+          ? ["  in its LAN, such a node reconnects unencrypted after 5 minutes"]
+          : []),
+        "  when a long outage of the service or the internet ends, all tunnels can drop for a minute",
+      ];
+
 /**
  * The result of a preview: what the owner has changed, its effects, the findings of the policy pack, and at the end
  * what to fix. Of a deployed stack, it leaves out what stays as it is.
@@ -137,6 +152,7 @@ export function previewReport(
 ): string {
   const { changes, unchangedCount, findings, errors, warnings, outputs, hasGalera } = preview;
   if (changes.length + unchangedCount + findings.length + errors.length === 0) return "";
+  const { clusterVersions } = preview;
   const isWhole = isVerbose || unchangedCount === 0;
   const groups = groupBy(changes, ({ group }) => group);
   const counts = Object.keys(signs).flatMap((operation) => {
@@ -197,13 +213,16 @@ export function previewReport(
     ...(settings ? hostnameSections(settings, preview, isWhole) : []),
     ...(settings ? backupSection(settings, preview, isWhole) : []),
     ...section("Cost", isWhole || changes.some(canCost) ? (cost ?? []) : []),
-    ...section(
-      "Failure impact",
-      [...impact].flatMap(([effect, causes]) => [
+    ...section("Failure impact", [
+      ...[...impact].flatMap(([effect, causes]) => [
         `if ${causes.join(" or ")} fails:`,
         `  ${explainImpact(effect, members)}`,
       ]),
-    ),
+      ...(settings && impact.size > 0 ? discoveryImpact(settings) : []),
+    ]),
+    ...(clusterVersions && settings && (isWhole || changes.length > 0) && !isRejected(preview)
+      ? talosSupportLines(clusterVersions, { stack, hasVps: hasSite(settings, "vps") })
+      : []),
     ...section("Advice", findingLines(advisory)),
     ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)]),
     ...section("Errors", errors),

@@ -222,6 +222,7 @@ it("writes a trial without a vendor, a tool or a key, and keeps the files that e
   );
   expect(files()).toMatchObject(own);
   expect(read("Pulumi.trial.yaml")).toContain("ns1.mine.test");
+  expect(printed).toMatch(/no security updates[^]*never run[^]*no way back[^]*before 'hybrid up'/);
   expect([world().requests, existsSync(at("keys"))]).toEqual([[], false]);
 });
 
