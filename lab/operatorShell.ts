@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { insideLabVariable, labStack } from "../cli/stack/selectStack";
+import { insideLabVariable } from "../cli/base/lab/insideLab";
+import { labStack } from "../cli/stack/selectStack";
 import { logFileOf } from "../cli/stack/state/runEngine";
 import { shellWord } from "../cli/base/terminal/shell";
 import { skippable } from "../cli/deploy/up/skippableChecks";

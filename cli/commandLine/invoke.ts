@@ -6,6 +6,7 @@ import { projectDirectory } from "../../config/root";
 import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
 import { refuseSeveral, UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";
+import { isInsideLab } from "../base/lab/insideLab";
 import { startLabProgram } from "../base/lab/labProgram";
 import { requireLinux } from "../base/lab/linux";
 import type { Machine } from "../base/machine";
@@ -13,13 +14,7 @@ import { withAddressNote } from "../deploy/adminAddress/note";
 import type { Command, Invocation } from "../stack/command";
 import { extended, type StackContext } from "../stack/context";
 import { openContext } from "../stack/openContext";
-import {
-  defaultStack,
-  insideLabVariable,
-  labStack,
-  selectStack,
-  stacksWithCluster,
-} from "../stack/selectStack";
+import { defaultStack, labStack, selectStack, stacksWithCluster } from "../stack/selectStack";
 
 /** The process in which a command runs. */
 export interface Process {
@@ -28,8 +23,6 @@ export interface Process {
   /** Lets the next signal end the process. */
   readonly stopAtOnce: () => void;
 }
-
-const isInsideLab = (): boolean => process.env[insideLabVariable] !== undefined;
 
 function enterProject(isOptional: boolean): string {
   const directory = projectDirectory();

@@ -9,9 +9,6 @@ import { UsageError } from "../base/command/exitCodes";
 /** The stack of `hybrid lab`. It is never the default. */
 export const labStack = "lab";
 
-/** Marks a command that the lab has started. It runs in the working directory, with the lab's tools and passphrase. */
-export const insideLabVariable = "HYBRID_INSIDE_LAB";
-
 interface Workspace {
   /** Written by older versions of Pulumi. */
   readonly stack?: string;

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { projectDirectory } from "../../../config/root";
 import { talosctlFor } from "../../../config/versions";
+import { isInsideLab } from "../lab/insideLab";
 import { Progress } from "../terminal/progress";
 import { shellWord } from "../terminal/shell";
 import { install } from "./install";
@@ -36,21 +37,6 @@ async function installTalosctl(installation: Installation): Promise<void> {
   }
 }
 
-/** Installs missing tools into `.tools/bin`. A running command uses this one, because it leaves `PATH` as it is. */
-export async function installTools(
-  names: readonly ToolName[],
-  interruption: AbortSignal,
-  progress: Progress = new Progress({ screen: process.stderr }),
-): Promise<void> {
-  const directory = path.join(projectDirectory(), ".tools");
-  const installation = { directory, env: process.env, interruption, progress };
-  for (const name of names) {
-    await (name === "talosctl"
-      ? installTalosctl(installation)
-      : install(toolOf(name), installation));
-  }
-}
-
 /**
  * Installs the tools that are missing, and puts them on the PATH of this process, with the project's Node.js.
  * Prints nothing if none is missing.
@@ -60,10 +46,18 @@ export async function installTools(
 export async function ensureTools(
   names: readonly ToolName[],
   interruption: AbortSignal,
-  progress?: Progress,
+  progress: Progress = new Progress({ screen: process.stderr }),
 ): Promise<void> {
-  await installTools(names, interruption, progress);
   const { env } = process;
+  const directory = path.join(projectDirectory(), ".tools");
+  const installation = { directory, env, interruption, progress };
+  for (const name of names) {
+    await (name === "talosctl"
+      ? installTalosctl(installation)
+      : install(toolOf(name), installation));
+  }
+  // The lab's PATH has both directories, and its own `pulumi` must stay before them.
+  if (isInsideLab()) return;
   const first = programDirectories(projectDirectory());
   const others = env["PATH"]?.split(path.delimiter).filter((one) => !first.includes(one)) ?? [];
   env["PATH"] = [...first, ...others].join(path.delimiter);

@@ -2,7 +2,6 @@ import { messageOf } from "../../../config/messageOf";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { stackSettings } from "../../backups/state/destinations";
 import { hasSettings } from "../../backups/state/settings";
-import { installTools } from "../../base/tools/ensureTools";
 import type { StackContext } from "../../stack/context";
 
 /** Backs up the state. A failure is only a warning: the remote may be at the site that needs the repair. */
@@ -17,8 +16,7 @@ export async function backUpState(context: StackContext, timeoutSeconds = 120): 
   try {
     // Without valid settings, nothing is installed.
     await stackSettings(directory, stack, "backup");
-    // `prepare` would change PATH, and with it the programs of the remaining steps.
-    await installTools(["rclone"], interruption);
+    await context.prepare({ tools: ["rclone"] });
     timeout = AbortSignal.timeout(timeoutSeconds * 1_000);
     await backUpStateNow(context, {
       log: indented,

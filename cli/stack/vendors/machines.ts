@@ -14,7 +14,6 @@ import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { authoritiesIn } from "../cluster/fromState";
 import type { StackContext } from "../context";
-import { insideLabVariable } from "../selectStack";
 import { outputsOf, type Resource, resourceNameOf } from "../state/resources";
 import { deadDiskFix } from "./deadDisk";
 import { type DiskDoubt, volumesDoubt } from "./machineDisks";
@@ -95,8 +94,7 @@ export class Machines {
   ): Promise<MachineAnswer> {
     const [hardware, credentials] = [await this.read(address), await this.#credentials()];
     if (!hasMac(hardware, mac) || !hardware.isNode || credentials === undefined) return hardware;
-    // A lab has its tools, and its own `pulumi` must stay first on PATH.
-    if (process.env[insideLabVariable] === undefined) await prepare({ tools: ["talosctl"] });
+    await prepare({ tools: ["talosctl"] });
     return withTemporaryFolder("credentials", async (directory) => {
       const file = path.join(directory, "talosconfig");
       const target = { clusterName: "reset", endpoints: [address], nodes: [address] };

@@ -23,8 +23,7 @@ const pulumi: FakeProgram = ([first = "", second]) => {
 let directory: string;
 
 beforeEach(() => {
-  // With this file, no rclone is installed.
-  directory = fakeProject({ ".tools/bin/rclone": "" });
+  directory = fakeProject({});
   process.chdir(directory);
 });
 
