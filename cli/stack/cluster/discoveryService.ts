@@ -1,6 +1,6 @@
 import { createDecipheriv } from "node:crypto";
 import { isIP } from "node:net";
-import { checkServerIdentity } from "node:tls";
+import { checkServerIdentity, createSecureContext } from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import { parse } from "protobufjs";
 import { callGrpc } from "../../../components/gate/grpcCall";
@@ -36,9 +36,10 @@ const decode = (type: string, bytes: Uint8Array): Json =>
 function clientOf({ protocol, hostname, host, port }: URL): grpc.Client {
   const isPlain = protocol === "http:";
   const name = hostname.replace(/^\[(.*)\]$/, "$1");
+  // With `createSsl`, a variable of gRPC would replace the roots of Node, and so NODE_EXTRA_CA_CERTS.
   const credentials = isPlain
     ? grpc.credentials.createInsecure()
-    : grpc.credentials.createSsl(null, null, null, {
+    : grpc.credentials.createFromSecureContext(createSecureContext(), {
         checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
       });
   return new grpc.Client(`${hostname}:${port || (isPlain ? 80 : 443)}`, credentials, {
