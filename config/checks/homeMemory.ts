@@ -34,26 +34,29 @@ const podsOnGpu = (settings: PartialSettings): readonly PlannedPods[] =>
 /** The pods that cannot leave a home worker, beside those that `systemMiBOf` covers. */
 function boundPods(
   settings: PartialSettings,
+  installed: readonly InstalledPods[],
   { gpu, localPathGiB }: ValidParts<HomeNodeSettings>,
 ): readonly PlannedPods[] {
-  const installed = installedPods(settings).filter((pods) => {
+  const bound = installed.filter((pods) => {
     const { placement } = pods;
     if (placement === "members") return gpu === undefined && Boolean(localPathGiB);
     if (placement === "gpu") return gpu !== undefined;
     return placement === "every" && isOfFeature(settings, pods);
   });
-  return [...installed, ...(gpu === undefined ? homeAccessPods(settings) : podsOnGpu(settings))];
+  return [...bound, ...(gpu === undefined ? homeAccessPods(settings) : podsOnGpu(settings))];
 }
 
 const requestOf = ({ size }: PlannedPods): number => Math.ceil(size.requestMiB);
 
-/** Checks that each home worker has enough memory for the pods that are bound to it. */
-export const homeMemory: Check = (settings) =>
+const tooSmallNodes = (
+  settings: PartialSettings,
+  installed: readonly InstalledPods[],
+): readonly Problem[] =>
   homeNodesOf(settings).flatMap(({ path: nodePath, node }): Problem[] => {
     const { memoryMiB, role } = node;
     if (memoryMiB === undefined || role === undefined || !runsWorkloads(node)) return [];
     const systemMiB = systemMiBOf(node);
-    const pods = boundPods(settings, node).filter((one) => requestOf(one) > 0);
+    const pods = boundPods(settings, installed, node).filter((one) => requestOf(one) > 0);
     const minimumMiB = systemMiB + sum(pods.map(requestOf));
     if (pods.length === 0 || memoryMiB >= minimumMiB) return [];
     const path = `${nodePath}.memoryMiB`;
@@ -62,10 +65,14 @@ export const homeMemory: Check = (settings) =>
     return [{ path, message, ...settingFix(path, minimumMiB) }];
   });
 
+/** Checks that each home worker has enough memory for the pods that are bound to it. */
+export const homeMemory: Check = (settings) =>
+  homeNodesOf(settings).length === 0 ? [] : tooSmallNodes(settings, installedPods(settings));
+
 /** Each pod of the applications, features and operators at home, with the path that sizes it. */
-function podsAtHome(settings: PartialSettings) {
+function podsAtHome(settings: PartialSettings, installed: readonly InstalledPods[]) {
   const { alwaysOn } = topologyOf(settings);
-  const ofFeatures = installedPods(settings)
+  const ofFeatures = installed
     .filter((pods) => pods.site === "home")
     .filter((pods) => pods.placement === "vps" || isOfFeature(settings, pods))
     .flatMap((pods) => {
@@ -110,17 +117,18 @@ function lackingMiB(pods: readonly Pod[], [own = 0, ...others]: readonly number[
 
 /** Checks that the nodes at home can run all applications and features of their site. */
 export const homeAppMemory: Check = (settings) => {
-  const pods = podsAtHome(settings);
+  const installed = installedPods(settings);
+  const pods = podsAtHome(settings, installed);
   const sections = [...new Set(pods.map(({ section }) => section))];
   const [first] = sections;
   const workers = homeNodesOf(settings).filter(({ node }) => isUntainted(node));
   // Other checks report a site without nodes for these pods, and a node that is too small for itself.
   if (first === undefined || topologyOf(settings).alwaysOn.length === 0) return [];
   if (workers.some(({ node }) => node.memoryMiB === undefined)) return [];
-  if (homeMemory(settings).length > 0) return [];
+  if (tooSmallNodes(settings, installed).length > 0) return [];
   const nodes = workers
     .map(({ path, node: { memoryMiB = 0, ...node } }) => {
-      const usedMiB = systemMiBOf(node) + sum(boundPods(settings, node).map(requestOf));
+      const usedMiB = systemMiBOf(node) + sum(boundPods(settings, installed, node).map(requestOf));
       return { path, memoryMiB, freeMiB: memoryMiB - usedMiB };
     })
     .toSorted((left, right) => right.freeMiB - left.freeMiB);

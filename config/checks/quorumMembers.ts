@@ -124,8 +124,9 @@ export const quorumMembers: Check = (settings) => {
   if (!isValid || alwaysOn.length === 0 || api.length === 0) return [];
   const hasVault = settings.vault?.external === undefined;
   const cluster = { nodes, core, hasGalera: settings.dns?.zones?.length !== 0, hasVault };
-  const hasMembers = installedPods(settings).some(({ placement }) => placement === "members");
-  if (!hasMembers && !cluster.hasGalera) return [];
+  const hasMembers =
+    cluster.hasGalera || installedPods(settings).some(({ placement }) => placement === "members");
+  if (!hasMembers) return [];
   const misplaced = misplacedMarks(cluster);
   const groups = quorumGroups(nodes, core);
   const former = formerMemberProblems(cluster, groups);

@@ -55,7 +55,8 @@ export function workloadsOf(
   helmValues: unknown,
 ): readonly ChartWorkload[] {
   const merged = mergeValues(values ?? {}, isMap(helmValues) ? helmValues : {});
-  const at: ValueAt = (path) => valueAt(merged as Json, ...path.split("."));
+  const isEmpty = Object.keys(merged).length === 0;
+  const at: ValueAt = (path) => (isEmpty ? undefined : valueAt(merged as Json, ...path.split(".")));
   return chart.workloads
     .filter(({ enabledBy = [] }) =>
       enabledBy.every((one) => (at(one.path) ?? (values === undefined || one.default)) !== false),
