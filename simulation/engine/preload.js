@@ -5,6 +5,7 @@
  */
 const { existsSync, readFileSync } = require("node:fs");
 const Module = require("node:module");
+const { speedUpStruct } = require("../../tools/quickStruct.js");
 const { isTestedSdk } = require("../../tools/testedSdk.js");
 
 const runners = "/@pulumi/pulumi/cmd/";
@@ -37,5 +38,7 @@ function shortenRunner() {
   };
 }
 
-if (process.argv[1]?.includes(runners) && isTestedSdk()) shortenRunner();
+const isShortened = process.argv[1]?.includes(runners) && isTestedSdk();
+if (isShortened) shortenRunner();
 require("../../tools/compileCache.js");
+if (isShortened) speedUpStruct(require("google-protobuf/google/protobuf/struct_pb").Struct);

@@ -1,5 +1,8 @@
+import { promisify } from "node:util";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
+import { Struct } from "google-protobuf/google/protobuf/struct_pb";
+import { speedUpStruct } from "../../tools/quickStruct.js";
 import { Store } from "../store";
 import { Inventory } from "./inventory";
 import type { Providers } from "./providers";
@@ -7,6 +10,8 @@ import { providerService } from "./service";
 
 /** Machine configurations and charts can exceed gRPC's default of 4 MiB. */
 const maxMessageBytes = 400 * 1024 * 1024;
+
+speedUpStruct(Struct);
 
 function exitWithEngine(): void {
   const engine = process.ppid;
@@ -16,23 +21,16 @@ function exitWithEngine(): void {
   setInterval(watch, 500).unref();
 }
 
-/**
- * Serves one of the providers to an engine. Prints the port, as the engine expects, and exits with the
- * engine. Arguments: `<provider> <version> <world directory> [engine]`.
- */
-export async function servePlugin(
+/** Serves one of the providers on a free port. Arguments: `<provider> <version> <world directory> [engine]`. */
+export async function startPlugin(
   providers: Providers,
-  [name = "", version = "", worldDirectory = ""] = process.argv.slice(2),
-): Promise<void> {
+  [name = "", version = "", worldDirectory = ""]: readonly string[],
+): Promise<{ readonly port: number; readonly stop: () => void }> {
   const load = providers[name];
   if (load === undefined || version === "" || worldDirectory === "") {
     const known = Object.keys(providers).join(" | ");
     throw new Error(`usage: main.ts <${known}> <version> <world directory>`);
   }
-  // The engine interrupts its plugins after the running requests have ended. Plugins have their own
-  // process groups, so a Ctrl-C in the terminal does not reach them directly.
-  process.on("SIGINT", () => process.exit(0));
-  exitWithEngine();
   const store = new Store(worldDirectory);
   const provider = await load(store);
   const server = new Server({
@@ -41,8 +39,22 @@ export async function servePlugin(
   });
   const inventory = new Inventory(store, name);
   server.addService(ResourceProviderService, providerService(provider, version, inventory));
-  server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, port) => {
-    if (error !== null) throw error;
-    process.stdout.write(`${port}\n`);
-  });
+  const bind = promisify(server.bindAsync.bind(server));
+  return {
+    port: await bind("127.0.0.1:0", ServerCredentials.createInsecure()),
+    stop: () => {
+      server.forceShutdown();
+      store.close();
+    },
+  };
+}
+
+/** Makes this process a plugin. It prints the port, as the engine expects, and exits with the engine. */
+export async function servePlugin(providers: Providers): Promise<void> {
+  // The engine interrupts its plugins after the running requests have ended. Plugins have their own
+  // process groups, so a Ctrl-C in the terminal does not reach them directly.
+  process.on("SIGINT", () => process.exit(0));
+  exitWithEngine();
+  const { port } = await startPlugin(providers, process.argv.slice(2));
+  process.stdout.write(`${port}\n`);
 }

@@ -1,0 +1,3 @@
+import type { Struct } from "google-protobuf/google/protobuf/struct_pb";
+
+export function speedUpStruct(struct: typeof Struct): void;
