@@ -1,5 +1,6 @@
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -56,13 +57,22 @@ interface Suite {
 /** The first is the measure of the others. */
 const suites: readonly Suite[] = [
   { commit: releaseCommit, command: "make" },
-  { commit: "HEAD", command: "npm", target: 0.25 },
   { commit: "HEAD", command: "make", target: 0.7 },
+  { commit: "HEAD", command: "npm", target: 0.25 },
 ];
+
+/** Keeps the output and the logs of a clone. Its `jest.json` has the failures, and the duration of each file. */
+function keepLogs(cwd: string, output: string): void {
+  const kept = path.join(root, ".tools", "log", "bench-tests", path.basename(cwd));
+  rmSync(kept, { recursive: true, force: true });
+  cpSync(path.join(cwd, ".tools", "log"), kept, { recursive: true });
+  writeFileSync(path.join(kept, "output.log"), output);
+}
 
 /** A failed test does not void the measurement: the summary reports it. */
 async function test(cwd: string, command: Suite["command"]) {
   const result = await timed([command, "test"], { cwd, env });
+  keepLogs(cwd, result.output);
   const file = path.join(cwd, ".tools", "log", "summary-program");
   const ofMake = existsSync(file) ? readFileSync(file, "utf8").trim() : undefined;
   const summary = command === "make" ? ofMake : /^Tests: +(.+)$/m.exec(result.output)?.[1];
