@@ -58,7 +58,10 @@ module.exports = {
       "<rootDir>/examples/components/*.test.ts",
     ]),
     layer("policy", ["<rootDir>/tests/policies/**/*.test.ts"]),
-    layer("engine", ["<rootDir>/tests/engine/**/*.test.ts", ofFeatures("engine")]),
+    layer("engine", ["<rootDir>/tests/engine/**/*.test.ts", ofFeatures("engine")], {
+      globalSetup: "<rootDir>/tests/jest/startPluginHost.js",
+      globalTeardown: "<rootDir>/tests/jest/stopPluginHost.js",
+    }),
     // `make test-lab`
     layer("simulation", ["<rootDir>/tests/simulation/**/*.test.ts"]),
     layer("lab", ["<rootDir>/{lab,drills}/tests/**/*.test.ts", ofFeatures("lab")], {

@@ -17,8 +17,8 @@ const pack = ["--policy-pack", path.join(root, "policies")];
 async function preview(program: string, config = {}) {
   const project = EngineProject.ofSources({ "index.ts": program });
   try {
-    await project.pulumi(["stack", "init", "test"]);
-    await project.configure("test", config);
+    project.createStack("test");
+    project.configure("test", config);
     const args = ["preview", "--stack", "test", "--diff", "--suppress-outputs", ...pack];
     const { code, stdout, stderr } = await project.pulumi(args);
     const urns = [...stdout.matchAll(/\[urn=(.+)\]/g)].map(([, urn = ""]) => urn).toSorted();

@@ -73,7 +73,7 @@ let deployed: readonly JsonObject[];
 
 beforeAll(async () => {
   await project.pulumi(["stack", "init", stack]);
-  await project.configure(stack, config, secrets);
+  project.configure(stack, config, secrets);
   // A restore into an empty state passes the program and the pack.
   const { code, stdout } = await project.pulumi(
     ["preview", "--stack", stack, "--json", "--policy-pack", `${root}/policies`],

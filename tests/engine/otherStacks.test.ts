@@ -66,9 +66,9 @@ const stacks = [
 
 describe("a stack with", () => {
   let project: EngineProject;
-  beforeAll(async () => {
+  beforeAll(() => {
     project = EngineProject.ofProgram();
-    await project.pulumi(["stack", "init", "test"]);
+    project.createStack("test");
   });
   afterAll(() => {
     project.dispose();
@@ -76,7 +76,7 @@ describe("a stack with", () => {
 
   it.each(stacks)("$what passes the policy pack", async ({ settings, makes }) => {
     const config = merged(production, settings) as Readonly<Record<string, unknown>>;
-    await project.configure("test", config, givenSecrets());
+    project.configure("test", config, givenSecrets());
     const pack = path.join(root, "policies");
     const args = ["preview", "--stack", "test", "--policy-pack", pack];
     const { code, stdout } = await project.pulumi(args);

@@ -20,9 +20,9 @@ async function realPreview(): Promise<string> {
 }
 
 it("a run with real vendors refuses the example values, but not the e-mail address of a running cluster", async () => {
-  await project.pulumi(["stack", "init", "mine"]);
+  project.createStack("mine");
   const config = configOf(readFileSync(path.join(root, "Pulumi.lab.yaml"), "utf8"));
-  await project.configure("mine", config, { "hybrid:hcloudToken": "token" });
+  project.configure("mine", config, { "hybrid:hcloudToken": "token" });
   const ofNew = await realPreview();
   expect(ofNew).toMatch(/warning: hybrid:gateway\.hostnames\[0\]: expected a domain of your own/);
   expect(ofNew).toMatch(/problems:[^]*hybrid:network\.adminCidrs\[0\]: .*\(documentation\)/);

@@ -30,7 +30,7 @@ beforeAll(async () => {
     return finished;
   };
   await done(project.pulumi(["stack", "init", "test"]));
-  await done(project.configure("test", sections, given));
+  project.configure("test", sections, given);
   const preview = ["preview", "--stack", "test"];
   shown = await done(project.pulumi([...preview, "--diff", "--save-plan", savedPlan]));
   digest = await done(project.pulumi([...preview, "--json"]));

@@ -8,16 +8,16 @@ const { config } = parse(readmeBlock("yaml")) as { readonly config: Record<strin
 
 describe("with the README's stack file, its lines for", () => {
   let project: EngineProject;
-  beforeAll(async () => {
+  beforeAll(() => {
     project = EngineProject.ofProgram(["policies"]);
-    await project.pulumi(["stack", "init", "main", "--no-select"]);
+    project.createStack("main");
   });
   afterAll(() => {
     project.dispose();
   });
 
   it("CI preview the applications with the policy pack", async () => {
-    await project.configure("main", config, givenSecrets());
+    project.configure("main", config, givenSecrets());
     const { code, stdout } = await project.shell(readmeBlock("sh", "pulumi preview"));
 
     expect(stdout.match(/\[mandatory\].*\n.*\n.*/g)).toBeNull();
@@ -35,7 +35,7 @@ describe("with the README's stack file, its lines for", () => {
       expires: "2020-01-01",
     };
     const expired = { ...config, "hybrid:policy": { exemptions: [exemption] } };
-    await project.configure("main", expired, givenSecrets());
+    project.configure("main", expired, givenSecrets());
     await project.shell(`mkdir keys && echo ${offlinePassphrase} >keys/main.passphrase`);
     const { code, stdout } = await project.shell(readmeBlock("sh", "pulumi up"), {
       PULUMI_CONFIG_PASSPHRASE: undefined,

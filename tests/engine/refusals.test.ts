@@ -36,8 +36,7 @@ afterEach(() => {
 /** The recorded file without its sections: only the salt and the secrets. */
 const secretsOnly = stackFile.replaceAll(/^ {2}hybrid:\w+:\n(?! {4}secure:)( {4}.*\n)+/gm, "");
 
-/** @returns a function that gives the resources of the stack that differ from the recorded ones */
-function deploy(stack: string, hasParent = false): () => Promise<readonly string[]> {
+function deploy(stack: string, hasParent = false): void {
   let text = recordedText(release, "state.json").replaceAll("pulumi:prod::", `pulumi:${stack}::`);
   if (hasParent) text = text.replaceAll("::hybrid::hybrid:", "::hybrid::own:index:Site$hybrid:");
   text = text.replaceAll("hybrid-prod", `hybrid-${stack}`);
@@ -50,13 +49,17 @@ function deploy(stack: string, hasParent = false): () => Promise<readonly string
   }));
   project.writeState(stack, { ...deployment, resources });
   project.writeStackFile(stack, secretsOnly);
+}
+
+/** @returns a function that gives the resources of the stack that have changed since this call */
+async function watch(stack: string): Promise<() => Promise<readonly string[]>> {
   const read = async (): Promise<readonly string[]> =>
     (await project.cli(stack, passphrase).decryptedState()).deployment.resources
       .filter(({ type }) => !/^(own:|pulumi:(pulumi:Stack|providers:pulumi)$)/.test(type))
       .map(({ urn, id, inputs }) => JSON.stringify([urn, id, inputs]));
-  const before = read();
+  const old = await read();
   return async () => {
-    const [old, now] = [await before, await read()];
+    const now = await read();
     return [...old.filter((one) => !now.includes(one)), ...now.filter((one) => !old.includes(one))];
   };
 }
@@ -83,8 +86,8 @@ it.each<[string, OwnProgram, RegExp]>([
     /hybrid:nodes: is missing/,
   ],
 ])("refuses a change %s, and changes nothing without a preview", async (_, given, message) => {
-  const differences = deploy("prod", given.hasParent);
-  await differences();
+  deploy("prod", given.hasParent);
+  const differences = await watch("prod");
   const { code, stdout } = await project.pulumi(
     ["up", "--yes", "--skip-preview", "--stack", "prod"],
     { ...passphrase, TEST_PROGRAM: JSON.stringify(given) },
@@ -110,7 +113,7 @@ it.each<[string, OwnProgram]>([
     { settings: changed, ofVault: { storage: { ...storage, sizeGiB: 10 } }, isLate: true },
   ],
 ])("accepts the deployed size from %s", async (_, given) => {
-  await deploy("prod")();
+  deploy("prod");
   const { code, stdout } = await project.pulumi(["preview", "--stack", "prod"], {
     ...passphrase,
     TEST_PROGRAM: JSON.stringify(given),
@@ -119,8 +122,8 @@ it.each<[string, OwnProgram]>([
 });
 
 it("judges each inline program by its own state, one after another and at the same time", async () => {
-  const differences = deploy("prod");
-  await differences();
+  deploy("prod");
+  const differences = await watch("prod");
   const empty = { stackName: "staging", command: "preview", settings: changed } as const;
   const refused = { stackName: "prod", command: "up", settings: changed } as const;
   project.writeStackFile("staging", secretsOnly);

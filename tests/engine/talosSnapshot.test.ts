@@ -9,9 +9,9 @@ import { givenSecrets } from "../support/givenSecrets";
 const project = EngineProject.ofProgram();
 const stack = ["--stack", "main"];
 
-async function configure(secrets: Readonly<Record<string, string>> = {}): Promise<void> {
+function configure(secrets: Readonly<Record<string, string>> = {}): void {
   const config = configOf(exampleText("one-vps"));
-  await project.configure("main", config, { ...givenSecrets(), ...secrets });
+  project.configure("main", config, { ...givenSecrets(), ...secrets });
   for (const { id } of project.cloud.all("image")) project.cloud.remove("image", id);
 }
 
@@ -25,20 +25,22 @@ async function refusalOf(...args: readonly string[]): Promise<string> {
   return output;
 }
 
-beforeAll(() => project.pulumi(["stack", "init", "main"]));
+beforeAll(() => {
+  project.createStack("main");
+});
 afterAll(() => {
   project.dispose();
 });
 
 it("keeps the provider's message for a rejected token", async () => {
-  await configure({ "hybrid:hcloudToken": revokedToken });
+  configure({ "hybrid:hcloudToken": revokedToken });
   const output = await refusalOf("preview");
   expect(output).toContain("(unauthorized)");
   expect(output).not.toContain("hcloud-upload-image");
 });
 
 it("refuses a project without the snapshot, and prints the commands that create it", async () => {
-  await configure();
+  configure();
   const output = await refusalOf("preview");
   const [, selector = ""] = /hybrid:sites\.vps\.image: .* got "(.+?)"\. Fix: /.exec(output) ?? [];
   expect(await refusalOf("up", "--yes", "--skip-preview")).toContain(selector);

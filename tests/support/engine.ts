@@ -2,14 +2,17 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { pluginNames, plugins } from "../../catalog/plugins";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
+import { PassphraseCipher } from "../../config/passphraseCipher";
 import { run } from "../../config/processes";
 import { PulumiCli } from "../../config/pulumi/cli";
 import { program } from "../../config/root";
-import { dummySecrets, encryptionSaltOf } from "../../simulation/engine/dummyStack";
-import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
+import { dummySecrets, encryptionSaltOf, stackFileYaml } from "../../simulation/engine/dummyStack";
+import { encryptSecrets } from "../../simulation/engine/encryptSecrets";
+import { offlineEnvironment, offlinePassphrase } from "../../simulation/engine/offlineEnvironment";
 import { Inventory, type Item } from "../../simulation/plugins/inventory";
-import { installPlugins } from "../../simulation/plugins/install";
+import { installPlugin, installPlugins } from "../../simulation/plugins/install";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { Store } from "../../simulation/store";
@@ -75,6 +78,20 @@ function fixtureDirectory(fixture: string): ProgramDirectory {
   };
 }
 
+/** Replaces the plugins by connections to `pluginHost.ts`, if Jest has started it. */
+function usePluginHost(home: string, world: string): void {
+  const port = process.env["TEST_PLUGIN_HOST_PORT"];
+  if (port === undefined) return;
+  const script = `exec <>/dev/tcp/127.0.0.1/${port} && echo "$0" >&0 && exec cat`;
+  for (const name of pluginNames) {
+    const args = JSON.stringify([name, plugins[name].version, world]);
+    installPlugin(home, name, ["bash", "-c", script, args]);
+  }
+}
+
+/** Of the stacks of `createStack`. The key of each salt takes half a second. */
+let sharedSalt: string | undefined;
+
 /** A program on the real engine, with stand-in providers and a state of its own. */
 export class EngineProject {
   readonly #directory = mkdtempSync(path.join(tmpdir(), "hybrid-engine-"));
@@ -86,6 +103,7 @@ export class EngineProject {
     const home = path.join(this.#directory, "home");
     mkdirSync(this.stateDirectory);
     this.world = new Store(installPlugins({ home }));
+    usePluginHost(home, this.world.directory);
     this.#env = {
       ...offlineEnvironment(root, { home, state: this.stateDirectory }, process.env),
       NO_COLOR: "1",
@@ -164,21 +182,26 @@ export class EngineProject {
     writeFileSync(path.join(stacks, `${stack}.json`), JSON.stringify({ version: 3, checkpoint }));
   }
 
+  /** Creates an empty stack of the project's own program, without a start of the engine. */
+  public createStack(stack: string): void {
+    sharedSalt ??= new PassphraseCipher(offlinePassphrase).encryptionSalt;
+    this.writeStackFile(stack, stackFileYaml({ encryptionsalt: sharedSalt }));
+    this.writeState(stack, {
+      secrets_providers: { type: "passphrase", state: { salt: sharedSalt } },
+    });
+  }
+
   /** Sets the configuration and the encrypted secrets of an existing stack. Hetzner gets its Talos snapshot. */
   public configure(
     stack: string,
     config: Readonly<Record<string, unknown>>,
     given: Readonly<Record<string, string>> = dummySecrets,
-  ): Promise<Finished> {
+  ): void {
     const file = path.join(this.#programDirectory, `Pulumi.${stack}.yaml`);
-    const encryptionsalt = encryptionSaltOf(readFileSync(file, "utf8"));
-    writeFileSync(file, JSON.stringify({ encryptionsalt, config }));
+    const encryptionsalt = encryptionSaltOf(readFileSync(file, "utf8")) ?? "";
+    const secrets = encryptSecrets(Object.entries(given), encryptionsalt);
+    writeFileSync(file, stackFileYaml({ encryptionsalt, config: { ...config, ...secrets } }));
     provideSnapshot(this.world, JSON.stringify({ config }));
-    const secrets = Object.entries(given).flatMap(([key, value]) => [
-      "--secret",
-      `${key}=${value}`,
-    ]);
-    return this.pulumi(["config", "set-all", "--stack", stack, ...secrets]);
   }
 
   /** Runs `pulumi` in the program's directory, with additional environment variables. */
