@@ -10,6 +10,7 @@ import type { RealNodeStage } from "../../grounds/realNode/stage";
 import type { Drill } from "../../harness/drill";
 import { endpoint } from "../backup/s3Server";
 import { directory, hybrid, nodeName, writeProject } from "../backup/stack";
+import { recorded } from "./recorded";
 import {
   createDisks,
   deploy,
@@ -62,7 +63,7 @@ const isAvailable = async ({ stage }: Context): Promise<boolean> =>
 const hasEvent = async ({ stage }: Context, namespace: string, text: string): Promise<boolean> =>
   (await stage.kubectl("get", "events", "-n", namespace)).includes(text);
 
-const setup: Drill<RealNodeStage> = {
+export const setup: Drill<RealNodeStage> = {
   name: "setup",
   description:
     "the real provisioner, the links of the shares and the backup server run as rendered",
@@ -190,4 +191,5 @@ export const drills: readonly Drill<RealNodeStage>[] = [
   backups,
   missingDisk,
   lostDisk,
+  recorded,
 ];

@@ -36,7 +36,7 @@ export const options = {
   report: argumentOf("report"),
   /** Directory for the logs of all daemons; without it, they are deleted with the namespaces. */
   logs: argumentOf("logs"),
-  /** Directory for a sample backup, which the drills `volumes` and `postgres` then write instead of their scenarios. */
+  /** Directory for a sample backup, which the drills `volumes`, `shares` and `postgres` then write instead of their scenarios. */
   record: argumentOf("record"),
   /** Full counts, which take hours. */
   soak: process.env["SOAK"] === "1",
