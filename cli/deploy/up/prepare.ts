@@ -159,6 +159,7 @@ export async function prepare(
     progress.say([...(isSimulated ? tasks.map(asWarning) : []), `${stack}: no changes`].join("\n"));
     return { hasChanges: false, isFirst: false, warnings, plan, tasks };
   }
+  if (!skipped.includes("hetzner")) await refuseSoldOutChanges(context, plan);
   const mayRemove = canAsk(context) || isSimulated;
   const guard = guardPlan(directory, plan, new Date().toISOString(), mayRemove);
   const outputs = changesResources
@@ -171,7 +172,6 @@ export async function prepare(
   interruption.throwIfAborted();
   progress.say(["", shown, "", ...doctorLines, ...outputs, guard.text, ""].join("\n"));
   if (guard.isRefused) throw new Error("The plan guard refused the plan. Nothing was deployed.");
-  if (!skipped.includes("hetzner")) await refuseSoldOutChanges(context, plan);
   if (!skipped.includes("charts")) {
     for (const warning of await checkCharts(context, plan)) progress.say(warning);
   }

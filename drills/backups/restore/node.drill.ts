@@ -61,6 +61,19 @@ async function loseNode(estate: Estate, first: Owner): Promise<void> {
     1,
     "deletes no machine",
   );
+  const largerType = "cx43";
+  const undo = first.edit((file) => {
+    file.setIn(["config", "hybrid:nodes", 0, "serverType"], largerType);
+    file.deleteIn(["config", "hybrid:nodes", 0, "orderedOn"]);
+    file.setIn(["config", "hybrid:policy", "budget"], { totalEuros: 200, vpsEuros: 200 });
+  });
+  changeSetting(
+    cloud.store,
+    soldOutSetting,
+    cloud.all("server").map(({ location }) => `${largerType} in ${location}`),
+  );
+  checkEnd(context, await first.hybrid(up(true)), 1, "is sold out", "No server was stopped");
+  undo();
   changeSetting(
     cloud.store,
     soldOutSetting,
