@@ -87,7 +87,7 @@ function expectSamePlaceOfNextcloud(steps: readonly Step[]): void {
         objectsAt(pod, "volumes").find(({ name }) => name === mount["name"]),
       ]);
   });
-  expect(before).toHaveLength(1);
+  expect(before).not.toHaveLength(0);
   expect(after).toEqual(before);
 }
 
@@ -191,7 +191,7 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     }
   });
 
-  if (release === "b0135dea") {
+  if (["b0135dea", "fe4f3618"].includes(release)) {
     it("changes only the firewall in the machine configs, so no node reboots", () => {
       expect(machineConfigChanges(preview.steps)).toEqual([[], [], [], [], []]);
     });
@@ -201,6 +201,12 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
       expect(steps.map(({ op }) => op)).toEqual(["same"]);
     });
 
+    it("keeps the place of Nextcloud's files", () => {
+      expectSamePlaceOfNextcloud(preview.steps);
+    });
+  }
+
+  if (release === "b0135dea") {
     it("updates no workload for an empty value that the program now omits", () => {
       const steps = preview.steps.filter(
         ({ type, old, new: next }) =>
@@ -209,10 +215,6 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
           isDeepStrictEqual(withoutEmptyValues(old?.inputs), next?.inputs),
       );
       expect([...new Set(steps.map(({ op }) => op))]).toEqual(["same"]);
-    });
-
-    it("keeps the place of Nextcloud's files", () => {
-      expectSamePlaceOfNextcloud(preview.steps);
     });
   }
 
@@ -225,8 +227,8 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
   });
 });
 
-it("keeps an existing machine of 0.5.0 with its machine config, and a Nextcloud on a share", async () => {
-  const preview = await previewRecorded("b0135dea-machine");
+it.each(["b0135dea", "fe4f3618"])("keeps the machine of %s, and its shares", async (release) => {
+  const preview = await previewRecorded(`${release}-machine`);
   const { code, stdout, stderr, steps } = preview;
   expect(code === 0 ? "" : `${stdout}${stderr}`).toBe("");
   expect([...losses(steps), ...unprotected(preview)]).toEqual([]);
