@@ -41,7 +41,8 @@ it("gives the values and the bytes of the library, in any order of the received 
     9: 2,
     ["__proto__"]: { a: 1 },
   };
-  const property = fc.property(objects as fc.Arbitrary<Plain>, (plain) => {
+  const property = fc.property(objects, (generated) => {
+    const plain = generated as Plain;
     expect(viewsOf(Struct.fromJavaScript(plain))).toEqual(viewsOf(Library.fromJavaScript(plain)));
     const entries = Object.entries(plain).map(([key, value]) => ({ [key]: value }));
     const bytes = Buffer.concat(entries.map((one) => bytesOf(Library.fromJavaScript(one))));
