@@ -60,10 +60,12 @@ export const recorded: Drill<RealNodeStage> = {
       await upload(`${recording}/bucket/${folder}`, folder, endpoint);
       await onNode(context, `rm -r ${top}/*`);
       await hybrid(context, `app restore ${app} --volume ${claim}`);
+      const saved = readFileSync(`${recording}/${app}.txt`, "utf8");
       context.check(
         "names, owners, modes, times, links and contents",
         await listing(context, top),
-        readFileSync(`${recording}/${app}.txt`, "utf8"),
+        // In the restricted namespace of an application, the restore does not run as root.
+        app === sharesNamespace ? saved : saved.replace(" 0:0 ", " 1000:2000 "),
       );
     }
   },
