@@ -72,14 +72,14 @@ function diagnosisOf(
     };
   }
   const isOffOr = own ? "" : `${node.name} is off, or `;
-  const isUnknown =
-    views.some((peers) => !holderOf(peers, node)) ||
-    from.some((one) => own !== undefined && !holderOf(own, one));
-  if (isUnknown) {
+  const unlisted = views.some((peers) => !holderOf(peers, node))
+    ? node
+    : from.find((one) => own !== undefined && !holderOf(own, one));
+  if (unlisted) {
     return {
       cause: `${isOffOr}one of these nodes does not reach the discovery service (${discoveryPage})`,
       fix: own
-        ? `talosctl --endpoints ${node.address} --nodes ${node.address} logs controller-runtime | grep -i discovery`
+        ? `talosctl --endpoints ${unlisted.address} --nodes ${unlisted.address} logs controller-runtime | grep -i discovery`
         : "start the node; if it runs, look for 'hello failed' on its console",
     };
   }

@@ -22,17 +22,15 @@ export const etcd: ClusterCheck = {
           .join(", ");
       const expected = namesOf(context.settings.nodes.filter(isControlPlane));
       return Promise.all(
-        controlPlanes.map(async ({ name, address: node }): Promise<Finding> => {
+        controlPlanes.map(async ({ name, address: node }, index): Promise<Finding> => {
           // From outside the LAN, only another control plane reaches one at home.
           const results = await Promise.all(
             controlPlanes.map(({ address }) =>
               listEtcdMembers({ endpoint: address, node }, client),
             ),
           );
-          const result =
-            results.find(({ kind }) => kind === "members") ??
-            results.find(({ kind }) => kind === "etcd unavailable") ??
-            results[0];
+          // A failure through another control plane can be that of the tunnel.
+          const result = results.find(({ kind }) => kind === "members") ?? results[index];
           if (result?.kind === "members") {
             const members = namesOf(result.members);
             if (members === expected) return ok(name, "votes in etcd, which has a quorum");
@@ -43,7 +41,7 @@ export const etcd: ClusterCheck = {
           }
           if (result?.kind !== "etcd unavailable") return noTalosApi(name, result?.detail ?? "");
           return failed(name, result.detail, {
-            cause: "the node is off, its etcd does not run, or it does not reach a majority",
+            cause: "its etcd does not run, or does not reach a majority",
             fix: "docs/runbooks/etcd.md",
           });
         }),
