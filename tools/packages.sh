@@ -77,7 +77,12 @@ if [[ $group == talos ]]; then
   need xz-utils xz
   need e2fsprogs mkfs.ext4
 fi
-[[ $group != talos-cluster ]] || need iproute2 ip
+if [[ $group == talos-cluster ]]; then
+  need iproute2 ip
+  need nftables nft
+  need iputils-ping ping
+  need socat socat
+fi
 ((${#missing[@]} == 0)) && exit 0
 
 # The drills start their own servers, so the packages must not start any. An existing policy is kept.

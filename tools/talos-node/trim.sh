@@ -23,3 +23,9 @@ sed -i 's/var opts \[\]luks.Option/opts := []luks.Option{luks.WithPBKDFMemory(10
   "$package/pkg/encryption/encryption.go"
 sed -i -E 's/^(const (keyHandler|encryption)Timeout = ).*/\110 * time.Minute/' \
   "$package/pkg/encryption/encryption.go" "$machined/pkg/controllers/block/internal/volumes/encrypt.go"
+
+# KubeSpan in a container. Its identity needs a physical link, and a veth is none.
+# wireguard-go, whose link is of the kind "tun", stands in for the kernel's WireGuard.
+network=$machined/pkg/controllers/network
+sed -i 's/if !link.TypedSpec().Physical()/& \&\& link.Metadata().ID() != "eth0"/' "$network/hardware_addr.go"
+sed -i -E 's/if (existing.Type != uint16.*) \{$/if existing.Attributes.Info.Kind != "tun" \&\& (\1) {/' "$network/link_spec.go"

@@ -22,6 +22,8 @@ export interface Confinement {
   readonly idCount: number;
   /** The file that continues mounts.sh. It prints a line when the node has started. */
   readonly script: string;
+  /** Connects the network namespace of a process. Default: to the drill's bridge, with routes to all pods. */
+  readonly connect?: ((node: ConfinedNode, pid: number) => Promise<void>) | undefined;
 }
 
 /**
@@ -30,7 +32,8 @@ export interface Confinement {
  */
 export class ConfinedNode {
   public readonly name: string;
-  public readonly address: string;
+  /** A server gets its own before its first start. */
+  public address: string;
   /** The node's root directory, as the drill sees it. */
   public readonly directory: string;
   /** The id that root of the node has on the machine. */
@@ -47,7 +50,7 @@ export class ConfinedNode {
 
   /** Boots the node. After `kill`, it has its images and volumes again. */
   public async start(): Promise<void> {
-    const { name, index, nodeCount, idCount, script } = this.confinement;
+    const { name, index, nodeCount, idCount, script, connect } = this.confinement;
     this.#boots += 1;
     const cgroups = childrenOf(this.confinement.cgroups, `${name}-${this.#boots}`);
     createCgroups(cgroups, this.rootId);
@@ -78,7 +81,7 @@ export class ConfinedNode {
     for (const map of ["uid_map", "gid_map"]) {
       writeFileSync(`/proc/${pid}/${map}`, `0 ${this.rootId} ${idCount}`);
     }
-    await connectNode(index, nodeCount, pid);
+    await (connect ? connect(this, pid) : connectNode(index, nodeCount, pid));
     child.stdin.end("\n");
     await nextStage();
   }

@@ -9,7 +9,7 @@ export const podCidr = "10.244.0.0/16";
 export const serviceCidr = "10.96.0.0/12";
 export const dnsAddress = "10.96.0.10";
 
-const bridge = "nodes";
+export const bridge = "nodes";
 
 export const nodeAddress = (index: number): string => `10.250.0.${10 + index}`;
 export const podSubnet = (index: number): string => `10.244.${index}.0/24`;

@@ -39,7 +39,7 @@ export async function clientsOf({ authorities }: TalosCluster): Promise<StatusCl
 export async function expectWholeCluster(context: Context): Promise<void> {
   const { nodes, controlPlanes, client } = context.stage;
   const { talos, kubernetes } = await clientsOf(context.stage);
-  const members = controlPlanes.map(({ name, address }) => `${name} at ${address}`);
+  const members = controlPlanes.map(({ name, address }) => `${name} at ${address}`).toSorted();
   for (const { name, address } of controlPlanes) {
     await eventually(context, `voting members of etcd on ${name}`, members, async () => {
       const result = await listEtcdMembers(address, talos);
@@ -53,7 +53,7 @@ export async function expectWholeCluster(context: Context): Promise<void> {
   for (const { name, address } of nodes) {
     await eventually(context, `stage of ${name}`, "running", () => machineStage(address, talos));
   }
-  const names = nodes.map(({ name }) => name);
+  const names = nodes.map(({ name }) => name).toSorted();
   await eventually(context, "ready nodes", names, async () =>
     (await client.list("v1", "Node")).filter(isReady).map(({ metadata }) => metadata.name),
   );

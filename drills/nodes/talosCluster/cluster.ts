@@ -16,6 +16,7 @@ import { type OwnerVendors, serveOwnerVendors } from "../../grounds/cluster/vend
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { Lab } from "../../../lab/lab";
 import type { Cgroup } from "../../grounds/realNode/cgroups";
+import type { Confinement } from "../../grounds/realNode/confinedNode";
 import { createBridge, drillAddress } from "../../grounds/realNode/network";
 import { serveImages } from "./images";
 import { collectPrograms, TalosContainer, workDirectory } from "./node";
@@ -27,7 +28,20 @@ export const workerName = "worker";
 /** It exists also while the first deployment is incomplete. */
 export const drillKubeconfig = `${workDirectory}/kubeconfig`;
 
-/** The nodes, their LAN, a simulated Proxmox host, and the owner. It ends with the drill's namespaces. */
+export const hetznerToken = "f1c3".repeat(16);
+
+/** The nodes of a drill, and their network. */
+export interface Layout extends Pick<Confinement, "connect"> {
+  /** In the order of the stack file. */
+  readonly names: readonly string[];
+  readonly workers: readonly string[];
+  /** The router of the LAN. Default: the drill, which forwards nothing. */
+  readonly gateway?: string;
+  /** Of the owner's shell. */
+  readonly variables?: NodeJS.ProcessEnv;
+}
+
+/** The nodes, their LAN, the simulated vendors, and the owner. It ends with the drill's namespaces. */
 export class TalosCluster implements DaemonStage {
   public readonly signal = new AbortController().signal;
   public readonly controlPlanes: readonly TalosContainer[];
@@ -40,14 +54,17 @@ export class TalosCluster implements DaemonStage {
     public readonly lab: Lab,
     public readonly vendors: OwnerVendors,
     public readonly owner: Owner,
+    workers: readonly string[],
   ) {
-    this.controlPlanes = nodes.filter(({ name }) => name !== workerName);
+    this.controlPlanes = nodes.filter(({ name }) => !workers.includes(name));
     this.lastNode = nodes.at(-1) ?? nodes[0];
   }
 
   /** No node runs yet, and the project is empty. */
-  public static async open(cgroups: readonly Cgroup[], isOneNode: boolean): Promise<TalosCluster> {
-    const names = isOneNode ? [vmName(0)] : [...[0, 1, 2].map(vmName), workerName];
+  public static async open(
+    cgroups: readonly Cgroup[],
+    { names, workers, connect, gateway = drillAddress, variables }: Layout,
+  ): Promise<TalosCluster> {
     const nodeCount = names.length;
     // On a busy machine, the nodes together would otherwise get the share of one process.
     for (const { controllers, directory } of cgroups) {
@@ -58,31 +75,39 @@ export class TalosCluster implements DaemonStage {
     await collectPrograms();
     await serveImages();
     const nodes = (await Promise.all(
-      names.map((name, index) => TalosContainer.create({ name, index, nodeCount, cgroups })),
+      names.map((name, index) =>
+        TalosContainer.create({ name, index, nodeCount, cgroups, connect }),
+      ),
     )) as [TalosContainer];
 
     const stage = await Stage.open({ root, directory: `${workDirectory}/lab` });
     const { lab } = stage;
     const lan = {
       addresses: ["10.250.0.2/24"],
-      gateway: drillAddress,
+      gateway,
       nameservers: [drillAddress],
     };
     changeSetting(lab.world, hostNetworkSetting, lan);
-    const accounts = { hetznerTokens: {}, proxmoxTokens: [proxmoxToken] };
+    const accounts = {
+      hetznerTokens: { [hetznerToken]: "read and write" as const },
+      proxmoxTokens: [proxmoxToken],
+    };
     const vendors = await serveOwnerVendors(lab.world, accounts);
     const owner = new Owner(stage, {
       ...vendors.variables,
+      ...variables,
       HYBRID_REAL_TALOS: "true",
       NO_PROXY: "*",
       no_proxy: "*",
     });
-    return new TalosCluster(nodes, lab, vendors, owner);
+    return new TalosCluster(nodes, lab, vendors, owner, workers);
   }
 
-  /** Those in the machine config of the first node. */
+  /** Those in the machine config of the first control plane. */
   public get authorities(): ClientAuthorities {
-    const document = parseAllDocuments(this.nodes[0].machineConfig ?? "")[0]?.toJS() as Json;
+    const document = parseAllDocuments(
+      this.controlPlanes[0]?.machineConfig ?? "",
+    )[0]?.toJS() as Json;
     const pair = (section: string): ClientAuthorities["os"] => ({
       cert: textAt(document, section, "ca", "crt"),
       key: textAt(document, section, "ca", "key"),

@@ -1,7 +1,7 @@
 import { ownerTools, programDrill } from "../../harness/declaration";
 
 const main = "drills/nodes/talosCluster/main.ts";
-const common = { group: "first-up", tools: [...ownerTools, "talos-container"] };
+const common = { group: "first-up", tools: [...ownerTools, "talos-container", "wireguard-go"] };
 
 export default [
   programDrill({

@@ -13,8 +13,8 @@ import { shutdown } from "./shutdown";
 import { snapshot } from "./snapshot";
 
 export const talosClusterNeeds = {
-  commands: { age: "age", rclone: "rclone" },
-  programs: ["talosctl", "gofakes3", "helm"],
+  commands: { age: "age", rclone: "rclone", nft: "nftables", socat: "socat", ping: "iputils-ping" },
+  programs: ["talosctl", "gofakes3", "helm", "wireguard-go"],
 } as const satisfies Needs;
 
 export const missingForTalosCluster = (): string[] => [
@@ -25,18 +25,22 @@ export const missingForTalosCluster = (): string[] => [
 ];
 
 /** A scenario on the running cluster. If it is the first, it creates the cluster. */
-const scenario = (
-  name: string,
-  description: string,
-  work?: (context: Context) => Promise<void>,
-): Drill<TalosCluster> => ({
-  name,
-  description,
-  run: async (context) => {
-    if (!context.stage.nodes[0].isRunning) await join(context);
-    await work?.(context);
-  },
-});
+export const scenariosAfter =
+  (create: (context: Context) => Promise<void>) =>
+  (
+    name: string,
+    description: string,
+    work?: (context: Context) => Promise<void>,
+  ): Drill<TalosCluster> => ({
+    name,
+    description,
+    run: async (context) => {
+      if (!context.stage.nodes[0].isRunning) await create(context);
+      await work?.(context);
+    },
+  });
+
+const scenario = scenariosAfter(join);
 
 const deployments: readonly Drill<TalosCluster>[] = [
   scenario("join", "'hybrid init' and 'hybrid up' create the cluster without a discovery service"),

@@ -13,6 +13,12 @@ export const ownEndpoints = `name !== "${workerName}" && {
     "cluster: { controlPlane: { endpoint: 'https://" + address + ":6443' } }")),
 }`;
 
+/** Up to 0.6.0, no node has a firewall rule. */
+export const openVxlan = `{
+  configPatches: require("@pulumi/pulumi").all(props.configPatches).apply((texts) =>
+    texts.filter((text) => !text.includes("NetworkRuleConfig"))),
+}`;
+
 /** The owner's program sends these inputs while `work` runs. */
 export async function withInputs<T>(
   owner: Owner,

@@ -58,12 +58,16 @@ export async function serveImages(): Promise<void> {
     await run("tar", ["-cf", `${tree}.tar`, "-C", tree, "."]);
     return readFileSync(`${tree}.tar`);
   };
+  // For the pods of `hybrid verify`.
+  mkdirSync(`${tree}/applets`);
+  for (const name of ["httpd", "ip", "ping", "wget"])
+    symlinkSync("/usr/bin/busybox", `${tree}/applets/${name}`);
   const layer = await pack();
   unlinkSync(`${tree}/bin`);
   mkdirSync(`${tree}/bin`);
   writeFileSync(`${tree}/bin/sh`, vaultShell, { mode: 0o755 });
   const vault = newImage(await pack(), { Env: ["PATH=/bin"] });
-  const Env = ["PATH=/usr/local/bin:/usr/bin"];
+  const Env = ["PATH=/usr/local/bin:/usr/bin:/applets"];
   await serveRegistry(drillAddress, (repository) => {
     const status = /\/refused\/(\d+)$/.exec(repository)?.[1];
     if (status !== undefined) return Number(status);

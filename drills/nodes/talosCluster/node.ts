@@ -27,7 +27,7 @@ export const condaPrograms: Readonly<Record<string, Packages>> = {
 /** Collects the programs of the images. All nodes share them as `/usr/local/bin`. */
 export async function collectPrograms(): Promise<void> {
   mkdirSync(programs, { recursive: true });
-  for (const name of [...programNames, "talosctl"]) {
+  for (const name of [...programNames, "talosctl", "wireguard-go"]) {
     copyFileSync(programOf(name), `${programs}/${name}`);
   }
   for (const [name, packages] of Object.entries(condaPrograms)) {
@@ -40,7 +40,7 @@ export async function collectPrograms(): Promise<void> {
 /** Talos's `machined` in container mode. A new node boots into maintenance mode. */
 export class TalosContainer extends ConfinedNode {
   public static async create(
-    plan: Pick<Confinement, "name" | "index" | "nodeCount" | "cgroups">,
+    plan: Pick<Confinement, "name" | "index" | "nodeCount" | "cgroups" | "connect">,
   ): Promise<TalosContainer> {
     const node = new TalosContainer({
       ...plan,
@@ -58,6 +58,7 @@ export class TalosContainer extends ConfinedNode {
     writeFileSync(at("etc/hostname"), plan.name);
     // Without it, a node in maintenance mode asks public resolvers.
     writeFileSync(at("etc/resolv.conf"), `nameserver ${drillAddress}\n`);
+    await run("mknod", [at("tun"), "c", "10", "200"]);
     await run("chown", ["-hR", `${node.rootId}:${node.rootId}`, node.directory]);
     await run("mount", ["--bind", "-o", "ro", `${builtRoot}/usr`, at("usr")]);
     await run("mount", ["--bind", "-o", "ro", programs, at("usr/local/bin")]);

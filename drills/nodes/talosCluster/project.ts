@@ -2,14 +2,15 @@ import { ensureIdentity } from "../../../cli/backups/keys";
 import { backupSecretKeys } from "../../../config/secrets";
 import type { Owner } from "../../harness/owner";
 import { drillAddress, nodeAddress } from "../../grounds/realNode/network";
-import { checkEnd } from "../../harness/hybrid";
+import { checkEnd, requireEnd } from "../../harness/hybrid";
 import { DrillBucket } from "../../grounds/cluster/bucket";
 import type { Context } from "./checks";
-import { proxmoxToken } from "./cluster";
+import { hetznerToken, proxmoxToken } from "./cluster";
 import { mirrorDocuments } from "./images";
 
-/** No name resolves, so there is no discovery service either. */
 const domain = "drill.test";
+/** It resolves only in a drill that has a discovery service. */
+export const discoveryHost = `discovery.${domain}`;
 export const bucketHost = `${drillAddress}:9000`;
 
 const localPath = { apiVersion: "v1alpha1", kind: "UserVolumeConfig", name: "local-path" };
@@ -24,11 +25,13 @@ const containerPatches: readonly object[] = [
       },
     },
   },
+  // Talos deletes only a document that the node has.
+  localPath,
   { ...localPath, $patch: "delete" },
   { ...localPath, volumeType: "directory" },
 ];
 
-function set(owner: Owner, path: readonly (string | number)[], value: unknown): void {
+export function set(owner: Owner, path: readonly (string | number)[], value: unknown): void {
   owner.edit((file) => {
     file.setIn(["config", ...path], value);
   });
@@ -62,27 +65,33 @@ async function addSnapshots(context: Context): Promise<void> {
   checkEnd(context, await owner.shell(commands.join("\n"), {}), 0);
 }
 
-/** Runs `hybrid init`, and adapts its stack file to the containers. */
-export async function init(context: Context): Promise<void> {
-  const { owner, vendors, nodes, controlPlanes, lastNode } = context.stage;
-  const isOneNode = nodes.length === 1;
-  const gateway = isOneNode ? [] : [nodeAddress(nodes.length)];
+/** Runs `hybrid init` with further options, and adapts its stack file to the containers. */
+export async function initWith(
+  context: Context,
+  options: readonly string[],
+  patches: readonly object[] = [],
+): Promise<void> {
+  const { owner, vendors } = context.stage;
   const args = [
-    ["init", "--defaults", "--shape", isOneNode ? "one-vm" : "home", "--proxmox", vendors.proxmox],
-    ["--addresses", [...controlPlanes.map(({ address }) => address), ...gateway].join(",")],
+    ["init", "--defaults", "--proxmox", vendors.proxmox, ...options],
     ["--domain", domain, "--email", `ops@${domain}`],
   ].flat();
-  checkEnd(
-    context,
-    await owner.hybrid(args, { variables: { PROXMOX_VE_API_TOKEN: proxmoxToken } }),
-    0,
-    "hybrid up",
-  );
+  const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken, HCLOUD_TOKEN: hetznerToken };
+  requireEnd(context, await owner.hybrid(args, { variables }), 0, "hybrid up");
   set(owner, ["talos:imageFactoryUrl"], vendors.variables["HYBRID_IMAGE_FACTORY"]);
-  set(owner, ["hybrid:talosPatches", "all"], containerPatches);
+  set(owner, ["hybrid:talosPatches", "all"], [...containerPatches, ...patches]);
   set(owner, ["hybrid:policy", "rules", "mirrors-fall-back-to-upstream"], "disabled");
-  set(owner, ["hybrid:cluster", "discoveryEndpoint"], `https://discovery.${domain}/`);
+  set(owner, ["hybrid:cluster", "discoveryEndpoint"], `https://${discoveryHost}/`);
   set(owner, ["hybrid:cluster", "gate"], { timeoutSeconds: 900, settleSeconds: 30 });
+}
+
+/** A cluster at home. */
+export async function init(context: Context): Promise<void> {
+  const { owner, nodes, controlPlanes, lastNode } = context.stage;
+  const isOneNode = nodes.length === 1;
+  const gateway = isOneNode ? [] : [nodeAddress(nodes.length)];
+  const addresses = [...controlPlanes.map(({ address }) => address), ...gateway].join(",");
+  await initWith(context, ["--shape", isOneNode ? "one-vm" : "home", "--addresses", addresses]);
   if (isOneNode) return;
   const { name, address } = lastNode;
   const size = { cores: 4, memoryMiB: 12_288, localPathGiB: 20 };

@@ -30,7 +30,7 @@ export async function bootWithVm(context: Context, node: TalosContainer): Promis
 }
 
 /** A node is not ready until Cilium's agent has written the configuration of the CNI. */
-const podNetwork = (context: Context): Controller => ({
+const podNetwork = (context: Context, mtuBytes: number): Controller => ({
   name: "cilium (simulated)",
   reconcile: async (client) => {
     const agents = (await client.list("v1", "Pod", { labelSelector: "k8s-app=cilium" })).filter(
@@ -40,7 +40,7 @@ const podNetwork = (context: Context): Controller => ({
       const file = `${directory}/etc/cni/net.d/pods.conflist`;
       if (existsSync(file) || !agents.some((pod) => textAt(pod, "spec", "nodeName") === name))
         continue;
-      writeFileSync(file, JSON.stringify(cni(index, 1_500)));
+      writeFileSync(file, JSON.stringify(cni(index, mtuBytes)));
       context.measure("pod network", name);
     }
   },
@@ -62,13 +62,13 @@ const vaultCertificate: Controller = {
 };
 
 /** Starts the simulated operators once the first node has its machine config. They run until the drill ends. */
-export async function runOperators(context: Context): Promise<void> {
+export async function runOperators(context: Context, podMtuBytes = 1_500): Promise<void> {
   const { stage: cluster } = context;
   while (cluster.authorities.k8s.key === "") await seconds(1);
   const credentials = await administratorCredentials("kubernetes", cluster.authorities, new Date());
-  const text = kubeconfig("drill", [cluster.nodes[0]], credentials);
+  const text = kubeconfig("drill", cluster.controlPlanes.slice(0, 1), credentials);
   writeFileSync(drillKubeconfig, text);
-  const controllers = [podNetwork(context), vaultCertificate, ...operators, volumes()];
+  const controllers = [podNetwork(context, podMtuBytes), vaultCertificate, ...operators, volumes()];
   const say = (event: string): void => {
     writeFileSync(`${cluster.lab.directory}/log/operators.log`, `${event}\n`, { flag: "a" });
   };

@@ -67,6 +67,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["talos", talosNeeds.programs],
   ["first-up", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
   ["talos-cluster", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
+  ["two-sites", [...realNodeNeeds.programs, ...talosClusterNeeds.programs]],
   ["vault", vaultNeeds(flavors.openbao).programs],
   ["hashicorp-vault", vaultNeeds(flavors.vault).programs],
   ["verify", [...realNodeNeeds.programs, ...verifyNeeds.programs]],

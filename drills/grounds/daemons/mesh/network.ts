@@ -84,7 +84,7 @@ table inet counted {
 `;
 
 /** The home router: all nodes share its address, and it forwards no ports. */
-const addressTranslation = `
+export const addressTranslation = `
 table inet router {
   chain forward {
     type filter hook forward priority filter; policy accept;
@@ -98,17 +98,27 @@ table inet router {
 }
 `;
 
-/** The Hetzner firewall in front of both VPS, with the rendered rules; IPv4 only. */
-const firewall = (rules: readonly FirewallRule[]): string => `
-table inet firewall {
+interface InboundRule {
+  readonly protocol: string;
+  /** ICMP has none. */
+  readonly port: string | null;
+  readonly sourceIps: readonly string[];
+}
+
+/** The Hetzner firewall in front of a VPS, in place of its earlier one; IPv4 only. */
+export const firewall = (server: string, rules: readonly InboundRule[]): string => `
+table inet ${server}
+delete table inet ${server}
+table inet ${server} {
   chain to-vps {
     type filter hook forward priority filter; policy accept;
-    oifname != { ${nodes.vps0.name}, ${nodes.vps1.name} } accept
+    oifname != ${server} accept
     ct state established,related accept
     ${rules
       .map(({ protocol, port, sourceIps }) => {
         const sources = sourceIps.filter((cidr) => !cidr.includes(":"));
-        return `ip saddr { ${sources.join(", ")} } ${protocol} dport ${port} accept`;
+        const packets = port ? `${protocol} dport ${port}` : `ip protocol ${protocol}`;
+        return `ip saddr { ${sources.join(", ")} } ${packets} accept`;
       })
       .join("\n    ")}
     drop
@@ -156,7 +166,8 @@ export async function buildNetwork(
     );
   }
   await nft("router", addressTranslation);
-  await nft("internet", counters + firewall(rules));
+  const firewalls = [nodes.vps0, nodes.vps1].map(({ name }) => firewall(name, rules));
+  await nft("internet", counters + firewalls.join(""));
 }
 
 /** Packets on the internet since the last call: fragments, or packets outside the tunnels. */
@@ -195,8 +206,8 @@ export async function setDistance(roundTripMilliseconds: number, loss: number): 
 export const cutHome = (): Promise<string> => ip("internet", "link set router down");
 
 /** The home router reconnects, with another address and without its connections. */
-export async function reconnectHome(): Promise<void> {
+export async function reconnectHome(address = movedRouter.address): Promise<void> {
   await ip("router", "link set eth0 down", "address flush dev eth0", "link set eth0 up");
   await ip("internet", "link set router up");
-  await giveInternetAddress(movedRouter);
+  await giveInternetAddress({ ...router, address });
 }

@@ -1,0 +1,11 @@
+import { ownerTools, programDrill } from "../../harness/declaration";
+
+export default ["hybrid", "entry"].map((shape) =>
+  programDrill({
+    name: `two-sites-${shape}`,
+    group: "two-sites",
+    description: `the shape ${shape} on real Talos with KubeSpan through NAT: a new address, a cut, no discovery, a lost node`,
+    tools: [...ownerTools, "talos-container", "wireguard-go"],
+    programs: [`drills/nodes/twoSites/main.ts --shape ${shape}`],
+  }),
+);
