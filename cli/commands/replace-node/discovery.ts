@@ -1,6 +1,7 @@
 import { NotYet } from "../../base/wait";
-import type { NodeContext } from "../../deploy/nodes/context";
+import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { runsTalos } from "../../deploy/nodes/liveness";
+import { machineIdentity } from "../../deploy/nodes/machine";
 import {
   failureText,
   idsAtPeers,
@@ -57,6 +58,16 @@ async function removeAtSuccession(
   return wait.until(look, { what: "the new entry", tolerates, ...options }).catch(() => false);
 }
 
+/** The wait holds no lock, and the deployment would delete a machine that another run has created since. */
+async function requireStillLost(context: NodeContext, node: DeployedNode): Promise<void> {
+  const now = await openNodes(context, context.command);
+  const isSame = machineIdentity(now, node) === machineIdentity(context, node);
+  if (isSame && !(await runsTalos(now, node))) return;
+  throw new Error(
+    `${node.name} has returned, or was replaced, during the wait. Check it with 'hybrid status' before you continue.`,
+  );
+}
+
 /**
  * Runs the deployment, and deletes the old entries as soon as their machine is gone. That cannot wait for the end
  * of the deployment, whose gate needs the new node.
@@ -69,7 +80,8 @@ export async function withoutOldEntries(
 ): Promise<void> {
   if (entries === undefined) return deploy();
   const isRunning = oldNode !== undefined && (await runsTalos(context, oldNode));
-  if (!isRunning) await removeOldEntries(context, entries);
+  const hasWaited = !isRunning && (await removeOldEntries(context, entries));
+  if (hasWaited && oldNode) await requireStillLost(context, oldNode);
   if (entries.ids === undefined && isRunning) {
     context.progress.say(
       failureText(

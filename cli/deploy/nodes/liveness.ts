@@ -13,7 +13,7 @@ export async function heartbeatOf({ cluster }: NodeContext, nodeName: string): P
 
 /** Whether the Talos API of this cluster responds at the node's address. */
 export async function runsTalos(
-  { clients }: NodeContext,
+  { clients }: Pick<NodeContext, "clients">,
   { address }: DeployedNode,
 ): Promise<boolean> {
   const { kind } = await clients.listEtcdMembers(address, clients.talos);

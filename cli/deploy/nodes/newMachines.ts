@@ -14,7 +14,7 @@ export async function soldOut(
 ): Promise<readonly string[]> {
   const { nodes, sites } = settings;
   if (!nodes.some(({ name, site }) => site === "vps" && created.includes(name))) return [];
-  const offers = await hetzner.offers();
+  const offers = await hetzner.offers(new Date());
   return nodes.flatMap((node, index) => {
     if (node.site !== "vps" || !created.includes(node.name)) return [];
     const place = locationOf(node, sites);

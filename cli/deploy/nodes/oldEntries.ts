@@ -4,6 +4,7 @@ import { messageOf } from "../../../config/messageOf";
 import { NotYet } from "../../base/wait";
 import type { DiscoveryService } from "../../stack/cluster/discoveryService";
 import type { StackContext } from "../../stack/context";
+import { runsTalos } from "./liveness";
 
 /*
  * The entry of a machine that stops without a reset stays in the discovery service for 30 minutes. Of two
@@ -16,7 +17,7 @@ const expirySeconds = 31 * 60;
 export interface OldEntries {
   readonly service: DiscoveryService;
   readonly nodeNames: readonly string[];
-  /** Default: all entries with these names. That is right only until a new machine has its machine config. */
+  /** Default: the entries that the service lists first for those of the nodes that do not respond. */
   readonly ids?: readonly string[] | undefined;
   /** Whether the command continues at once after a failed request. */
   readonly isOptional?: boolean;
@@ -46,24 +47,40 @@ export async function idsAtPeers(
 export const failureText = ({ service, nodeNames }: OldEntries, error: unknown): string =>
   `  warning: cannot delete the old entry of ${nodeNames.join(", ")} from the discovery service ${service.endpoint}: ${messageOf(error)}`;
 
-/** Deletes the entries of machines that are gone. It repeats a failed request until they have expired. */
+/** Another run may have given a node its new machine. */
+async function silentNodes(
+  { administrator }: Pick<StackContext, "administrator">,
+  names: readonly string[],
+): Promise<readonly string[]> {
+  const cluster = await administrator().catch(() => undefined);
+  const answers = await Promise.all(
+    names.map(async (name) => {
+      const node = cluster?.nodes.find((one) => one.name === name);
+      return cluster && node && runsTalos(cluster, node);
+    }),
+  );
+  return names.filter((_, index) => !answers[index]);
+}
+
+/** Deletes the entries of machines that are gone. It repeats a failed request until they have expired. @returns whether it has waited */
 export async function removeOldEntries(
   context: Pick<StackContext, "administrator" | "progress" | "wait">,
   entries: OldEntries,
-): Promise<void> {
+): Promise<boolean> {
   const { progress, wait } = context;
-  const { service, nodeNames, ids, isOptional = false } = entries;
+  const { service, nodeNames, isOptional = false } = entries;
+  let { ids } = entries;
   const isOld = (id: string): boolean => ids?.includes(id) ?? true;
   const end = wait.clock.milliseconds() + expirySeconds * 1_000;
   let isReported = false;
   const attempt = async (): Promise<NotYet | undefined> => {
     try {
-      const old = (await service.idsOf(nodeNames)).filter(isOld);
+      const names = ids ? nodeNames : await silentNodes(context, nodeNames);
+      const old = (await service.idsOf(names)).filter(isOld);
+      ids ??= old;
       await service.remove(old);
       if (old.length > 0)
-        progress.say(
-          `  deleted the old entry of ${nodeNames.join(", ")} from the discovery service`,
-        );
+        progress.say(`  deleted the old entry of ${names.join(", ")} from the discovery service`);
       return undefined;
     } catch (error) {
       if (!isReported) progress.say(failureText(entries, error));
@@ -86,4 +103,5 @@ export async function removeOldEntries(
     seconds: Infinity,
     pollSeconds: 15,
   });
+  return isReported;
 }

@@ -47,7 +47,7 @@ const serverTypeSchema = z.object({
     z.object({
       name: z.string(),
       available: z.boolean().default(true),
-      deprecation: z.object({}).nullish(),
+      deprecation: z.object({ unavailable_after: z.string().default("") }).nullish(),
     }),
   ),
 });
@@ -195,15 +195,21 @@ export class Hetzner {
     return this.list("primary_ips", primaryIpSchema);
   }
 
-  /** The offers that are neither sold out nor deprecated. */
-  public async offers(): Promise<readonly ServerOffer[]> {
+  /** The offers that are neither sold out nor deprecated. @param now adds the deprecated ones that can still be ordered */
+  public async offers(now?: Date): Promise<readonly ServerOffer[]> {
     const types = await this.list("server_types", serverTypeSchema);
     const command = "hcloud server-type describe cx33";
     const { currency } = (await this.#get("pricing", pricingSchema, "prices", command)).pricing;
     return types.flatMap(({ name: type, prices, locations }) =>
       prices
         .filter(({ location }) =>
-          locations.some((one) => one.name === location && one.available && !one.deprecation),
+          locations.some(
+            ({ name, available, deprecation }) =>
+              name === location &&
+              available &&
+              (!deprecation ||
+                (now !== undefined && now < new Date(deprecation.unavailable_after))),
+          ),
         )
         .map(({ location, price_monthly }) => ({
           type,

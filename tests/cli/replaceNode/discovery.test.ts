@@ -108,6 +108,18 @@ describe("hybrid replace-node", () => {
     },
   );
 
+  it("keeps a machine that another run has created during the wait", async () => {
+    await stopWorker();
+    service.failing = "AffiliateDelete";
+    const deploy = jest.fn();
+    const { code, stderr } = await replace(deploy, () => {
+      addNewVm();
+      service.failing = "";
+    });
+    expect(stderr).toContain("was replaced, during the wait");
+    expect([code, deploy.mock.calls, left()]).toEqual([1, [], { ...others, new: "worker" }]);
+  });
+
   it.each([
     ["the service is back", () => (service.failing = "")],
     ["the other nodes have dropped the entry", () => delete fake.affiliates?.["old"]],
@@ -127,6 +139,21 @@ describe("a restore", () => {
     expect([...service.entries.keys()]).toEqual(["b", "c"]);
   });
 
+  it("keeps the entry of a machine that responds, although the state lacks it", async () => {
+    await removeLostEntries(await fake.open(), ["worker"]);
+    expect(left()).toEqual({ ...others, old: "worker" });
+  });
+
+  it("keeps an entry that appears after a refused deletion", async () => {
+    await stopWorker();
+    jest.spyOn(DiscoveryService.prototype, "remove").mockImplementationOnce(() => {
+      addNewVm();
+      return Promise.reject(new Error("refused"));
+    });
+    await removeLostEntries(await fake.open(), ["worker"]);
+    expect(left()).toEqual({ ...others, new: "worker" });
+  });
+
   it("sends nothing for a node that has its new machine, or into another stack", async () => {
     addNewVm();
     for (const lost of [["worker"], []]) await removeLostEntries(await fake.open(), lost);
@@ -134,6 +161,7 @@ describe("a restore", () => {
   });
 
   it.each([false, true])("keeps the entry of an own machine that is a node: %s", async (isNode) => {
+    await stopWorker();
     const context = await fake.open({ readHardware: () => Promise.resolve(hardware({ isNode })) });
     const nodes = [{ ...machineNode(), name: "worker" }];
     await removeLostEntries(extended(context, { settings: { ...context.settings, nodes } }), [
@@ -143,6 +171,7 @@ describe("a restore", () => {
   });
 
   it("follows a redirect", async () => {
+    await stopWorker();
     const target = Object.assign(await new FakeDiscovery().start(), { cluster: service.cluster });
     target.entries.set("old", "worker");
     service.redirect = target.host;
