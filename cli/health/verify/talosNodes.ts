@@ -20,18 +20,21 @@ const matches = (nodes: readonly NodeSettings[], addresses: readonly string[]): 
 export async function onTalosNodes(
   { settings, talosconfig, joined }: VerifyContext,
   check: (nodes: readonly TalosNode[], client: ClientCredentials) => Promise<readonly Finding[]>,
+  isChecked: (node: TalosNode) => boolean = () => true,
 ): Promise<readonly Finding[]> {
   if (!existsSync(talosconfig))
     return [notChecked(talosconfig, "does not exist", "hybrid credentials")];
   const { client, addresses } = readTalosconfig(readFileSync(talosconfig, "utf8"));
   const deployed = matches(settings.nodes, addresses) ? addresses : [];
   const known = await joined();
-  const nodes = settings.nodes.map(({ name, role, site }, index) => ({
-    name,
-    role,
-    site,
-    address: known.get(name) ?? deployed[index] ?? "",
-  }));
+  const nodes = settings.nodes
+    .map(({ name, role, site }, index) => ({
+      name,
+      role,
+      site,
+      address: known.get(name) ?? deployed[index] ?? "",
+    }))
+    .filter(isChecked);
   const findings = await check(
     nodes.filter(({ address }) => address !== ""),
     client,

@@ -13,38 +13,46 @@ export const etcd: ClusterCheck = {
       ? undefined
       : ["nodes", "the stack has one control plane"],
   run: (context) =>
-    onTalosNodes(context, (nodes, client) => {
-      const controlPlanes = nodes.filter(isControlPlane);
-      const namesOf = (list: readonly { readonly name: string }[]): string =>
-        list
-          .map(({ name }) => name)
-          .toSorted()
-          .join(", ");
-      const expected = namesOf(context.settings.nodes.filter(isControlPlane));
-      return Promise.all(
-        controlPlanes.map(async ({ name, address: node }, index): Promise<Finding> => {
-          // From outside the LAN, only another control plane reaches one at home.
-          const results = await Promise.all(
-            controlPlanes.map(({ address }) =>
-              listEtcdMembers({ endpoint: address, node }, client),
-            ),
-          );
-          // A failure through another control plane can be that of the tunnel.
-          const result = results.find(({ kind }) => kind === "members") ?? results[index];
-          if (result?.kind === "members") {
-            const members = namesOf(result.members);
-            if (members === expected) return ok(name, "votes in etcd, which has a quorum");
-            return failed(name, `expected the etcd members ${expected}, got ${members}`, {
-              cause: "a control plane has not joined, or a removed one has not left",
-              fix: "hybrid up",
+    onTalosNodes(
+      context,
+      (controlPlanes, client) => {
+        const namesOf = (list: readonly { readonly name: string }[]): string =>
+          list
+            .map(({ name }) => name)
+            .toSorted()
+            .join(", ");
+        const expected = namesOf(context.settings.nodes.filter(isControlPlane));
+        return Promise.all(
+          controlPlanes.map(async ({ name, address: node }, index): Promise<Finding> => {
+            // From outside the LAN, only another control plane reaches one at home.
+            const results = await Promise.all(
+              controlPlanes.map(({ address }) =>
+                listEtcdMembers({ endpoint: address, node }, client),
+              ),
+            );
+            // A failure through another control plane can be that of the tunnel.
+            const result = results.find(({ kind }) => kind === "members") ?? results[index];
+            if (result?.kind === "members") {
+              const members = namesOf(result.members);
+              if (members === expected) return ok(name, "votes in etcd, which has a quorum");
+              const removed = result.members.find(
+                (one) => !expected.split(", ").includes(one.name),
+              );
+              return failed(name, `expected the etcd members ${expected}, got ${members}`, {
+                cause: removed
+                  ? `${removed.name} is not in the stack file, but has not left etcd`
+                  : "a control plane is not deployed yet, or has not joined",
+                fix: removed ? "docs/runbooks/replace-nodes.md#remove-a-node" : "hybrid up",
+              });
+            }
+            if (result?.kind !== "etcd unavailable") return noTalosApi(name, result?.detail ?? "");
+            return failed(name, result.detail, {
+              cause: "its etcd does not run, or does not reach a majority",
+              fix: "docs/runbooks/etcd.md",
             });
-          }
-          if (result?.kind !== "etcd unavailable") return noTalosApi(name, result?.detail ?? "");
-          return failed(name, result.detail, {
-            cause: "its etcd does not run, or does not reach a majority",
-            fix: "docs/runbooks/etcd.md",
-          });
-        }),
-      );
-    }),
+          }),
+        );
+      },
+      isControlPlane,
+    ),
 };
