@@ -13,6 +13,9 @@ export interface VxlanRule extends TypedDocument {
 
 const vxlanPort = 8_472;
 
+const allOf = (patches: Settings["talosPatches"]): readonly Json[] =>
+  Object.values(patches).flat() as readonly Json[];
+
 /** Whether a patch of the owner decides who reaches the port. */
 function decidesPort(patch: Json): boolean {
   if (textAt(patch, "kind") === "NetworkDefaultActionConfig")
@@ -33,12 +36,10 @@ function decidesPort(patch: Json): boolean {
  */
 export function worksWithoutTunnels({ cluster, nodes, talosPatches }: Settings): boolean {
   const controlPlanes = nodes.filter(({ role }) => role === "controlplane");
-  const bypasses = (patch: Json): boolean =>
-    textAt(patch, "kind") === "RoutingRuleConfig" || valueAt(patch, "allowDownPeerBypass") === true;
   return (
     cluster.allowDownPeerBypass ||
     controlPlanes.filter(({ site }) => site === "home").length >= majorityOf(controlPlanes) ||
-    (Object.values(talosPatches).flat() as readonly Json[]).some(bypasses)
+    allOf(talosPatches).some((patch) => valueAt(patch, "allowDownPeerBypass") === true)
   );
 }
 
@@ -55,6 +56,9 @@ export function vxlanRules(
 ): readonly VxlanRule[] {
   const patches = patchesFor(node, settings.talosPatches) as readonly Json[];
   if (node.site !== "home" || patches.some(decidesPort)) return [];
+  // With a route past the tunnels, a node at a new address would be cut off until all others are updated.
+  if (allOf(settings.talosPatches).some((one) => textAt(one, "kind") === "RoutingRuleConfig"))
+    return [];
   const atHome = settings.nodes.flatMap((one) => (one.site === "home" ? one.address : []));
   const others = worksWithoutTunnels(settings) ? [...atHome, ...added] : [];
   const addresses = [...new Set([node.address, ...others])].toSorted();

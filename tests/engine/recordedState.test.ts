@@ -5,7 +5,6 @@ import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { objectAt, objectsAt, textAt } from "../../config/json";
 import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
-import { patchesOf } from "../../config/planning/deployedNodes";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,
@@ -66,17 +65,14 @@ const machineConfigChanges = (steps: readonly Step[]): readonly (readonly string
     .filter(({ type }) => type.endsWith(":ConfigurationApply"))
     .map(({ op, diffs, detailedDiff, old, new: next }) => {
       const changed = [...(diffs ?? []), ...Object.keys(detailedDiff ?? {})];
-      const isFirewall = changesOnlyFirewall(
-        patchesOf(old?.inputs ?? {}),
-        patchesOf(next?.inputs ?? {}),
-      );
+      const isFirewall = changesOnlyFirewall(old?.inputs, next?.inputs);
       const harmless = isFirewall ? /^(timeouts|configPatches)/ : /^timeouts/;
       if (op === "update" && changed.length > 0)
         return changed.filter((key) => !harmless.test(key));
       return op === "same" ? [] : [op];
     });
 
-function expectSamePlaceOfNextcloud(steps: readonly Step[]): void {
+function expectSamePlaceOfNextcloud(steps: readonly Step[], mountCount = 1): void {
   const step = steps.find(({ urn }) => /:Deployment::.*-app-nextcloud-server$/.test(urn));
   const [before, after] = [step?.old, step?.new].map((side) => {
     const pod = objectAt(side?.inputs, "spec", "template", "spec");
@@ -87,7 +83,7 @@ function expectSamePlaceOfNextcloud(steps: readonly Step[]): void {
         objectsAt(pod, "volumes").find(({ name }) => name === mount["name"]),
       ]);
   });
-  expect(before).not.toHaveLength(0);
+  expect(before).toHaveLength(mountCount);
   expect(after).toEqual(before);
 }
 
@@ -233,7 +229,7 @@ it.each(["b0135dea", "fe4f3618"])("keeps the machine of %s, and its shares", asy
   expect(code === 0 ? "" : `${stdout}${stderr}`).toBe("");
   expect([...losses(steps), ...unprotected(preview)]).toEqual([]);
   expect(machineConfigChanges(steps)).toEqual([[]]);
-  expectSamePlaceOfNextcloud(steps);
+  expectSamePlaceOfNextcloud(steps, release === "b0135dea" ? 1 : 2);
 });
 
 it("keeps metrics-server for the tenants when monitoring is switched off", async () => {

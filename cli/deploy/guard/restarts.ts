@@ -100,8 +100,13 @@ export const restartsBy = (
   type: string,
   inputs: unknown,
   changed: readonly string[],
+  former: unknown,
 ): readonly string[] =>
-  changed.filter((property) => !noRestartProperties(type, inputs).includes(property));
+  changed.filter((property) =>
+    property === "configPatches"
+      ? !changesOnlyFirewall(former, inputs)
+      : !noRestartProperties(type, inputs).includes(property),
+  );
 
 /** Whether a node certainly reboots for other patches. Before 1.14, Talos does for udev rules. */
 export function needsReboot(old: readonly Json[], next: readonly Json[]): boolean {
@@ -111,11 +116,18 @@ export function needsReboot(old: readonly Json[], next: readonly Json[]): boolea
   return minorDistance("v1.14.0", version) < 0 && !isDeepStrictEqual(valuesIn(old), valuesIn(next));
 }
 
-/** Whether two lists of patches differ only in rules of the firewall, which Talos applies at once. */
-export function changesOnlyFirewall(old: readonly Json[], next: readonly Json[]): boolean {
-  const others = (patches: readonly Json[]): readonly Json[] =>
-    patches.filter((one) => valueAt(one, "kind") !== "NetworkRuleConfig");
-  return !isDeepStrictEqual(old, next) && isDeepStrictEqual(others(old), others(next));
+/** Whether the patches in two inputs differ only in rules of the firewall, which Talos applies at once. */
+export function changesOnlyFirewall(...inputs: readonly [unknown, unknown]): boolean {
+  const [old = [], next = []] = inputs.map((one) => [valueAt(one, "configPatches")].flat());
+  const others = (patches: readonly unknown[]): readonly unknown[] =>
+    patches.filter(
+      (one) => !/^kind: NetworkRuleConfig$/m.test(String(one)) || /^---/m.test(String(one)),
+    );
+  // A preview shows every secret as the same text.
+  const isReadable = next.every((one) => typeof one === "string" && one !== "[secret]");
+  return (
+    isReadable && !isDeepStrictEqual(old, next) && isDeepStrictEqual(others(old), others(next))
+  );
 }
 
 /** The change that restarts a machine, or may restart it; undefined if there is none. */
@@ -123,7 +135,12 @@ export function restartCause(resource: PlannedResource): string | undefined {
   if (resource.action !== "update") return undefined;
   const { changed } = resource;
   if (changed.length === 0) return "a change that the engine does not name";
-  const causes = restartsBy(resource.type, resource.after?.inputs, changed);
+  const causes = restartsBy(
+    resource.type,
+    resource.after?.inputs,
+    changed,
+    resource.before?.inputs,
+  );
   return causes.length === 0 ? undefined : `a change of ${causes.join(", ")}`;
 }
 

@@ -14,7 +14,7 @@ import { sharedStorageClass } from "../../../config/sharedStorageSchema";
 import { toStrings } from "../../../config/values";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { changesOnlyFirewall, needsReboot, restartsBy } from "../guard/restarts";
+import { needsReboot, restartsBy } from "../guard/restarts";
 import { type KeyEdit, type PreviewedChange, type PreviewEvents, type Subject } from "./events";
 
 /* A plan in the words of the stack file: applications, nodes and features. */
@@ -313,9 +313,7 @@ export function restartLines({ changes }: PreviewEvents): readonly string[] {
     if (type === resourceType.release || type.endsWith("postgresql.cnpg.io/v1:Cluster"))
       return true;
     const inputs = properties.map((path) => path.replace(/[.[].*/, ""));
-    const isHarmless = (input: string): boolean =>
-      input === "configPatches" && changesOnlyFirewall(patchesOf(before), patchesOf(after));
-    return ofNodes.includes(type) && !restartsBy(type, after, inputs).every(isHarmless);
+    return ofNodes.includes(type) && restartsBy(type, after, inputs, before).length > 0;
   };
   const namesOf = (some: readonly PreviewedChange[]) => bySubject(some).map(([{ name }]) => name);
   const certain = namesOf(updates.filter(restarts));

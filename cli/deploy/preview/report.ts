@@ -126,7 +126,8 @@ const discoveryImpact = ({ nodes, cluster }: Settings): readonly string[] =>
     ? []
     : [
         "if the discovery service fails (docs/network.md#discovery-service):",
-        "  tunnels stay, but a node is CUT OFF if it restarts, or alone lacks the service for 15 minutes",
+        "  tunnels stay, but a node is CUT OFF if it restarts",
+        "  if only some nodes lose the service, they are CUT OFF after 15 to 30 minutes",
         ...(cluster.allowDownPeerBypass
           ? ["  in its LAN, such a node reconnects unencrypted after 5 minutes"]
           : []),

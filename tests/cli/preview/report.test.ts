@@ -209,6 +209,6 @@ it("prints the failure impact of the discovery service", () => {
   const metadata = { type: "pulumi:pulumi:Stack", new: { outputs } };
   const events = eventsOf([step("same", nodeType, "cp-0"), { resOutputsEvent: { metadata } }]);
   expect(previewReport("prod", events, {}, [], settings())).toMatch(
-    /if the discovery service fails.*\n.*CUT OFF if it restarts.*\n.*all tunnels can drop/,
+    /if the discovery service fails.*\n.*CUT OFF if it restarts\n.*some nodes.*\n.*all tunnels can drop/,
   );
 });

@@ -25,7 +25,7 @@ it.each<[string, string, object, string[]]>([
     "hybrid",
     "a route past the tunnel",
     patched({ kind: "RoutingRuleConfig", name: "1000", dst: "192.168.1.0/24", table: "main" }),
-    ["10,11", "10,11"],
+    ["no rule", "no rule"],
   ],
   ["hybrid", "an own rule", ownRule(8_472), ["10", "no rule"]],
   ["hybrid", "an own range", ownRule("8000-9000"), ["10", "no rule"]],
