@@ -5,7 +5,7 @@ import { hetznerMachines } from "../../../simulation/hetzner/machines";
 import type { Machine } from "../../../simulation/machine";
 import { proxmoxMachines } from "../../../simulation/proxmox/machines";
 import { seconds } from "../../grounds/daemons/command";
-import { firewall, nft } from "../../grounds/daemons/mesh/network";
+import { firewall, ip, nft } from "../../grounds/daemons/mesh/network";
 import type { TalosCluster } from "../talosCluster/cluster";
 import type { TalosContainer } from "../talosCluster/node";
 import { joinOverlay } from "./overlay";
@@ -38,6 +38,9 @@ function emptyDisk({ directory }: TalosContainer): void {
 export async function boot({ nodes }: TalosCluster, node: TalosContainer): Promise<void> {
   const peers = nodes.filter(({ isRunning }) => isRunning);
   await node.start();
+  // A connection that is older than its tunnel lowers the path MTU. The kernel then fragments single packets of
+  // wireguard-go, but refuses its batches.
+  await ip(node.name, "link set kubespan gso_max_segs 1");
   await joinOverlay(node, peers);
 }
 
