@@ -46,7 +46,7 @@ export const etcd: ClusterCheck = {
               });
             }
             if (result?.kind !== "etcd unavailable") return noTalosApi(name, result?.detail ?? "");
-            return failed(name, result.detail, {
+            return failed(name, `lists no etcd members: ${result.detail}`, {
               cause: "its etcd does not run, or does not reach a majority",
               fix: "docs/runbooks/etcd.md",
             });
