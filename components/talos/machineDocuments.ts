@@ -78,9 +78,9 @@ export const nodeDocuments = (
   mtu: MtuChain,
 ): readonly object[] => [
   ...machineDocuments(settings, node, mtu),
+  ...vxlanRules(settings, node),
   ...staticHosts(settings, node),
   ...shareDisks(settings, node),
-  ...vxlanRules(settings, node),
   ...(settings.features ?? []).flatMap(({ plan: { talosPatches = {}, nodePatches = {} } }) => [
     ...(talosPatches.all ?? []),
     ...(talosPatches[node.role] ?? []),
