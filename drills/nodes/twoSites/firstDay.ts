@@ -96,6 +96,7 @@ export async function vxlan(context: Context): Promise<void> {
       await openToLan(home),
       home.map(({ name }) => name),
     );
+    await context.step("the tunnels work before the update", () => expectMesh(context));
     await context.step("the update", () => update(context));
   }
   context.check(what, await openToLan(home), []);
