@@ -1,3 +1,6 @@
+import { vaultNamespace } from "../../../components/vault/names";
+import { textAt } from "../../../config/json";
+import { isReady } from "../../../lab/kubernetes/apiObject";
 import { requireEnd } from "../../harness/hybrid";
 import { type Context, eventually, expectWholeCluster } from "../talosCluster/checks";
 import { expectMesh, expectNamed } from "./checks";
@@ -31,6 +34,12 @@ export async function lostNode(context: Context): Promise<void> {
   await expectNamed(context, [node], `lists a former machine at ${node.address}`);
 
   await powerOff(node);
+  // The command refuses to delete a replica while another one recovers from the earlier outages.
+  await eventually(context, "ready replicas of Vault on other nodes", 2, async () => {
+    const pods = await cluster.client.list("v1", "Pod", { namespace: vaultNamespace });
+    return pods.filter((pod) => isReady(pod) && textAt(pod, "spec", "nodeName") !== node.name)
+      .length;
+  });
   await context.step("hybrid replace-node", async () => {
     const replace = async (): Promise<void> => {
       const end = await owner.hybrid(["replace-node", node.name, "--yes", "--lost"]);
