@@ -18,6 +18,7 @@ export interface Backup {
   /** ISO 8601, in UTC. */
   readonly time: string;
   readonly sizeBytes?: number;
+  readonly fileCount?: number;
   /** A restore has saved it, for its undo. */
   readonly isBeforeRestore?: boolean;
   /** Its run could not read a file or copy a database, or a repair has removed damaged data from it. */

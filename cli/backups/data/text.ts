@@ -1,4 +1,4 @@
-import { ageText, sizeText } from "../../base/terminal/amounts";
+import { ageText, plural, sizeText } from "../../base/terminal/amounts";
 import { table } from "../../base/terminal/table";
 import type { Backup, Holder } from "./holder";
 
@@ -18,6 +18,10 @@ export const ageOf = ({ time }: Backup): string => ageText((Date.now() - Date.pa
 
 /** The start of a hash, as restic prints it. Other ids stay whole. */
 export const shortId = (id: string): string => (/^[\da-f]{64}$/.test(id) ? id.slice(0, 8) : id);
+
+/** Such as `0ab44db2 of 2026-12-30 12:54 UTC, 200 files, 1.0 GiB`. */
+export const backupText = ({ id, time, fileCount, sizeBytes }: Backup): string =>
+  `${shortId(id)} of ${timeText(time)}, ${fileCount === undefined ? "files not counted" : plural(fileCount, "file")}, ${sizeText(sizeBytes)}`;
 
 export const backupTable = (backups: readonly Backup[]): string =>
   table(

@@ -11,6 +11,14 @@ import type { Loss } from "./loss";
 import { apply, type Manifest, patch, restoreManager } from "./manifest";
 import type { Store } from "./store";
 
+/** A backup that the owner can choose for a part. */
+export interface Offer extends Pick<LostPart, "claims"> {
+  readonly role: "last complete" | "newest, incomplete" | "last of an earlier disk";
+  readonly backup: Backup;
+  /** Only one incomplete backup follows it, so `--yes` takes it. */
+  readonly isDefault?: boolean;
+}
+
 /** Data of one namespace that returns from a backup. */
 export interface LostPart {
   /** `volumes` are those of an application; a `database` is in a store, and returns to the time of the other parts. */
@@ -21,8 +29,12 @@ export interface LostPart {
   readonly time: string;
   /** The one that the owner has confirmed. A plan of 0.4.0 has none, and one of 0.5.0 has none for a `database`. */
   readonly backup?: Backup;
-  /** If `backup` is incomplete: the last one before it that is not. */
-  readonly lastComplete?: Backup;
+  /** If the newest backup is incomplete, or an earlier disk has one. */
+  readonly offers?: readonly Offer[];
+  /** Nothing of it is written until one of the `offers` is chosen. */
+  readonly isUndecided?: boolean;
+  /** If it follows the time of another part: what replaces it, by the id of each offer of that part. */
+  readonly variants?: Readonly<Record<string, LostPart | undefined>>;
   /** Of `volumes`: the claims to write. Any other has survived, or is newer than the backup and starts empty. */
   readonly claims?: readonly string[];
   /** Of `volumes`: the stack file lacks the application. Only the preview tells whether `custom/` declares it. */
@@ -129,6 +141,9 @@ export function partStep(
   return ["part", namespace, ofHolder, ...(name ? [name] : [])].join(".");
 }
 
+export const undecidedParts = ({ waiting }: Pick<Recovery, "waiting">): readonly LostPart[] =>
+  waiting.flatMap(({ parts }) => parts.filter(({ isUndecided }) => isUndecided));
+
 /** A recovery and its finished steps. It stays in the cluster, so that no later run writes a backup over newer data. */
 export class RestoreRecord {
   private constructor(
@@ -184,6 +199,13 @@ export class RestoreRecord {
     const isOnlyBucket =
       part.kind === "bucket" && this.has(partStep(namespace, { kind: "bucket" }));
     return isOnlyBucket || this.has(partStep(namespace, part));
+  }
+
+  /** @param recovery its own, for which the owner may have chosen backups since */
+  public async withChoices(recovery: Recovery): Promise<RestoreRecord> {
+    if (undecidedParts(recovery).length >= undecidedParts(this.recovery).length) return this;
+    await patch({ cluster: this.cluster }, path, { data: { recovery: JSON.stringify(recovery) } });
+    return new RestoreRecord(this.cluster, recovery, this.done);
   }
 
   /** Learns the steps that another command has finished. */

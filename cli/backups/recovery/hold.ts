@@ -146,7 +146,7 @@ export async function holdBack(context: DataContext, recovery: Recovery, log: Lo
   }
   const record =
     found?.recovery.id === recovery.id
-      ? found
+      ? await found.withChoices(recovery)
       : await RestoreRecord.create(context.cluster, recovery);
   await enforce(context, record);
   if (record.has(steps.claims)) return;

@@ -7,7 +7,6 @@ import { secondsText } from "../data/text";
 import type { BucketContext } from "../loss/loss";
 import type { LostPart, LostStore, Recovery, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
-import { isWritten } from "./sharedExport";
 import { storesOf } from "./stores";
 
 /* The moment to which each database is restored. It follows the files that its application has afterwards. */
@@ -16,6 +15,8 @@ export interface MomentOptions {
   /** The stack that gets the data, if it is not that of the backups. */
   readonly target?: Settings;
   readonly skipped?: readonly string[];
+  /** The instances may be recovered already, so the databases that are not `skipped` are copied. */
+  readonly isContinued?: boolean;
   /** Absent with `--yes` and without a terminal. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
 }
@@ -24,11 +25,11 @@ export interface MomentOptions {
 function sharesOf(name: string, recovery: Recovery, target: Settings) {
   const app = appsIn(target).find((one) => one.name === name);
   if (app === undefined) return [];
-  const written = (recovery.savedExports ?? []).filter((one) => isWritten(recovery, one));
+  const written = recovery.waiting.flatMap(({ parts }) => parts);
   return sharedDirectoriesOf(app, target).flatMap(({ mountPath, storage }) => {
     if (!storage || storage.readOnly === true) return [];
     const own = inheritedBackupsOf(app, target).find((one) => one.mountPath === mountPath);
-    return [written.find(({ part }) => part.place === placeOf(own ?? storage))?.part];
+    return [written.find(({ place }) => place === placeOf(own ?? storage))];
   });
 }
 
@@ -45,10 +46,11 @@ async function match(
   recovery: Recovery,
   { name, parts, stores }: Waiting,
   store: Store,
-  { target = context.settings, confirm }: MomentOptions,
+  { target = context.settings, confirm, isContinued }: MomentOptions,
 ): Promise<Match> {
   const lost = recovery.stores.find((one) => one.name === store.name);
   const shares = sharesOf(name, recovery, target);
+  if ([...parts, ...shares].some((part) => part?.isUndecided)) return {};
   // With the earliest, the database lists no file that is missing.
   const [files] = [...parts.filter(({ isShared }) => !isShared), ...shares]
     .flatMap((part) => part?.time ?? [])
@@ -88,7 +90,7 @@ async function match(
   // From an earlier timeline, one failed download would let PostgreSQL reuse the number of a later one, and overwrite it.
   const isNewest = backup.target?.["targetTLI"] === end.target?.["targetTLI"];
   const isEnd = isNewest && backup.id === end.id;
-  if (!store.isDedicated || !isNewest)
+  if (!store.isDedicated || !isNewest || isContinued)
     return { notes, ...(!isEnd && { part: { kind: "database", time: backup.time, backup } }) };
   const later = `${name}: its archive has later rows, until ${secondsText(end.time)}. To restore them before they expire: ${command(end.time)}`;
   return { store: { ...lost, backup, until, end }, notes: isEnd ? notes : [...notes, later] };

@@ -2,7 +2,6 @@ import { snapshotHosts } from "../../../components/apps/backupScripts";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../components/backup/claims/search";
-import { snapshotTags } from "../../../components/backup/series";
 import { appsIn } from "../../../config/apps/resolved";
 import {
   bucketJobName,
@@ -17,7 +16,6 @@ import { volumeName } from "../../../config/planning/appNames";
 import { namespaceOwners } from "../../../config/planning/installedParts";
 import type { Settings } from "../../../config/schema";
 import { findClaims } from "../data/claims/search";
-import type { Backup } from "../data/holder";
 import { nearestBackup } from "../data/selection";
 import { timeText } from "../data/text";
 import { lastUntil } from "../loss/files";
@@ -26,6 +24,7 @@ import type { LostStore, LostPart, SavedExport, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
 import { groupBy } from "../../base/groupBy";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { disksOf, offersOf } from "./offers";
 import type { Repositories, Snapshot } from "./repositories";
 import { isSharedClaim } from "./sharedExport";
 import { bucketsOf } from "./stores";
@@ -74,19 +73,32 @@ class Planner {
   }
 
   /** The part with its last backup, or with the one nearest to the anchor. @throws Error if `--at` excludes all */
-  public chosen(part: Wanted, series: readonly Snapshot[], anchor?: Backup): LostPart | undefined {
+  public chosen(
+    part: Wanted,
+    series: readonly Snapshot[],
+    anchor?: LostPart,
+  ): LostPart | undefined {
     const { at } = this.facts.loss;
     const backups = series.map(({ backup }) => backup);
-    const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
+    const backup = anchor?.backup ? nearestBackup(backups, anchor.backup) : lastUntil(backups, at);
     if (backup === undefined) {
       if (backups.length === 0) return undefined;
       throw new Error(
         `${partTitle(part)} of ${this.name}: has only backups after ${at ? timeText(at) : "now"}. Fix: choose a later --at, or check the clock`,
       );
     }
-    const complete = backups.filter(({ isIncomplete }) => !isIncomplete);
-    const lastComplete = backup.isIncomplete ? lastUntil(complete, backup.time) : undefined;
-    return { ...part, time: backup.time, backup, ...(lastComplete && { lastComplete }) };
+    const variants = anchor?.offers?.map(
+      ({ backup: other }) =>
+        [
+          other.id,
+          { ...part, ...offersOf(series, nearestBackup(backups, other) ?? backup) },
+        ] as const,
+    );
+    return {
+      ...part,
+      ...offersOf(series, backup),
+      ...(variants && { variants: Object.fromEntries(variants) }),
+    };
   }
 
   /** @param claims the lost ones of an application */
@@ -107,13 +119,19 @@ class Planner {
     if (saved.length === 0) return [];
     const series = await this.series(snapshotHosts.backup);
     const part = this.chosen({ kind: "volumes" }, series);
-    const snapshot = series.find(({ backup }) => backup === part?.backup);
-    if (!part || !snapshot) return this.#lacks({ kind: "volumes" });
-    const found = await snapshot.claimsAmong(saved);
+    if (!part) return this.#lacks({ kind: "volumes" });
+    const claimsIn = async ({ backup }: Pick<LostPart, "backup">): Promise<readonly string[]> =>
+      (await series.find((one) => one.backup === backup)?.claimsAmong(saved)) ?? [];
+    const offers =
+      part.offers &&
+      (await Promise.all(
+        part.offers.map(async (one) => ({ ...one, claims: await claimsIn(one) })),
+      ));
+    const found = offers ? [...new Set(offers.flatMap((one) => one.claims))] : await claimsIn(part);
     for (const claim of saved.filter((one) => !found.includes(one)))
       this.#lacks({ kind: "claim", name: claim }, ": is newer than the backup");
     return found.length > 0
-      ? [{ ...part, claims: found, ...(!app && { isUndeclared: true }) }]
+      ? [{ ...part, claims: found, ...(offers && { offers }), ...(!app && { isUndeclared: true }) }]
       : [];
   }
 
@@ -121,7 +139,7 @@ class Planner {
   public async claim(
     part: Required<Wanted>,
     isSaved: boolean,
-    anchor?: Backup,
+    anchor?: LostPart,
   ): Promise<readonly LostPart[]> {
     const series = await (part.kind === "dump"
       ? this.series("database", dumpPath(part.name))
@@ -135,11 +153,12 @@ class Planner {
   }
 
   /** A client can create and delete a bucket without Kubernetes, so the last run of the backup tells which exist. */
-  public async buckets(anchor?: Backup): Promise<readonly LostPart[]> {
+  public async buckets(anchor?: LostPart): Promise<readonly LostPart[]> {
     const all = await this.series("bucket");
-    const last = this.chosen({ kind: "bucket" }, all, anchor);
+    const run = this.chosen({ kind: "bucket" }, all, anchor);
+    const last = (run?.offers?.find(({ backup }) => backup.isIncomplete) ?? run)?.backup;
     if (last === undefined) return this.#lacks({ kind: "bucket" });
-    const { tags = [] } = all.find(({ backup }) => backup === last.backup) ?? {};
+    const { tags = [] } = all.find(({ backup }) => backup === last) ?? {};
     const present = tags.flatMap((tag) =>
       tag.startsWith(presentTag) ? tag.slice(presentTag.length) : [],
     );
@@ -222,7 +241,7 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   const planner = new Planner(name, facts);
   const { withoutBackup, leftOut } = planner;
   const parts: LostPart[] = [];
-  const anchor = (): Backup | undefined => (isMatched ? parts[0]?.backup : undefined);
+  const anchor = (): LostPart | undefined => (isMatched ? parts[0] : undefined);
   const { backup: objects } = loss.storage;
   if (isTenant && loss.isNewCluster) {
     if (objects) parts.push({ kind: "objects", time: objects.time, backup: objects });
@@ -254,9 +273,7 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     // An export whose backups began after `--at` has none to offer.
     const early = series.filter(({ backup }) => lastUntil([backup], loss.at));
     // A machine creates the directory of a share again. Only a snapshot with files names its disk.
-    const filled = early.filter(({ tags }) =>
-      tags.some((tag) => tag.startsWith(snapshotTags.disk)),
-    );
+    const filled = early.filter((own) => disksOf(own).length > 0 || own.backup.isIncomplete);
     const isOnMachine = annotationOf(one, savedDirectoryMark) !== "" && filled.length > 0;
     const part = planner.chosen({ kind: "claim", name: claim }, isOnMachine ? filled : early);
     if (part) shared.push({ namespace: name, part: { ...part, isShared: true } });

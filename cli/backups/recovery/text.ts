@@ -1,5 +1,5 @@
 import type { Backup } from "../data/holder";
-import { ageOf, shortId, timeText } from "../data/text";
+import { ageOf, backupText, shortId, timeText } from "../data/text";
 import { claimOfVolume } from "../loss/loss";
 import type { LostPart, Recovery } from "../loss/record";
 import { sizeText } from "../../base/terminal/amounts";
@@ -55,13 +55,29 @@ function durationText({ stores, waiting }: Recovery): string {
     : `${sizeText(bytes)} take about ${time} at ${megabitsPerSecond} Mbit/s${rest}.`;
 }
 
-const incompleteLines = ({ waiting }: Recovery): readonly string[] =>
+/** The backups between which the owner can choose. */
+export function offersText(name: string, part: LostPart): string {
+  const { offers = [], backup: taken, isUndecided } = part;
+  const cause = offers.some(({ backup }) => backup.isIncomplete)
+    ? "its newest backup is incomplete, after a failed run or a repair"
+    : "an earlier disk has a backup too";
+  return titledTable(
+    `${partTitle(part)} of ${name}: ${cause}`,
+    offers.map(({ role, backup }) => [
+      role,
+      backupText(backup),
+      !isUndecided && backup.id === taken?.id ? "chosen" : "",
+    ]),
+  ).join("");
+}
+
+const choicesText = ({ waiting }: Recovery): readonly string[] =>
   waiting.flatMap(({ name, parts }) =>
     parts
-      .filter(({ backup }) => backup?.isIncomplete)
+      .filter(({ offers }) => offers)
       .map(
-        ({ lastComplete: last, ...part }) =>
-          `${partTitle(part)} of ${name}: ${last ? `the last complete backup is ${shortId(last.id)} of ${timeText(last.time)}` : "no earlier backup is complete"}`,
+        (part) =>
+          `${offersText(name, part)}\n  ${part.isUndecided ? "What needs this data stays stopped. To choose" : "To choose another before the restore begins"}, add --backup <id>`,
       ),
   );
 
@@ -80,6 +96,7 @@ const exportsText = (recovery: Recovery, areWritten: boolean): string =>
             ...titledTable("Has a backup, and its share is left as it is", [
               rowOf(namespace, part),
             ]),
+            ...(part.offers ? [offersText(namespace, part)] : []),
             `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""} --at ${shortId(part.backup?.id ?? "")}`,
           ],
     )
@@ -109,7 +126,7 @@ export function recoveryText(recovery: Recovery): string {
     waiting.flatMap(({ name, parts }) =>
       parts
         .filter(({ survives = false }) => survives === hasSurvived)
-        .filter((part) => part.isUndeclared === isUndeclared)
+        .filter((part) => part.isUndeclared === isUndeclared && !part.isUndecided)
         .map((part) => rowOf(name, part)),
     );
   const ofStores = stores.flatMap(({ name, title, backup }) =>
@@ -126,10 +143,7 @@ export function recoveryText(recovery: Recovery): string {
       rows(true),
     ),
     durationText(recovery),
-    listed(
-      "Incomplete after a failed run or a repair; --at <time> takes earlier backups",
-      incompleteLines(recovery),
-    ),
+    ...choicesText(recovery),
     ...titledTable(
       "Has survived, and is bound again as it is",
       volumes.map((one) => [claimOfVolume(one), nameOf(one)]),

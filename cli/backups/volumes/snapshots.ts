@@ -63,6 +63,9 @@ export const backupOfSnapshot = (snapshot: JsonObject, undoHost: string): Backup
   originalId: textAt(snapshot, "original"),
   time: new Date(textAt(snapshot, "time")).toISOString(),
   sizeBytes: numberAt(snapshot, "summary", "total_bytes_processed"),
+  ...(valueAt(snapshot, "summary", "total_files_processed") !== undefined && {
+    fileCount: numberAt(snapshot, "summary", "total_files_processed"),
+  }),
   isBeforeRestore: textAt(snapshot, "hostname") === undoHost,
   isIncomplete: tagsOf(snapshot).some((tag) => tag === "repaired" || tag === failedRun),
   ...(snapshot["isOld"] === true && { isOld: true }),

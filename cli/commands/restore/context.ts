@@ -14,6 +14,7 @@ export type RestoreInvocation = Invocation<{
   readonly lostExport?: boolean;
   readonly into: string | undefined;
   readonly at: string | undefined;
+  readonly backup?: readonly string[];
   readonly skip: readonly string[];
   readonly proxmox: string | undefined;
   readonly proxmoxInsecure: boolean;

@@ -37,6 +37,11 @@ export const restoreCommand = defineCommand({
       value: "time",
       description: "use the last backups of the data before this day's end or this time",
     },
+    backup: {
+      value: "id",
+      repeats: true,
+      description: "choose this backup where the plan offers several, as after an incomplete one",
+    },
     skip: {
       value: "name",
       repeats: true,

@@ -2,7 +2,6 @@ import path from "node:path";
 import { messageOf } from "../../../config/messageOf";
 import { stackNames } from "../../../config/stackNames";
 import { readJournal, writeJournal } from "../../backups/loss/journal";
-import { acceptGaps, matchDatabases } from "../../backups/recovery/moments";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
@@ -13,13 +12,13 @@ import { undeployedFaults } from "../../stack/settings";
 import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
-  momentOptionsOf,
   openStack,
   type RestoreInvocation,
   type RestoreRun,
   requestedTime,
 } from "./context";
 import { recoveryText } from "../../backups/recovery/text";
+import { decide } from "./decisions";
 import { carryOut } from "./execute";
 import { askAboutExport, refuseIdleExport } from "./lostExport";
 import { proposeMove } from "./move/move";
@@ -118,15 +117,17 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   if (journal !== undefined && !options.planAgain) {
     checkSkipped(journal.recovery, options.skip);
     refuseIdleExport(located, journal);
-    terminal.print(
-      `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(journal.recovery)}\n`,
-    );
     const continued = await openStack(target);
+    const decided = await decide(continued, continued, journal, true);
+    terminal.print(
+      `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(decided.recovery)}\n`,
+    );
     await terminal.requireConsent(
       `Continue the restore of the stack ${target.stack}?`,
       continued.consent,
     );
-    return carryOut(continued, journal, true);
+    writeJournal(target, decided);
+    return carryOut(continued, decided, true);
   }
   const opened = await openStack(source);
   if (opened.settings.appBackups !== undefined) await opened.prepare({ tools: ["restic"] });
@@ -143,12 +144,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     ...checkSkipped(proposed.recovery, options.skip),
     ...undeployedFaults(directory, target.stack, planned.state.resourcesNow),
   ];
-  if (proposed.recovery.id !== proposed.follows) {
-    const bucket = extended(opened, { identity: undefined });
-    const recovery = await matchDatabases(bucket, proposed.recovery, momentOptionsOf(planned));
-    await acceptGaps(recovery, momentOptionsOf(planned));
-    proposed = { ...proposed, recovery };
-  }
+  proposed = await decide(opened, planned, proposed, proposed.recovery.id === proposed.follows);
   planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }));
   await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,

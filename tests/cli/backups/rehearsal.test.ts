@@ -97,7 +97,12 @@ describe("the plan of a test", () => {
 
   it.each<[string, readonly string[], boolean, readonly RegExp[]]>([
     ["all", ["wiki", "shares"], false, []],
-    ["an incomplete backup", ["wiki", "shares"], true, [/^volumes of wiki: its backup lacks/]],
+    [
+      "an incomplete backup",
+      ["wiki", "shares"],
+      true,
+      [/^volumes of wiki: its newest backup lacks/],
+    ],
     ["no share", ["wiki"], false, [/need 'hybrid backup --test shares'$/]],
     ["no volume", ["shares"], false, [/^volumes of wiki: is not found/]],
   ])("names what a test of %s does not prove", (_, owners, isIncomplete, lines) => {

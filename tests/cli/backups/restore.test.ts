@@ -397,7 +397,10 @@ it("names the last complete backup beside an incomplete one", async () => {
   const wish = { at: "latest", all: false, only: [], volume: undefined };
   const own = holder("wiki", "volumes", { list: () => Promise.resolve(backups) });
   await choose([own], wish, { log: (line) => lines.push(line) });
-  expect(lines.at(-1)).toContain("of 2024-12-01 03:13 UTC, add --at a1");
+  expect(lines.at(-1)).toMatch(/^warning: .*a2 of .*a1 of 2024-12-01 03:13 UTC.*, add --at a1$/);
+  backups.shift();
+  await choose([own], wish, { log: (line) => lines.push(line) });
+  expect(lines.at(-1)).toMatch(/^warning: .*No backup is complete$/);
 });
 
 it("stops only the workloads of a claim, pauses Flux for them, and leaves them as they were", async () => {

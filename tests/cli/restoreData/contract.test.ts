@@ -65,22 +65,6 @@ describe("the backup of each part", () => {
     );
   });
 
-  it("is marked after a failed run, with the last complete one", async () => {
-    const record = snapshot("failed", "/volumes", "2000-01-01T00:00:00Z", {
-      tags: ["run:1", "failed"],
-    });
-    const repositories = ofWiki(
-      ofVolumes(dayBefore),
-      ofVolumes(night, { tags: ["run:1"] }),
-      record,
-    );
-    const text = recoveryText(await planRecovery(bucketWith({ repositories }), everything));
-    expect(text).toMatch(/wiki +volumes +2026-11-21 .* incomplete\n/);
-    expect(text).toContain(
-      `volumes of wiki: the last complete backup is ${idOf(ofVolumes(dayBefore)).slice(0, 8)} of 2026-11-20 03:13 UTC`,
-    );
-  });
-
   it("follows --at by the time of the snapshot, and never starts an application empty for it", async () => {
     const bucket = bucketWith({ repositories: ofWiki(ofVolumes(dayBefore), ofVolumes(night)) });
     const until = (at: string) => planRecovery(bucket, { ...lossOf(/^wiki/, false), at });

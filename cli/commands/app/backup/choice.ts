@@ -1,6 +1,13 @@
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { momentOf, nearestBackup, regularOf, selectBackup } from "../../../backups/data/selection";
-import { backupTable, partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
+import {
+  backupTable,
+  backupText,
+  partOf,
+  shortId,
+  timeText,
+  titleOf,
+} from "../../../backups/data/text";
 import { UsageError } from "../../../base/command/exitCodes";
 import { shellWord } from "../../../base/terminal/shell";
 
@@ -87,6 +94,23 @@ export async function shownBackup(holder: Holder, at: string, log: Log) {
   return { backup, backups };
 }
 
+function warnIfIncomplete(
+  holder: Holder,
+  backup: Backup,
+  all: readonly Backup[],
+  log: Log,
+  flags = "",
+): void {
+  if (!backup.isIncomplete) return;
+  const complete = regularOf(all).findLast(({ isIncomplete }) => !isIncomplete);
+  const other = complete
+    ? `For the last complete one (${backupText(complete)}), add ${flags}--at ${shortId(complete.id)}`
+    : "No backup is complete";
+  log(
+    `warning: this backup lacks files, or the copy of a database (${partOf(holder)}, ${backupText(backup)}). ${other}`,
+  );
+}
+
 async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup> {
   const moment = momentOf(at);
   if (holder.isContinuous && moment !== undefined) {
@@ -94,12 +118,7 @@ async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup
     throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
   }
   const { backup, backups } = await shownBackup(holder, at, log);
-  const complete = regularOf(backups).findLast(({ isIncomplete }) => !isIncomplete);
-  if (backup.isIncomplete && complete) {
-    log(
-      `warning: this backup lacks files, or the copy of a database. For the last complete one, of ${timeText(complete.time)}, add --at ${shortId(complete.id)}`,
-    );
-  }
+  warnIfIncomplete(holder, backup, backups, log);
   return holder.isContinuous ? atMoment(backup.time) : backup;
 }
 
@@ -158,7 +177,11 @@ export async function choose(
   const backupOf = async (holder: Holder): Promise<Backup | undefined> => {
     if (holder === first) return anchor;
     if (holder.isContinuous) return atMoment(anchor.time);
-    return nearestBackup(await holder.list(log), anchor);
+    const backups = await holder.list(log);
+    const nearest = nearestBackup(backups, anchor);
+    if (nearest)
+      warnIfIncomplete(holder, nearest, backups, log, `--only ${exactWord(holder, all)} `);
+    return nearest;
   };
   const parts: Part[] = [];
   for (const holder of candidates) {

@@ -4,6 +4,7 @@ import { timeText } from "../../../backups/data/text";
 import type { BucketContext } from "../../../backups/loss/loss";
 import { type LostPart, partStep, type Recovery } from "../../../backups/loss/record";
 import { matchDatabases } from "../../../backups/recovery/moments";
+import { chooseBackups } from "../../../backups/recovery/offers";
 import { planRecovery } from "../../../backups/recovery/plan";
 import { withLostExport } from "../../../backups/recovery/sharedExport";
 import { formerStorage } from "../../../backups/recovery/storage";
@@ -41,7 +42,10 @@ export async function planTotalLoss(
     { skipped },
   );
   for (const saved of plan.savedExports ?? []) plan = withLostExport(plan, saved);
-  return { ...(await matchDatabases(context, plan, { skipped })), objects: storage.backup };
+  return {
+    ...(await matchDatabases(context, await chooseBackups(plan), { skipped })),
+    objects: storage.backup,
+  };
 }
 
 /** The holder of an owner's only bucket has no name. */
@@ -62,8 +66,8 @@ export const untestedParts = (
       const title = `${partTitle(part)} of ${owner}`;
       if (part.kind !== "objects" && !holders.some((one) => holds(one, owner, part)))
         return `${title}: is not found in the cluster`;
-      return part.backup?.isIncomplete
-        ? `${title}: its backup lacks files. Fix: hybrid backup ${owner}`
+      return [part, ...(part.offers ?? [])].some(({ backup }) => backup?.isIncomplete)
+        ? `${title}: its newest backup lacks files. Fix: hybrid backup ${owner}`
         : [];
     });
     const ofShares = exportsOf

@@ -9,7 +9,7 @@ import { siteOfClaim } from "../../../backups/data/claims/search";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { findHolders, searchesOf } from "../../../backups/data/searches";
 import { nearestBackup } from "../../../backups/data/selection";
-import { shortId, timeText, titleOf } from "../../../backups/data/text";
+import { backupText, shortId, timeText, titleOf } from "../../../backups/data/text";
 import { confirmedBackups, lastUntil } from "../../../backups/loss/files";
 import type { DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest } from "../../../backups/loss/manifest";
@@ -22,7 +22,7 @@ import { waitUntil } from "../../../stack/cluster/waits";
 import { createClaim } from "../../../backups/recovery/hold";
 import { shareOfPart } from "../../../backups/recovery/sharedExport";
 import { bucketsOf } from "../../../backups/recovery/stores";
-import { partTitle } from "../../../backups/recovery/text";
+import { offersText, partTitle } from "../../../backups/recovery/text";
 import { restoreObjects } from "./tenantObjects";
 
 interface Source {
@@ -135,9 +135,13 @@ export class NamespaceRestore {
     const advice = `All backups share the data of an unchanged file. For an earlier version, ${another}`;
     if (lists.length > 0) this.#losses.set(part, [...lists, advice]);
     if (holder.isContinuous) return [];
+    const later = part.offers?.find((one) => one.backup.isIncomplete)?.backup;
+    const addition = later
+      ? `. The incomplete backup ${backupText(later)}, can have later files. To add them: hybrid app restore ${holder.owner} --at ${shortId(later.id)} --only ${holder.name ?? holder.kind}`
+      : "";
     const lack = backup.isIncomplete
       ? `. That is incomplete, after a failed run or a repair: 'hybrid backups ${holder.owner}' lists the others`
-      : "";
+      : addition;
     return [`${title}: restored from ${shortId(backup.id)} of ${timeText(backup.time)}${lack}`];
   }
 
@@ -160,6 +164,12 @@ export class NamespaceRestore {
     const { context, log } = this;
     const { kind, name = "", claims, missingDisk } = part;
     const owner = this.waiting.name;
+    if (part.isUndecided) {
+      const commands = (part.offers ?? []).map(
+        ({ backup }) => `  hybrid restore --stack ${context.stack} --backup ${shortId(backup.id)}`,
+      );
+      throw new Error([offersText(owner, part), "Fix: choose one:", ...commands].join("\n"));
+    }
     const share = missingDisk === undefined ? undefined : shareOfPart(context.settings, part);
     // The former disk may have returned, and is not written.
     if (share && share.filesystem === missingDisk) {

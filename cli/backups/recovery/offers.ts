@@ -1,0 +1,104 @@
+import { snapshotTags } from "../../../components/backup/series";
+import { formatValue } from "../../../config/problem";
+import { UsageError } from "../../base/command/exitCodes";
+import type { Backup } from "../data/holder";
+import { backupText, shortId } from "../data/text";
+import type { LostPart, Offer, Recovery, Waiting } from "../loss/record";
+import type { MomentOptions } from "./moments";
+import type { Snapshot } from "./repositories";
+import { offersText, partTitle } from "./text";
+
+/* The choice between backups. A failing disk causes both an incomplete backup and the restore. */
+
+export const disksOf = ({ tags }: Snapshot): readonly string[] =>
+  tags.filter((tag) => tag.startsWith(snapshotTags.disk));
+
+/** The backup of a part until the owner chooses, and the alternatives. @param newest the last one of the series that counts */
+export function offersOf(series: readonly Snapshot[], newest: Backup): Omit<LostPart, "kind"> {
+  const all = series.slice(0, series.findIndex(({ backup }) => backup === newest) + 1);
+  const complete = all.filter(({ backup }) => !backup.isIncomplete);
+  const last = complete.at(-1);
+  const earlier = complete.findLast((one) =>
+    disksOf(one).some((disk) => !last?.tags.includes(disk)),
+  );
+  const offers: Offer[] = [];
+  if (last && (earlier || newest.isIncomplete))
+    offers.push({ role: "last complete", backup: last.backup, isDefault: last === all.at(-2) });
+  if (newest.isIncomplete) offers.push({ role: "newest, incomplete", backup: newest });
+  if (earlier) offers.push({ role: "last of an earlier disk", backup: earlier.backup });
+  const backup = last?.backup ?? newest;
+  const isUndecided = newest.isIncomplete === true;
+  return { time: backup.time, backup, ...(offers.length > 0 && { offers, isUndecided }) };
+}
+
+export interface ChoiceOptions extends Pick<MomentOptions, "skipped" | "confirm"> {
+  /** The values of `--backup`. */
+  readonly ids?: readonly string[] | undefined;
+  /** The plan is being carried out, so only its undecided parts can change. */
+  readonly isContinued?: boolean;
+}
+
+const isNamed = ({ id }: Backup, ids: readonly string[]): boolean =>
+  ids.includes(id) || ids.includes(shortId(id));
+
+async function chosenOffer(
+  name: string,
+  part: LostPart,
+  { ids = [], skipped = [], confirm, isContinued }: ChoiceOptions,
+): Promise<Offer | undefined> {
+  const { offers = [], isUndecided } = part;
+  if (skipped.includes(name) || (isContinued && !isUndecided)) return undefined;
+  const named = offers.find(({ backup }) => isNamed(backup, ids));
+  if (named || !isUndecided)
+    return named ?? offers.find(({ backup }) => backup.id === part.backup?.id);
+  if (confirm === undefined)
+    return offers.find(({ isDefault, claims }) => isDefault && claims?.length !== 0);
+  for (const offer of offers) {
+    const list = offer === offers[0] ? `${offersText(name, part)}\n` : "";
+    if (await confirm(`${list}Restore ${backupText(offer.backup)} (${offer.role})?`)) return offer;
+  }
+  return undefined;
+}
+
+/** Decides each part for which the owner, or the rule of `--yes`, chooses a backup. @throws UsageError */
+export async function chooseBackups(
+  recovery: Recovery,
+  options: ChoiceOptions = {},
+): Promise<Recovery> {
+  const waiting: Waiting[] = [];
+  const withoutBackup = [...recovery.withoutBackup];
+  for (const one of recovery.waiting) {
+    const parts: LostPart[] = [];
+    for (const planned of one.parts) {
+      const [first] = parts;
+      const part = planned.variants?.[first?.backup?.id ?? ""] ?? planned;
+      const waits = planned.variants && first?.isUndecided;
+      const offer = waits ? undefined : await chosenOffer(one.name, part, options);
+      if (offer === undefined) {
+        parts.push(waits ? planned : part);
+        continue;
+      }
+      const { backup, claims } = offer;
+      // A part without claims would write all volumes.
+      if (claims?.length !== 0)
+        parts.push({
+          ...part,
+          backup,
+          time: backup.time,
+          isUndecided: false,
+          ...(claims && { claims }),
+        });
+      for (const name of part.claims?.filter((claim) => !claims?.includes(claim)) ?? [])
+        withoutBackup.push(
+          `${partTitle({ kind: "claim", name })} of ${one.name}: is not in the chosen backup`,
+        );
+    }
+    waiting.push({ ...one, parts });
+  }
+  const taken = waiting.flatMap(({ parts }) => parts.flatMap(({ backup }) => backup ?? []));
+  const unknown = options.ids?.find((id) => !taken.some((backup) => isNamed(backup, [id])));
+  if (unknown === undefined) return { ...recovery, waiting, withoutBackup };
+  throw new UsageError(
+    `--backup: expected a backup that the plan still offers, got ${formatValue(unknown)}. Fix: omit it, and read the plan. 'hybrid app restore <name> --at <id>' restores any backup`,
+  );
+}

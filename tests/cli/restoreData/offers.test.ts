@@ -1,0 +1,117 @@
+import type { RestoreJournal } from "../../../cli/backups/loss/journal";
+import type { Recovery } from "../../../cli/backups/loss/record";
+import { planRecovery } from "../../../cli/backups/recovery/plan";
+import { recoveryText } from "../../../cli/backups/recovery/text";
+import type { RestoreRun } from "../../../cli/commands/restore/context";
+import { decide } from "../../../cli/commands/restore/decisions";
+import { extended } from "../../../cli/stack/context";
+import { type JsonObject, textAt } from "../../../config/json";
+import {
+  bucketWith,
+  everything,
+  lossOf,
+  ofBucket,
+  ofVolumes,
+  settingsWith,
+  snapshot,
+  wiki,
+} from "./fixtures";
+
+const at = (hour: number): string => `2026-11-21T0${hour}:13:00.000Z`;
+const idOf = (one: JsonObject): string => textAt(one, "id").slice(0, 8);
+const backup = (hour: number, files: number, ...tags: readonly string[]): JsonObject =>
+  ofVolumes(at(hour), {
+    tags,
+    summary: { total_files_processed: files, total_bytes_processed: files * 2 ** 20 },
+  });
+const complete = backup(3, 200, "disk:data:a");
+const failed = backup(4, 0, "run:1", "disk:data:a");
+const repaired = backup(5, 7, "repaired");
+const record = snapshot("failed", "/volumes", "2000-01-01T00:00:00Z", {
+  tags: ["run:1", "failed"],
+});
+
+/** Without `answers`, the command has `--yes`. */
+async function plan(
+  backups: readonly JsonObject[],
+  { answers = [] as readonly boolean[], ids = [] as readonly string[], loss = everything } = {},
+  earlier?: Recovery,
+) {
+  const repositories = {
+    "_repositories/wiki": [...backups, record],
+    "_repositories/wiki.buckets": [3, 4, 5].map((hour) => ofBucket("app-wiki", at(hour))),
+  };
+  const settings = settingsWith([{ ...wiki, database: { site: "home" } }]);
+  const bucket = bucketWith({ settings, repositories });
+  const typed = [...answers];
+  const run = extended(bucket, {
+    options: { skip: [], backup: ids },
+    consent: { yes: answers.length === 0 },
+    terminal: { isInteractive: true, confirm: () => Promise.resolve(typed.shift()) },
+  }) as unknown as RestoreRun;
+  const journal = JSON.stringify({ recovery: earlier ?? (await planRecovery(bucket, loss)) });
+  const { recovery } = await decide(
+    run,
+    run,
+    JSON.parse(journal) as RestoreJournal,
+    earlier !== undefined,
+  );
+  const { parts = [] } = recovery.waiting.find(({ name }) => name === "wiki") ?? {};
+  const times = parts.map(({ time, isUndecided }) => (isUndecided ? "undecided" : time));
+  const until = recovery.stores.find(({ name }) => name === "wiki-db")?.until;
+  return { recovery, times, until, text: recoveryText(recovery) };
+}
+
+it("takes the complete backup directly before an incomplete one with --yes, and shows both", async () => {
+  const { times, until, text } = await plan([complete, failed]);
+  expect([...times, until]).toEqual([at(3), at(3), at(3)]);
+  expect(text).toMatch(
+    /last complete +\w+ of 2026-11-21 03:13 UTC, 200 files, 200.0 MiB +chosen\n/,
+  );
+  expect(text).toMatch(/newest, incomplete +\w+ of 2026-11-21 04:13 UTC, 0 files, 0.0 KiB\n/);
+});
+
+it("sets no surviving database back for it", async () => {
+  const { times, until } = await plan([complete, failed], {
+    loss: lossOf(/^(wiki|seaweedfs)/, false),
+  });
+  expect([times.length, until]).toEqual([2, undefined]);
+});
+
+it.each([
+  ["two incomplete backups", [complete, failed, repaired], []],
+  ["no complete backup", [failed], []],
+  ["two refusals", [complete, failed], [false, false]],
+])("chooses nothing after %s", async (_, backups, answers) => {
+  const { times, until, text } = await plan(backups, { answers });
+  expect([times[0], until]).toEqual(["undecided", undefined]);
+  expect(text).toContain("stays stopped");
+});
+
+it.each([
+  [{ answers: [true] }, 3],
+  [{ answers: [false, true] }, 5],
+  [{ ids: [idOf(repaired)] }, 5],
+])("gives the bucket and the database the time of the choice %j", async (choice, hour) => {
+  const { times, until } = await plan([complete, failed, repaired], choice);
+  expect([...times, until]).toEqual([at(hour), at(hour), at(hour)]);
+});
+
+it("copies the database after a later choice, which is final", async () => {
+  const first = await plan([complete, failed, repaired]);
+  const { recovery, times, until } = await plan([], { ids: [idOf(repaired)] }, first.recovery);
+  expect([...times, until]).toEqual([at(5), at(5), at(5), undefined]);
+  expect((await plan([], { ids: [idOf(repaired)] }, recovery)).recovery).toEqual(recovery);
+  await expect(plan([], { ids: [idOf(complete)] }, recovery)).rejects.toThrow("--backup: expected");
+});
+
+it("names the last complete backup of an earlier disk, and takes it on request", async () => {
+  const backups = [complete, failed, backup(5, 1, "disk:data:b")];
+  const { times, text } = await plan(backups);
+  expect(times[0]).toBe(at(5));
+  expect(text).toContain(
+    `last of an earlier disk  ${idOf(complete)} of 2026-11-21 03:13 UTC, 200 files`,
+  );
+  expect((await plan(backups, { ids: [idOf(complete)] })).times).toEqual([at(3), at(3)]);
+  expect((await plan([complete, backup(5, 1, "disk:data:a")])).text).not.toContain("--backup");
+});
