@@ -236,11 +236,11 @@ const markVolume = `marker=$volume/${restoreMarker} earlier= restore=\${RESTORE:
   esac`;
 
 /** With `--delete`, the restore of the volume has removed the originals. */
-const placeCopies = `while IFS= read -r line; do
+const placeCopies = (download: string): string => `while IFS= read -r line; do
     file=\${line#* }
     if [ "$mode" = keep ] && stays "$file"; then continue; fi
     for suffix in ${journals}; do rm -f "$file$suffix"; done
-    download restore ${ofCopy}
+    ${download} restore ${ofCopy}
   done </tmp/copies`;
 
 /** Only root and the owner may do this. Go has the bits setuid, setgid and sticky at 23, 22 and 20. */
@@ -250,10 +250,23 @@ const restoreMountPoint = `saved=$(saved_as "$volume")
     { chown "\${saved% *}" "$volume" && chmod "$(printf %o $((bits & 511 | bits >> 12 & 3072 | bits >> 11 & 512)))" "$volume"; } 2>/dev/null ||
     [ "$(id -u)" != 0 ] || echo "The top of the volume \${volume##*/} keeps its owner: the storage refuses the change"`;
 
-const restoreVolumes = (download: string, unmark: string): string =>
+/**
+ * Defines `compared <download> <command of restic>`, which then fails if a second restore would write data. restic reads
+ * a file only if its size or time differs. The files of a damaged backup are listed anyway.
+ */
+const compared = `compared() {
+  "$@"
+  shift 2
+  ! grep -qs "^$volume/" /tmp/lost || return 0
+  restic restore --no-lock --overwrite if-changed "$@" --dry-run --json </dev/null >/tmp/result
+  bytes=$(jq -er 'select(.message_type == "summary") | .bytes_restored // 0' /tmp/result)
+  [ "$bytes" = 0 ] || refuse "After the restore, $bytes bytes of the volume \${volume##*/} differ from the backup"
+}`;
+
+const restoreVolumes = (download: string, unmark: string, ofCopies = download): string =>
   forEachVolume(`${markVolume}
   ${download} restore ${ofVolume} "$@"
-  ${placeCopies}
+  ${placeCopies(ofCopies)}
   ${restoreMountPoint}
   sync -f "$volume"
   ${unmark}`);
@@ -263,6 +276,11 @@ const restoreVolumes = (download: string, unmark: string): string =>
  * to no volume that has files, unless they are from an interrupted restore.
  */
 export const restoreScript = `${start}
+${stays}
+${compared}${restoreVolumes("compared download", 'rm -f "$marker"')}`;
+
+/** That of the CronJob `restore`, which each command replaces. A change would update every deployed application. */
+export const manualRestoreScript = `${start}
 ${stays}${restoreVolumes("download", 'rm -f "$marker"')}`;
 
 /**
@@ -271,9 +289,10 @@ ${stays}${restoreVolumes("download", 'rm -f "$marker"')}`;
  */
 export const salvageScript = `${start}
 ${stays}
-${scriptFile(__dirname, "salvage.sh")}${restoreVolumes("salvage", 'grep -q "^$volume/" /tmp/lost || rm -f "$marker"')}
+${compared}
+${scriptFile(__dirname, "salvage.sh")}${restoreVolumes("compared salvage", 'grep -q "^$volume/" /tmp/lost || rm -f "$marker"', "compared download")}
 [ ! -s /tmp/lost ] || { sort -u /tmp/lost | wc -l; sort -u /tmp/lost | sed -n 1,20p; } | sed 's/^/lost /'
 `;
 
 /** Restores into a scratch volume, and then prints what `compareScript` does. */
-export const testScript = `${restoreScript}${compareVolumes}`;
+export const testScript = `${manualRestoreScript}${compareVolumes}`;

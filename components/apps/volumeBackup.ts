@@ -15,7 +15,7 @@ import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { affinityOf, chosenNodes } from "./nodes";
 import { runsAs } from "./pod";
-import { backupScript, restoreScript, volumeDirectory } from "./backupScripts";
+import { backupScript, manualRestoreScript, volumeDirectory } from "./backupScripts";
 import { copySteps } from "./consistentCopies";
 import { labelsOf, volumeName } from "./names";
 
@@ -115,7 +115,7 @@ export function backupJob(app: App, settings: BucketSettings): CronJobSpec {
 
 /** The template of a restore, which never starts by itself. */
 export function restoreJob(app: App, settings: BucketSettings): CronJobSpec {
-  const spec = podSpec(app, restoreScript, false);
+  const spec = podSpec(app, manualRestoreScript, false);
   const job = snapshotJob(
     settings.cron,
     { ...spec, affinity: affinityOf(app) },

@@ -37,6 +37,8 @@ export function fixedFeatureProblems(
     const deployed = fixedSettings[path];
     if (deployed === undefined || deployed === value) return [];
     if (mayGrow && Number(value) > Number(deployed)) return [];
+    // In a new cluster, the claim must fit its surviving disk, which may not have reached the deployed size.
+    if (setting.claim && !urns.some((urn) => urn.includes("$kubernetes:"))) return [];
     const found = `the running cluster has ${formatValue(deployed)}, got ${formatValue(value)}`;
     const message = `${found}; ${reason}.\n    to change it: ${steps}`;
     if (writtenAt === undefined) return [{ path, message, ...settingFix(path, deployed) }];

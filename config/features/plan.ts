@@ -101,6 +101,8 @@ export interface PlannedFixedSetting {
   readonly steps: string;
   /** A higher number is accepted. */
   readonly mayGrow?: true;
+  /** The claim whose size in GiB it is, as `<namespace>/<name>`. A restore compares it with the surviving disk. */
+  readonly claim?: string;
 }
 
 /** A host name at which the Gateway serves a Service. */

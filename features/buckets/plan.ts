@@ -66,6 +66,7 @@ export function planBuckets(own: Buckets, core: CoreSettings, requests: Received
         reason: refusals.sizeGiB.reason,
         steps: refusals.sizeGiB.steps,
         mayGrow: true,
+        claim: `${namespace}/${serverName}`,
       },
     ],
     data: users.map((user) => ({

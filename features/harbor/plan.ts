@@ -102,6 +102,7 @@ export function planHarbor(
         reason: refusals.sizeGiB.reason,
         steps: refusals.sizeGiB.steps,
         mayGrow: true,
+        claim: `${namespace}/harbor-registry`,
       },
     ],
     data: [

@@ -30,6 +30,7 @@ function fixedSettings(own: Monitoring, site: Site): readonly PlannedFixedSettin
     value: own[path],
     reason: refusals.size.reason,
     mayGrow: true as const,
+    claim: `${namespace}/${path === "logsGiB" ? "loki" : prometheusName}`,
     steps: refusals.size.steps,
   }));
   return [{ path: "site", value: site, ...refusals.site }, ...sizes];

@@ -127,8 +127,16 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly optedIn?: readonly string[];
 }
 
+/** The start of the steps whose text is data for the comparison, and no note. */
+const seen = "seen.";
+
 /** `store.<name>`, `part.<namespace>.…`, `data.<namespace>` and `routes.<namespace>` stand beside these. */
-export const steps = { claims: "claims", flux: "flux", end: endStep } as const;
+export const steps = {
+  claims: "claims",
+  flux: "flux",
+  differing: `${seen}differing`,
+  end: endStep,
+} as const;
 export const storeStep = (name: string): string => `store.${name}`;
 export const dataStep = (namespace: string): string => `data.${namespace}`;
 
@@ -140,6 +148,10 @@ export function partStep(
   const ofHolder = { claim: "volumes", dump: "database" }[kind as string] ?? kind;
   return ["part", namespace, ofHolder, ...(name ? [name] : [])].join(".");
 }
+
+/** Has the UIDs of the claims to which a part was written. */
+export const claimsStep = (namespace: string, part: LostPart): string =>
+  seen + partStep(namespace, part);
 
 export const undecidedParts = ({ waiting }: Pick<Recovery, "waiting">): readonly LostPart[] =>
   waiting.flatMap(({ parts }) => parts.filter(({ isUndecided }) => isUndecided));
@@ -182,12 +194,23 @@ export class RestoreRecord {
     return this.recovery.waiting.filter(({ name }) => !this.has(dataStep(name)));
   }
 
+  /** The claims that lack their surviving disks, as `<namespace>/<name>`. */
+  public get differing(): readonly string[] {
+    return this.textOf(steps.differing).split("\n").filter(Boolean);
+  }
+
   public get isDataBack(): boolean {
-    return this.stores.length + this.waiting.length === 0;
+    return this.stores.length + this.waiting.length + this.differing.length === 0;
   }
 
   public get notes(): readonly string[] {
-    return [...this.done.values()].flatMap((text) => text.split("\n")).filter(Boolean);
+    return [...this.done]
+      .flatMap(([step, text]) => (step.startsWith(seen) ? [] : text.split("\n")))
+      .filter(Boolean);
+  }
+
+  public textOf(step: string): string {
+    return this.done.get(step) ?? "";
   }
 
   public has(step: string): boolean {
@@ -212,6 +235,12 @@ export class RestoreRecord {
   public async refresh(): Promise<void> {
     for (const [step, text] of (await RestoreRecord.read(this.cluster))?.done ?? [])
       this.done.set(step, text);
+  }
+
+  public async reopen(...some: readonly string[]): Promise<void> {
+    const data = Object.fromEntries(some.map((step) => [step, null]));
+    await patch({ cluster: this.cluster }, path, { data });
+    for (const step of some) this.done.delete(step);
   }
 
   public async finish(step: string, notes: readonly string[] = []): Promise<void> {

@@ -5,16 +5,17 @@ import { recordName } from "../../../config/backups/restoreRun";
 import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/json";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
-import { createIfMissing, type Manifest, manifestOf, patch } from "../loss/manifest";
+import { createIfMissing, type Manifest, patch } from "../loss/manifest";
 import { type LostClaim, type Recovery, RestoreRecord, steps, type Waiting } from "../loss/record";
 import { Application } from "../../stack/cluster/application";
 import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { waitUntil } from "../../stack/cluster/waits";
 import { endEarlierJobs } from "../../stack/cluster/writingJobs";
+import { fitted, offerDisk } from "./offeredDisks";
 import { enforce, waitsAsWhole } from "./policy";
 import { isSharedClaim } from "./sharedExport";
 
-async function deletePods(
+export async function deletePods(
   context: DataContext,
   namespace: string,
   isChosen: (pod: JsonObject) => boolean,
@@ -114,18 +115,16 @@ async function replaceClaims(context: DataContext, recovery: Recovery, log: Log)
   }
 }
 
-/** A claim binds the volume that names it. CloudNativePG takes over only the claims that precede its cluster. */
+/** CloudNativePG takes over only the claims that precede its cluster. */
 async function offerDisks(
   context: DataContext,
   { volumes, adopted, namespaces }: Recovery,
 ): Promise<void> {
-  for (const object of volumes) {
-    await createIfMissing(context, { ...manifestOf(object, "persistentvolumes"), object });
-  }
+  for (const volume of volumes) await offerDisk(context, volume);
   const used = adopted.map(({ object }) => namespaceOf(object));
   for (const manifest of [
     ...namespaces.filter(({ object }) => used.includes(nameOf(object))),
-    ...adopted,
+    ...adopted.map((claim) => fitted(claim, volumes)),
   ])
     await createIfMissing(context, manifest);
 }

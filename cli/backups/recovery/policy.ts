@@ -13,6 +13,7 @@ import { apply, manifestOf } from "../loss/manifest";
 import { RestoreRecord, steps, type Waiting } from "../loss/record";
 import { checksumOf } from "../../base/files/checksum";
 import { waitUntil } from "../../stack/cluster/waits";
+import { claimPolicy } from "./offeredDisks";
 
 /* The admission policy that keeps pods, backups and Flux from data that is not back. It outlasts a killed command. */
 
@@ -28,13 +29,17 @@ export const waitsAsWhole = ({ parts, stores, exportsOf }: Waiting): boolean =>
 const isAmong = (expression: string, texts: readonly string[]): string =>
   texts.length === 0 ? "false" : `${expression} in ${cel(texts)}`;
 
+const mounts = (claims: readonly string[], spec = "spec"): string =>
+  `dyn(object).${spec}.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim)
+    && ${isAmong("variables.ns + '/' + v.persistentVolumeClaim.claimName", claims)})`;
+
 const refusal = (when: string, what: string): Refusal => ({
   when,
   message: cel(`${what}. Fix: let 'hybrid restore' end, or run it again`),
 });
 
 function refusalsOf(record: RestoreRecord): readonly Refusal[] {
-  const { waiting, stores } = record;
+  const { waiting, stores, differing } = record;
   const isIn = (some: readonly Waiting[]): string =>
     isAmong(
       "variables.ns",
@@ -44,8 +49,6 @@ function refusalsOf(record: RestoreRecord): readonly Refusal[] {
   const claims = waiting.flatMap(({ name, parts }) =>
     parts.flatMap((part) => (part.name ? `${name}/${part.name}` : [])),
   );
-  const mountsLost = `dyn(object).spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim)
-    && ${isAmong("variables.ns + '/' + v.persistentVolumeClaim.claimName", claims)})`;
   const jobs = [
     `${backupNamespace}/${objectsJob}`,
     ...stores.map(({ job }) => job),
@@ -61,9 +64,14 @@ function refusalsOf(record: RestoreRecord): readonly Refusal[] {
     && !(request.kind.kind in ['Lease', 'Event'])`;
   return [
     refusal(
-      `variables.kind == '/Pod' && (${isHeld} || ${mountsLost})
+      `variables.kind == '/Pod' && (${isHeld} || ${mounts(claims)})
         && !object.metadata.?labels.orValue({}).exists(key, key in ${cel([backupKey, databaseLabel])})`,
       "its data is not restored yet",
+    ),
+    refusal(
+      `variables.kind == '/Pod' && ${mounts(differing)}
+        || variables.kind == 'batch/Job' && ${mounts(differing, "spec.template.spec")}`,
+      "its claim lacks its surviving disk",
     ),
     refusal(isBackup, "this job waits, because its data is not restored yet"),
     ...(record.has(steps.flux)
@@ -106,10 +114,12 @@ export async function enforce(context: DataContext, record: RestoreRecord): Prom
       { when: `request.?name.orValue('') == '${probeName}'`, message: cel(revision) },
     ],
   });
-  for (const object of objects) {
+  const lasting = record.recovery.volumes.length > 0 ? claimPolicy : [];
+  for (const object of [...lasting, ...objects]) {
     const resource = `${object.kind.toLowerCase().replace(/y$/, "ie")}s`;
     const manifest = manifestOf(object as JsonObject, resource);
-    await (isDataBack ? context.cluster.remove(manifest.path) : apply(context, manifest));
+    const isOver = isDataBack && objects.includes(object);
+    await (isOver ? context.cluster.remove(manifest.path) : apply(context, manifest));
   }
   const isInForce = async (): Promise<boolean> => {
     const answer = await answerToProbe(context);

@@ -93,6 +93,9 @@ async function bringBack(
       holdBack(context, recovery, run.progress.say),
     );
   };
+  const earlier = tenure.lease && (await RestoreRecord.read((await run.administrator()).cluster));
+  // The program then creates the claims again that the owner has deleted.
+  if (earlier?.differing.length) await recordReboundClaims(run, recovery.volumes);
   const first = await checkedPlan(run, movedFrom === undefined);
   const hasNewMachines = await untilMounted(run, recovery.newDataDisks ?? [], async () => {
     if (!isNewCluster) {

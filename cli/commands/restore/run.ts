@@ -13,6 +13,7 @@ import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
   openStack,
+  refuseRestore,
   type RestoreInvocation,
   type RestoreRun,
   requestedTime,
@@ -28,6 +29,7 @@ import { checkSkipped } from "./skipped";
 import { applyEdits } from "./stackEdits";
 import { ensureState } from "./state";
 import { type NoLoss, surveyLoss } from "./survey";
+import { unfitClaims } from "./unfitClaims";
 
 function refuseIdleOptions({ options }: RestoreInvocation): void {
   const { lost, into, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
@@ -122,6 +124,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     terminal.print(
       `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(decided.recovery)}\n`,
     );
+    refuseRestore(unfitClaims(continued.settings, journal.recovery.volumes));
     await terminal.requireConsent(
       `Continue the restore of the stack ${target.stack}?`,
       continued.consent,
@@ -137,6 +140,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     return reportNoLoss(opened, found);
   }
   const planned = await openStack(target);
+  refuseRestore(unfitClaims(planned.settings, found.journal.recovery.volumes));
   let proposed = await askAboutExport(planned, found.journal);
   refuseIdleExport(planned, proposed);
   const notes = [

@@ -1,15 +1,18 @@
+import { textAt } from "../../../config/json";
 import { formatValue } from "../../../config/problem";
 import type { Recovery } from "../../backups/loss/record";
 import { UsageError } from "../../base/command/exitCodes";
 
 /** Checks `--skip` before anything changes. @returns a line of the plan for each name @throws UsageError */
 export function checkSkipped(
-  { stores, waiting }: Recovery,
+  { stores, waiting, volumes }: Recovery,
   skipped: readonly string[],
 ): readonly string[] {
+  const rebound = volumes.map((one) => textAt(one, "spec", "claimRef", "namespace"));
   const names = [...stores, ...waiting].map(({ name }) => name);
   return skipped.map((name) => {
     if (names.includes(name)) return `--skip: ${name} starts without its data.`;
+    if (rebound.includes(name)) return `--skip: ${name} starts even with another disk.`;
     throw new UsageError(
       `--skip: expected data of this restore, got ${formatValue(name)}. Fix: ${names.length > 0 ? `choose from ${names.join(", ")}` : "omit it"}`,
     );

@@ -16,6 +16,20 @@ export default [
     programs: ["drills/backups/restoreWhole/databases/main.ts"],
   }),
   programDrill({
+    name: "restore-seeded",
+    description:
+      "rounds of a loss, an edit of the stack file and a fault of the last backup, with real files and rows: ROUNDS=<number> SEED=<number>",
+    tools: [...backupTools, "postgres-server"],
+    programs: ["drills/backups/restoreWhole/seeded/main.ts"],
+  }),
+  programDrill({
+    name: "restore-package",
+    description:
+      "the package restores from a sheet of 0.5.0, and stays installed; real PostgreSQL on a wrong timeline, and an archive without its end",
+    tools: [...backupTools, "postgres-server"],
+    programs: ["drills/backups/restoreWhole/package/main.ts"],
+  }),
+  programDrill({
     name: "restore-machine",
     description:
       "'hybrid restore' with real restic on an existing machine: with its disk lost, with its volumes kept, and from a VM",

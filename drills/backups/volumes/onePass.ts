@@ -132,6 +132,20 @@ export const afterLoss: Drill<VolumeStage> = {
     const unknown = await startScript(context, { ...variables, SNAPSHOT: "0".repeat(64) }).ended;
     context.check("an unknown snapshot", [unknown.code, await filesOf(app)], [1, [""]]);
 
+    for (const fault of ["rm", "truncate -s 1"]) {
+      const script = restoreScript.replace(
+        /^download\(\) \{.*;/m,
+        `$& find /volumes -name 'photo 1' -exec ${fault} {} +;`,
+      );
+      const end = await startScript(context, variables, {}, {}, script).ended;
+      context.check(
+        `'${fault}' of a file that restic has written`,
+        [end.code, end.log.includes("After the restore"), existsSync(`${volume}/${restoreMarker}`)],
+        [refusalCode, true, true],
+      );
+      await loseFiles();
+    }
+
     const [container = {}] = objectsAt(podOfCronJob(context, app, "restore"), "containers");
     const volumeMounts = [
       ...objectsAt(container, "volumeMounts"),

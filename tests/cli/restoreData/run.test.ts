@@ -203,6 +203,65 @@ it("prints restic's last error as text, and demands each volume of the plan", as
   expect(variables).toContainEqual({ name: "REQUIRED", value: "1" });
 });
 
+describe("the comparison with the plan", () => {
+  const claimOf = (name: string): string =>
+    `/api/v1/namespaces/${name}/persistentvolumeclaims/data`;
+  const volume = {
+    apiVersion: "v1",
+    metadata: { name: "pvc-old" },
+    spec: { claimRef: { namespace: "blog", name: "data" } },
+  };
+
+  async function boundTo(volumeName: string) {
+    const own = await start({ ...recovery, waiting: [], volumes: [volume] });
+    own.cluster.api.set(claimOf("blog"), { spec: { volumeName } });
+    return { ...own, ...(await own.restore()) };
+  }
+
+  it.each(["pvc-new", ""])("holds only the application whose claim has '%s'", async (name) => {
+    const { cluster, failures, created, restore } = await boundTo(name);
+    expect(failures[0]?.cause).toContain(`surviving volume pvc-old, got ${name || "none"}`);
+    expect([created.has("Deployment blog"), created.size]).toEqual([false, objects.length - 2]);
+    expect(cluster.api.requests.filter((one) => /DELETE.*persistentvolume/.test(one))).toEqual([]);
+    cluster.api.set(claimOf("blog"), { spec: { volumeName: "pvc-old" } });
+    expect([await restore(), created.size]).toEqual([{ failures: [], notes: [] }, objects.length]);
+  });
+
+  it("accepts another disk from --skip on", async () => {
+    const { restore } = await boundTo("pvc-new");
+    await restore(undefined, ["blog"]);
+    expect(await restore()).toEqual({ failures: [], notes: [expect.stringContaining("skipped")] });
+  });
+
+  it("names a disk without a claim", async () => {
+    const { restore } = await start({ ...recovery, waiting: [], volumes: [volume] });
+    expect((await restore()).notes).toEqual([expect.stringContaining("blog/data: has no claim")]);
+  });
+
+  const writing = (...claims: string[]): Recovery => ({
+    ...recovery,
+    waiting: recovery.waiting
+      .slice(0, 1)
+      .map((one) => ({ ...one, parts: one.parts.map((part) => ({ ...part, claims })) })),
+  });
+
+  it("holds an application whose written claim was replaced, and then writes the new one", async () => {
+    const { cluster, created, read, restore } = await start(writing("data"));
+    const { run, api } = cluster;
+    api.set(claimOf("photos"), { metadata: { uid: "first" } });
+    cluster.run = () => (api.set(claimOf("photos"), { metadata: { uid: "second" } }), "");
+    expect((await restore()).failures[0]?.cause).toContain("a claim was replaced");
+    expect(created.has("Deployment photos")).toBe(false);
+    cluster.run = run;
+    expect([(await restore()).failures, [...read]]).toEqual([[], ["of-photos"]]);
+  });
+
+  it("fails if an edit keeps a volume of the plan from being written", async () => {
+    const { restore } = await start(writing("data", "albums"));
+    expect((await restore()).failures[0]?.cause).toContain("the plan restores albums");
+  });
+});
+
 describe("an application whose confirmed backup is gone", () => {
   async function failed() {
     const own = await start();

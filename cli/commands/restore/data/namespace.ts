@@ -13,7 +13,13 @@ import { backupText, shortId, timeText, titleOf } from "../../../backups/data/te
 import { confirmedBackups, lastUntil } from "../../../backups/loss/files";
 import type { DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, type Manifest } from "../../../backups/loss/manifest";
-import { type LostPart, partStep, RestoreRecord, type Waiting } from "../../../backups/loss/record";
+import {
+  claimsStep,
+  type LostPart,
+  partStep,
+  RestoreRecord,
+  type Waiting,
+} from "../../../backups/loss/record";
 import { volumeHolder } from "../../../backups/volumes/volumes";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
 import { claimsOfCronJob, JobGoesOnError } from "../../../stack/cluster/job";
@@ -23,6 +29,7 @@ import { createClaim } from "../../../backups/recovery/hold";
 import { shareOfPart } from "../../../backups/recovery/sharedExport";
 import { bucketsOf } from "../../../backups/recovery/stores";
 import { offersText, partTitle } from "../../../backups/recovery/text";
+import { claimIds } from "./comparison";
 import { restoreObjects } from "./tenantObjects";
 
 interface Source {
@@ -63,7 +70,7 @@ export class NamespaceRestore {
       if (database.isRecreated) await createIfMissing(context, database);
     if (recovery.objects === undefined || !parts.some(({ kind }) => kind === "objects")) return [];
     this.log("creating its objects …");
-    return restoreObjects(context, recovery.objects, name, false);
+    return restoreObjects(context, recovery.objects, name, false, recovery.volumes);
   }
 
   /** A part that fails does not keep the others back, unless they follow its time. @returns what the owner must know */
@@ -74,12 +81,15 @@ export class NamespaceRestore {
     for (const part of waiting.parts.filter((one) => !record.hasPart(waiting.name, one))) {
       try {
         const written: string[] = [];
+        const ids = await claimIds(context, waiting.name, part);
         for (const source of await this.#sourcesOf(part)) {
           const work = async (): Promise<void> =>
             void written.push(...(await this.#restore(part, source)));
           await (source.holder.isContinuous ? this.inTurn(work) : work());
         }
-        if (!this.#losses.has(part)) await record.finish(partStep(waiting.name, part), written);
+        if (this.#losses.has(part)) continue;
+        if (ids) await record.finish(claimsStep(waiting.name, part), [ids]);
+        await record.finish(partStep(waiting.name, part), written);
       } catch (error) {
         if (waiting.isMatched || context.interruption.aborted) throw error;
         failures.push(messageOf(error));
@@ -222,6 +232,12 @@ export class NamespaceRestore {
     const lost = recovery.claims.map(({ object }) => qualifiedName(object));
     const all = claimsOfCronJob(template);
     const volumes = planned ?? all.filter((claim) => lost.includes(`${name}/${claim}`));
+    const dropped = volumes.filter((claim) => !all.includes(claim));
+    if (dropped.length > 0) {
+      throw new Error(
+        `${name}: the plan restores ${dropped.join(", ")}, but only ${all.join(", ")} can be written. Fix: undo the change of its 'volumes' or 'skipBackup'`,
+      );
+    }
     // A plan that knows none of the claims restores all volumes.
     const isPart = volumes.length > 0 && all.some((claim) => !volumes.includes(claim));
     return [{ holder: volumeHolder(context, name), ...(isPart && { volumes }) }];

@@ -15,10 +15,12 @@ import {
 } from "../../../backups/loss/record";
 import type { MomentOptions } from "../../../backups/recovery/moments";
 import { LostFilesError } from "../../../backups/volumes/writeFiles";
+import { groupBy } from "../../../base/groupBy";
 import { queue } from "../../../base/queue";
 import type { Progress } from "../../../base/terminal/progress";
 import { extended } from "../../../stack/context";
 import { nameMachines } from "../ownMachines";
+import { compareClaims, type Comparison } from "./comparison";
 import type { Deployer } from "./deployer";
 import { endBucketJobs, endJobs, wakeControllers } from "../../../backups/recovery/hold";
 import { NamespaceRestore } from "./namespace";
@@ -59,6 +61,7 @@ class DataRestore {
   readonly #starts = queue();
   /** The URNs that each run of the program has left out. */
   readonly #runs: (readonly string[])[] = [];
+  #comparison: Comparison = { differences: [], notes: [] };
 
   public constructor(
     private readonly context: DataContext,
@@ -69,10 +72,14 @@ class DataRestore {
 
   public async run(): Promise<DataResult> {
     const { context, record } = this;
-    if (!record.isDataBack) await this.#restoreAll();
+    // This run can still mend what has changed since the last one.
+    await compareClaims(context, record, this.options.skipped);
+    if (!record.isDataBack || record.recovery.volumes.length > 0) await this.#restoreAll();
     await record.finish(steps.flux);
     await enforce(context, record);
     await this.#start();
+    // A chart or a StatefulSet creates its claims together with its pods.
+    await this.#compare();
     if (record.isDataBack && [...this.#failures.keys()].every((name) => name === "")) {
       await keepOptIns(context, record.recovery);
       await nameMachines(context, record.recovery.volumes);
@@ -81,7 +88,7 @@ class DataRestore {
     }
     return {
       failures: [...this.#failures].map(([name, cause]) => ({ name, cause })),
-      notes: record.notes,
+      notes: [...record.notes, ...this.#comparison.notes],
     };
   }
 
@@ -90,6 +97,7 @@ class DataRestore {
     const deploy = (): Promise<void> =>
       this.#attempt("", () => this.#deploy("deploying the platform", "storage"));
     await deploy();
+    await this.#compare();
     const beside = await this.#stores();
     const awaitedBy = ({ stores }: Waiting): readonly Promise<unknown>[] =>
       stores
@@ -114,7 +122,7 @@ class DataRestore {
     const afterStore = async (waiting: Waiting): Promise<void> => {
       await Promise.all(awaitedBy(waiting));
       // Its claims and Jobs follow its store.
-      if (waiting.parts.length > 0) await this.#starts(deploy);
+      if (waiting.parts.length + record.recovery.volumes.length > 0) await this.#starts(deploy);
       await keepOptIns(this.context, record.recovery);
       await restore((one) => one === waiting);
     };
@@ -142,8 +150,17 @@ class DataRestore {
     return beside;
   }
 
+  async #compare(): Promise<void> {
+    await this.#policies(async () => {
+      this.#comparison = await compareClaims(this.context, this.record, this.options.skipped);
+      for (const [name, own] of groupBy(this.#comparison.differences, (one) => one.name))
+        this.#failures.set(name, own.map(({ cause }) => cause).join("\n"));
+    });
+  }
+
   /** Starts and publishes all that waits for no data. */
   async #start(): Promise<void> {
+    await this.#compare();
     const [{ context, record }, held] = [this, this.#held];
     const back = record.recovery.waiting.filter(({ name }) => !held.includes(name));
     // A killed run may not have woken the controllers of these namespaces.
@@ -161,7 +178,7 @@ class DataRestore {
   }
 
   get #held(): readonly string[] {
-    return this.record.waiting.map(({ name }) => name);
+    return [...this.record.waiting, ...this.#comparison.differences].map(({ name }) => name);
   }
 
   async #deploy(title: string, stage: Stage, held = this.#held): Promise<void> {
@@ -266,6 +283,8 @@ class DataRestore {
         `${name}: needs the shared directories. Fix: restore or skip ${failed} first`,
       );
     }
+    await this.#compare();
+    if (this.#failures.has(name)) return;
     const isRepaired = parts.length > 0 && parts.every((part) => record.hasPart(name, part));
     context.interruption.throwIfAborted();
     const removed = `${name}: is not in the stack file. If you add it again, run: hybrid app restore ${name}`;

@@ -10,6 +10,7 @@ import {
   manifestOf,
   patch,
 } from "../../../backups/loss/manifest";
+import { fitted } from "../../../backups/recovery/offeredDisks";
 import { printable } from "../../../base/terminal/printable";
 import {
   controllerOf,
@@ -74,6 +75,7 @@ async function objectsOfAll(context: DataContext, file: string): Promise<SavedOb
 /**
  * Creates the objects of a tenant again: its routes, or all others.
  *
+ * @param volumes the surviving disks
  * @returns a line for each that the cluster refuses
  */
 export async function restoreObjects(
@@ -81,6 +83,7 @@ export async function restoreObjects(
   file: string,
   namespace: string,
   areRoutes: boolean,
+  volumes: readonly JsonObject[] = [],
 ): Promise<readonly string[]> {
   const manifests = [...(await objectsOfAll(context, file))]
     .filter(
@@ -90,7 +93,7 @@ export async function restoreObjects(
     .flatMap(([path, objects]) =>
       objects
         .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
-        .map((object) => manifestOf(object, path.replace(/.*\//, ""))),
+        .map((object) => fitted(manifestOf(object, path.replace(/.*\//, "")), volumes)),
     );
   const role = await context.cluster.ask({
     method: "GET",

@@ -1,0 +1,110 @@
+import { storagePaths } from "../../../../config/backups/objects";
+import { type JsonObject, objectAt, textAt } from "../../../../config/json";
+import { claimOfVolume, type DataContext } from "../../../backups/loss/loss";
+import {
+  claimsStep,
+  dataStep,
+  type LostPart,
+  partStep,
+  type RestoreRecord,
+  steps,
+} from "../../../backups/loss/record";
+import { deletePods, wakeControllers } from "../../../backups/recovery/hold";
+import { offerDisk } from "../../../backups/recovery/offeredDisks";
+import { enforce } from "../../../backups/recovery/policy";
+import { partTitle } from "../../../backups/recovery/text";
+import { NotYet } from "../../../base/wait";
+import {
+  claimNamesOf,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+  uidOf,
+} from "../../../stack/cluster/objects";
+
+/* Compares the claims of the cluster with the plan. The Job that writes a backup compares the files. */
+
+const bindingSeconds = 60;
+
+const volumeOf = (claim: JsonObject): string => textAt(claim, "spec", "volumeName");
+
+/** The UIDs of the claims to which a part is written. A claim never changes its volume. */
+export async function claimIds(
+  { cluster }: DataContext,
+  namespace: string,
+  part: LostPart,
+): Promise<string> {
+  const names = part.kind === "claim" && !part.isShared ? [part.name] : (part.claims ?? []);
+  const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
+  const claims = await Promise.all(names.map((name) => cluster.find(`${path}/${name}`)));
+  return claims.map((claim) => uidOf(objectAt(claim))).join();
+}
+
+/** Each surviving disk with its claim, once Kubernetes has had the time to bind that. */
+function bindings({ cluster, wait }: DataContext, { recovery, differing }: RestoreRecord) {
+  const limit = wait.clock.milliseconds() + bindingSeconds * 1_000;
+  const look = async () => {
+    const claims = recovery.volumes.length > 0 ? await cluster.list(storagePaths.claims) : [];
+    const all = recovery.volumes.map((volume) => {
+      const id = claimOfVolume(volume);
+      return { id, volume, claim: claims.find((one) => qualifiedName(one) === id) };
+    });
+    const pending = all.find(
+      ({ id, claim }) => claim && !volumeOf(claim) && !differing.includes(id),
+    );
+    return pending && wait.clock.milliseconds() < limit ? new NotYet(pending.id) : all;
+  };
+  return wait.until(look, { what: "the claims of the surviving disks", seconds: 300 });
+}
+
+export interface Comparison {
+  readonly differences: readonly { readonly name: string; readonly cause: string }[];
+  /** About the disks that have no claim. */
+  readonly notes: readonly string[];
+}
+
+/** Holds back the pods and the backups of each claim that differs. @param skipped the namespaces that may keep another disk */
+export async function compareClaims(
+  context: DataContext,
+  record: RestoreRecord,
+  skipped: readonly string[],
+): Promise<Comparison> {
+  const [before, notes] = [record.differing, new Array<string>()];
+  const differences: { name: string; cause: string; claims: readonly string[] }[] = [];
+  const differing: string[] = [];
+  for (const { id, volume, claim } of await bindings(context, record)) {
+    const step = `other-disk.${nameOf(volume)}`;
+    if (claim === undefined) {
+      await offerDisk(context, volume);
+      notes.push(
+        `${id}: has no claim yet, so its surviving volume ${nameOf(volume)} is only reserved for it`,
+      );
+    } else if (volumeOf(claim) !== nameOf(volume) && !record.has(step)) {
+      const name = namespaceOf(claim);
+      const found = `${id}: expected its surviving volume ${nameOf(volume)}, got ${volumeOf(claim) || "none"}`;
+      if (skipped.includes(name)) await record.finish(step, [`${found}, and was skipped`]);
+      else {
+        const cause = `${found}. Fix: delete only the claim, which the next run creates again: kubectl -n ${name} delete pvc ${nameOf(claim)}`;
+        differences.push({ name, cause, claims: [nameOf(claim)] });
+        differing.push(id);
+      }
+    }
+  }
+  for (const { name, parts } of record.recovery.waiting) {
+    for (const part of parts) {
+      const written = record.textOf(claimsStep(name, part));
+      if (!written || written === (await claimIds(context, name, part))) continue;
+      await record.reopen(claimsStep(name, part), partStep(name, part), dataStep(name));
+      const cause = `${partTitle(part)} of ${name}: a claim was replaced after its backup was written. Fix: the next run writes the backup again, unless the volume has other files`;
+      differences.push({ name, cause, claims: part.claims ?? [part.name ?? ""] });
+    }
+  }
+  if (before.length + differences.length === 0) return { differences, notes };
+  await record.finish(steps.differing, differing);
+  await enforce(context, record);
+  for (const { name, claims } of differences)
+    await deletePods(context, name, (pod) => claimNamesOf(pod).some((one) => claims.includes(one)));
+  for (const id of before.filter((one) => !differing.includes(one)))
+    await wakeControllers(context, id.replace(/\/.*/, ""));
+  return { differences, notes };
+}

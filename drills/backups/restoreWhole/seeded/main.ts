@@ -1,0 +1,43 @@
+import { root } from "../../../../config/root";
+import { withEstate } from "../../../grounds/cluster/estate";
+import { Stage } from "../../../grounds/cluster/stage";
+import { runInside } from "../../../grounds/daemons/inside";
+import { missingPrerequisites } from "../../../grounds/daemons/prerequisites";
+import { keepLogs, runDrills } from "../../../grounds/daemons/run";
+import { DrillContext } from "../../../harness/drill";
+import { Operator } from "../databases/operator";
+import { seed } from "../disturbances";
+import { missingForRestore } from "../drills";
+import { HomeNode } from "../node";
+import { Notes } from "./notes";
+import { rounds } from "./rounds";
+
+/*
+ * `[ROUNDS=<n>] [SEED=<n>] node start.js drills/backups/restoreWhole/seeded/main.ts [--logs <directory>]`.
+ * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ */
+
+const needs = {
+  commands: { faketime: "faketime" },
+  programs: ["../postgres/server/bin/postgres", "../postgres/barman.zip"],
+};
+
+runInside(
+  __filename,
+  () => [...missingForRestore(), ...missingPrerequisites(needs)],
+  async () => {
+    console.log(`SEED=${seed}`);
+    const stage = await Stage.open({ root, directory: "/run/lab" });
+    const context = new DrillContext(stage, (text) => process.stdout.write(text));
+    const [node, operator] = [await HomeNode.start(stage.lab), await Operator.start(stage.lab)];
+    let code = 1;
+    await withEstate(context, async (estate) => {
+      const notes = new Notes(estate, node, operator);
+      await context.step("'hybrid up' on one VM", () => notes.deploy());
+      code = await runDrills(stage, rounds(notes, Number(process.env["ROUNDS"] ?? 20), seed));
+      keepLogs("/run");
+    });
+    return context.problems.length === 0 ? code : 1;
+  },
+  { reapsOrphans: true },
+);
