@@ -24,7 +24,7 @@ import { checkEnd } from "../../harness/hybrid";
 import { stepOf } from "../../harness/runbooks/page";
 import { isUnchanged } from "../../../lab/lab";
 import { takeDown } from "../../../lab/takeDown";
-import { copyCheckout, NpmUser, writeFiles } from "./npmUser";
+import { copyCheckout, NpmUser, writeFiles } from "../../harness/npmUser";
 
 const hybrid = "node_modules/.bin/hybrid";
 

@@ -13,7 +13,7 @@ import type { DrillContext } from "../../harness/drill";
 import { prepareForLab } from "../../harness/owner";
 import { checkOutRelease, releaseCommits } from "../../harness/releaseSources";
 import type { Finished } from "../../../lab/lab";
-import { writeFiles } from "../package/npmUser";
+import { writeFiles } from "../../harness/npmUser";
 import { githubSteps, gitlabSteps, pipelinesDirectory, type Variables } from "./jobs";
 import { Runner, secretAtInstall } from "./runner";
 

@@ -4,7 +4,7 @@ import { shellWord } from "../../../cli/base/terminal/shell";
 import { outputOf, run } from "../../../config/processes";
 import { root } from "../../../config/root";
 import type { Finished, Lab } from "../../../lab/lab";
-import { copyCheckout, writeFiles } from "../package/npmUser";
+import { copyCheckout, writeFiles } from "../../harness/npmUser";
 import { stack } from "../../harness/owner";
 import type { Step, Variables } from "./jobs";
 

@@ -1,10 +1,10 @@
 import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { outputOf, run } from "../../../config/processes";
-import { root } from "../../../config/root";
-import { fillToolCache } from "../../../tests/support/toolCache";
-import type { Finished } from "../../../lab/lab";
+import { outputOf, run } from "../../config/processes";
+import { root } from "../../config/root";
+import { fillToolCache } from "../../tests/support/toolCache";
+import type { Finished } from "../../lab/lab";
 
 export function writeFiles(directory: string, files: Readonly<Record<string, string>>): void {
   for (const [name, text] of Object.entries(files)) {
