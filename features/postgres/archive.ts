@@ -40,6 +40,20 @@ function segmentOf(path: string): readonly Segment[] {
   return timeline ? [{ path, timeline, start: high * 2 ** 32 + low * segmentBytes }] : [];
 }
 
+/** The history file of a timeline: where it leaves its parent and why, and the timeline of each LSN. */
+export function parseHistory(history: string, id: number) {
+  const ends = [...history.matchAll(/^(\d+)\t(\S+)\t?(.*)/gm)].map(
+    ([, parent, lsn = "", reason = ""]) => ({
+      parent: Number(parent),
+      lsn: parseLsn(lsn),
+      reason,
+    }),
+  );
+  const at = (lsn: number): number =>
+    ends[ends.findLastIndex((end) => end.lsn <= lsn) + 1]?.parent ?? id;
+  return { last: ends.at(-1), at };
+}
+
 /** Barman's folder of one cluster. A file that is listed and cannot be read is an error, never a gap. */
 export class Archive {
   /** Newest first, as are the timelines. */
@@ -82,17 +96,12 @@ export class Archive {
   public readonly timeline = once(async (id: number): Promise<Timeline> => {
     const path = `wals/${id.toString(16).toUpperCase().padStart(8, "0")}.history.gz`;
     const history = this.paths.includes(path) ? (await this.#read(path)).toString() : "";
-    const ends = [...history.matchAll(/^(\d+)\t(\S+)/gm)].map(([, parent, lsn = ""]) => ({
-      parent: Number(parent),
-      lsn: parseLsn(lsn),
-    }));
-    const at = (lsn: number): number =>
-      ends[ends.findLastIndex((end) => end.lsn <= lsn) + 1]?.parent ?? id;
+    const { last, at } = parseHistory(history, id);
     // The segment in which a timeline begins is a copy of its parent's up to there.
     const segments = this.#segments.filter(
       ({ timeline, start }) => timeline === at(start + segmentBytes - 1),
     );
-    return { id, parent: ends.at(-1)?.parent, start: ends.at(-1)?.lsn ?? 0, at, segments };
+    return { id, parent: last?.parent, start: last?.lsn ?? 0, at, segments };
   });
 
   public async systemOf(segment: Segment): Promise<string> {

@@ -8,11 +8,12 @@ import { backUp } from "./baseBackup";
 import { archiverSize } from "./chart";
 import { type Cluster, clustersOf } from "./clusters";
 import { cnpgApi, scratchName } from "./databases";
+import { compareEnd } from "./liveEnd";
 import { archiveNow, removeRecovery, type Source } from "./recovery";
 import { createCopies, dropCopies, rehearse, swapCopies } from "./restore";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
-import { planSource } from "./source";
+import { openArchive, planSource } from "./source";
 
 interface Archive {
   readonly context: BackupContext;
@@ -85,6 +86,13 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
     },
     flush: async (log) =>
       textAt(store, ...window) === "" ? holder.backUp(log) : flush(new Session(context, log)),
+    compareEnd: (log) =>
+      compareEnd(
+        new Session(context, log),
+        cluster.name,
+        () => openArchive(context, bucket, folderOf(cluster)),
+        `find out what deletes files in the bucket, and run: hybrid backup ${owner}`,
+      ),
     testNeeds,
     test: async (backup, log, owners) => {
       // The instance can be down.

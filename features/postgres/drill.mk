@@ -5,7 +5,7 @@ TOOLS_postgres := $(BIN)/cloudnative-pg .tools/postgres/cloudnative-pg.yaml
 TOOLS_barman := .tools/postgres/barman.zip .tools/postgres/plugin-barman-cloud.yaml \
 	$(call controller,plugin-barman-cloud,$(CNPG_MODULES)/plugin-barman-cloud/cmd/manager,config/crd/bases)
 
-# The programs of the drill `restore-databases`, which runs no container of PostgreSQL.
+# The programs of the drills `restore-databases` and `restore-package`, which run no container of PostgreSQL.
 POSTGRES_SERVER := .tools/postgres/server
 TOOLS_postgres-server := $(POSTGRES_SERVER)/bin/postgres .tools/postgres/barman.zip
 

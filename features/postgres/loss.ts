@@ -6,12 +6,26 @@ import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { waitUntilGone } from "../../cli/stack/cluster/waits";
 import { fieldManager } from "../../config/fieldManager";
-import { deepEqual, type JsonObject, mergeJson, objectAt, valueAt } from "../../config/json";
+import {
+  deepEqual,
+  type JsonObject,
+  mergeJson,
+  objectAt,
+  objectsAt,
+  valueAt,
+} from "../../config/json";
 import { Archive } from "./archive";
 import { archiverOf, folderOf } from "./backups";
 import { appOf, type Cluster, clusterObject, clustersOf } from "./clusters";
 import { cnpgApi, namespace, sharedCluster } from "./databases";
-import { archiveNow, awaitRecovery, RecoveryError, recoveryFix, releaseDisks } from "./recovery";
+import {
+  archiveNow,
+  awaitRecovery,
+  RecoveryError,
+  recoveryFix,
+  releaseDisks,
+  requireTarget,
+} from "./recovery";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
 import { planTarget } from "./target";
@@ -20,6 +34,12 @@ import { planTarget } from "./target";
  * A lost cluster recovers from its own archive, and continues it on a new timeline. So it keeps its folder, and every
  * earlier moment can still be restored.
  */
+
+/**
+ * The folder of a cluster until it is compared with its plan. Barman rejects it as an unknown option, so PostgreSQL keeps
+ * its WAL. Without the plugin, or with `cnpg.io/skipWalArchiving`, it would drop the start of the new timeline.
+ */
+const noFolder = "--not-compared-yet";
 
 /** The program then takes it as its own. */
 const applyCluster = (
@@ -60,29 +80,40 @@ async function restore(
   const { name, parameters } = archiverOf(cluster);
   const found = await context.cluster.find(pathOf(cnpgApi, "clusters", cluster.name));
   const begun = valueAt(found, "spec", "bootstrap", "recovery", "recoveryTarget");
-  // A recovery that has ended has added a timeline to the archive.
-  const hasEnded = begun !== undefined && valueAt(begun, "targetTLI") !== target["targetTLI"];
-  if (!hasEnded && !deepEqual(begun, target)) {
-    await removeCluster(context, cluster);
-    await applyCluster(context, cluster, own, {
+  const applyRecovery = (serverName: string): Promise<void> =>
+    applyCluster(context, cluster, own, {
       metadata: { annotations: { "cnpg.io/skipEmptyWalArchiveCheck": "enabled" } },
       spec: {
+        plugins: [{ ...archiverOf(cluster), parameters: { ...parameters, serverName } }],
         bootstrap: { recovery: { source: "backup", recoveryTarget: target } },
         externalClusters: [{ name: "backup", plugin: { name, parameters } }],
       },
     });
+  const isHeld =
+    valueAt(objectsAt(found, "spec", "plugins")[0], "parameters", "serverName") === noFolder;
+  // A recovery that has ended has added a timeline to the archive.
+  const hasEnded =
+    !isHeld && begun !== undefined && valueAt(begun, "targetTLI") !== target["targetTLI"];
+  const isNew = !hasEnded && !deepEqual(begun, target);
+  if (isNew) {
+    await removeCluster(context, cluster);
+    await applyRecovery(noFolder);
   }
   log("replaying its archive …");
-  await awaitRecovery(session, cluster.name, recoveryFix(folderOf(cluster), target)).catch(
-    async (error: unknown) => {
-      // After Ctrl-C or a broken connection it goes on, and the next run waits for it.
-      if (error instanceof RecoveryError) {
-        await releaseDisks(session, cluster.name);
-        await removeCluster(context, cluster);
-      }
-      throw error;
-    },
-  );
+  try {
+    await awaitRecovery(session, cluster.name, recoveryFix(folderOf(cluster), target));
+    if (isNew || isHeld) {
+      await requireTarget(session, cluster.name, target);
+      await applyRecovery(parameters.serverName);
+    }
+  } catch (error) {
+    // After Ctrl-C or a broken connection it goes on, and the next run waits for it.
+    if (error instanceof RecoveryError) {
+      await releaseDisks(session, cluster.name);
+      await removeCluster(context, cluster);
+    }
+    throw error;
+  }
   // After the first upload, the plugin no longer requires an empty archive.
   // A later recovery must not end in that segment: if its download fails, PostgreSQL takes the former timeline's.
   for (let segment = 0; segment < 2; segment += 1) {

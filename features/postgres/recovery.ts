@@ -5,6 +5,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json"
 import { barmanApi, closeSegment, folderOf, pluginName, storeSpec } from "./backups";
 import { type Cluster, clusterObject, networkPolicy } from "./clusters";
 import { cnpgApi, namespace } from "./databases";
+import { differenceFrom } from "./reached";
 import type { Postgres } from "./schema";
 import { pathOf, type Session } from "./session";
 
@@ -39,7 +40,12 @@ function recoveryObjects(
       spec: {
         ...spec,
         enableSuperuserAccess: true,
-        postgresql: { ...objectAt(spec, "postgresql"), pg_hba: [] },
+        postgresql: {
+          ...objectAt(spec, "postgresql"),
+          // `requireTarget` reads the first segment after the recovery.
+          parameters: { ...objectAt(spec, "postgresql", "parameters"), wal_keep_size: "512MB" },
+          pg_hba: [],
+        },
         bootstrap: { recovery: { source: "backup", recoveryTarget: source.target } },
         externalClusters: [{ name: "backup", plugin: { name: pluginName, parameters } }],
       },
@@ -124,6 +130,20 @@ export async function awaitRecovery(
   });
 }
 
+/** @throws RecoveryError unless a recovered cluster has the timeline and the end of its plan */
+export async function requireTarget(
+  session: Session,
+  name: string,
+  target: JsonObject,
+  source = name,
+): Promise<void> {
+  const difference = await differenceFrom(session, name, target);
+  if (difference === undefined) return;
+  throw new RecoveryError(
+    `${source}: the recovery differs from its plan: ${difference}. Its archive is unchanged. Fix: check that the bucket serves each WAL file, and repeat the command`,
+  );
+}
+
 /** Lets the disks of a cluster be deleted with their claims. The storage class would retain them. */
 export async function releaseDisks(session: Session, name: string): Promise<void> {
   const { context } = session;
@@ -181,6 +201,7 @@ export async function withRecovery(
     await session.create(...recoveryObjects(name, cluster, own, source));
     const folder = folderOf({ ...cluster, image: source.image ?? cluster.image });
     await awaitRecovery(session, name, recoveryFix(folder, source.target), cluster.name);
+    await requireTarget(session, name, source.target, cluster.name);
     await work();
   } finally {
     session.log(`deleting ${name} …`);

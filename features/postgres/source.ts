@@ -8,8 +8,23 @@ import type { Source } from "./recovery";
 import { pathOf } from "./session";
 import { planTarget } from "./target";
 
+/** Reads the bucket with the key of the cluster, so it needs no passphrase. */
+export async function openArchive(
+  context: Pick<StackContext, "cluster" | "bucket">,
+  bucket: Source["bucket"],
+  name: string,
+): Promise<Archive> {
+  const path = pathOf("v1", "secrets", bucketSecret.name);
+  const secret = await context.cluster.ask({ method: "GET", path });
+  const keys = {
+    accessKeyId: secretText(secret, "accessKeyId"),
+    secretKey: secretText(secret, "secretKey"),
+  };
+  return Archive.open(context.bucket.folder(bucket, { keys, isTransfer: true }), name);
+}
+
 /**
- * Plans a recovery in a cluster that runs. It reads the bucket with the key of that cluster, so it needs no passphrase.
+ * Plans a recovery in a cluster that runs.
  *
  * @param until by default, the end of the archive
  * @throws Error unless a base backup precedes that moment
@@ -20,18 +35,8 @@ export async function planSource(
   { bucket, image = cluster.image }: Omit<Source, "target">,
   until: string | undefined,
 ): Promise<Source & Backup> {
-  const path = pathOf("v1", "secrets", bucketSecret.name);
-  const secret = await context.cluster.ask({ method: "GET", path });
-  const keys = {
-    accessKeyId: secretText(secret, "accessKeyId"),
-    secretKey: secretText(secret, "secretKey"),
-  };
   const name = folderOf({ ...cluster, image });
-  const archive = await Archive.open(
-    context.bucket.folder(bucket, { keys, isTransfer: true }),
-    name,
-  );
-  const found = await planTarget(archive, { until });
+  const found = await planTarget(await openArchive(context, bucket, name), { until });
   const place = `${bucket.bucket}/${bucket.prefix}/${name}`;
   if (found?.target === undefined)
     throw new Error(

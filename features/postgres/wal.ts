@@ -1,6 +1,6 @@
 /* Reads the headers of WAL records. A recovery needs its end as an LSN, which Barman does not store. */
 
-const pageBytes = 8_192;
+export const pageBytes = 8_192;
 const headerBytes = 24;
 const [continuesRecord, hasLongHeader] = [1, 2];
 const epoch = Date.UTC(2_000, 0, 1);
@@ -19,6 +19,8 @@ export interface WalRecord {
   readonly lsn: number;
   /** Of a commit or an abort, before which a recovery to a time can stop. Milliseconds, rounded up. */
   readonly time: number | undefined;
+  /** Of a shutdown checkpoint or the end of a recovery: the timeline of the record before it. */
+  readonly previousTimeline: number | undefined;
 }
 
 /** The identifier that `initdb` gave the cluster. */
@@ -34,6 +36,12 @@ function timeOf(record: Buffer): number | undefined {
   at += record[at] === 255 ? 2 : 5;
   return epoch + Math.ceil(Number(record.readBigInt64LE(at)) / 1_000);
 }
+
+/** It follows the length, an LSN or a time, and the record's own timeline. */
+const previousTimelineOf = (record: Buffer): number | undefined =>
+  record.length >= 42 && record[17] === 0 && [0, 0x90].includes(record.readUInt8(16) & 0xf0)
+    ? record.readUInt32LE(headerBytes + 14)
+    : undefined;
 
 /** A closed segment ends with pages of zeros. */
 function* pagesOf(segments: readonly Buffer[]): Generator<Buffer> {
@@ -58,7 +66,9 @@ export function* recordsOf(segments: readonly Buffer[]): Generator<WalRecord> {
       }
       open?.parts.push(page.subarray(at, at + Math.min(rest, 64)));
       at += Math.ceil(rest / 8) * 8;
-      if (open && at <= pageBytes) yield { lsn: open.lsn, time: timeOf(Buffer.concat(open.parts)) };
+      if (!open || at > pageBytes) continue;
+      const record = Buffer.concat(open.parts);
+      yield { lsn: open.lsn, time: timeOf(record), previousTimeline: previousTimelineOf(record) };
     }
   }
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { stringify } from "yaml";
 import { ApiError } from "../../components/kubernetes/connection";
 import { textAt } from "../../config/json";
-import { baseFiles, segmentFile } from "../support/barmanArchive";
+import { baseFiles, lsnAt, recoveredInstance, segmentFile } from "../support/barmanArchive";
 import { exampleInput } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { type CommandInput, type FakeProgram, runHybrid } from "../support/runHybrid";
@@ -29,6 +29,7 @@ const past = pathOf("postgresql", "clusters/postgres-past");
 
 const end = "2020-11-22T08:00:00.000Z";
 const archive = { ...baseFiles("2020-11-20T02:41:00Z", 1), ...segmentFile(1, [end]) };
+const recovered = recoveredInstance(`1\t0/2000000\tafter LSN ${lsnAt(1, 1)}`, 1);
 const rclone: FakeProgram = ([, place = ""]) => ({
   stdout: JSON.stringify(Object.keys(archive).map((Path) => ({ Path, ModTime: end, Size: 1 }))),
   bytes: archive[place.replace(/.*-pg18\//, "")] ?? Buffer.of(),
@@ -171,7 +172,7 @@ describe("hybrid postgres restore", () => {
           kubectl: (_, { input }) =>
             String(input).includes("pg_ls_archive_statusdir") && looks++ === 0
               ? { code: 1, stderr: "error: connection reset by peer" }
-              : { stdout: "0" },
+              : { stdout: recovered(String(input)) ?? "0" },
         },
       });
       expect(stdout).toContain("the database of wiki is restored");

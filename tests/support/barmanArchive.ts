@@ -59,3 +59,15 @@ export const historyFile = (timeline: number, ...lines: readonly string[]): Arch
 
 export const without = (files: ArchiveFiles, pattern: RegExp): ArchiveFiles =>
   Object.fromEntries(Object.entries(files).filter(([name]) => !pattern.test(name)));
+
+/** The answers of a recovered instance, whose new timeline begins with the segment 2. @param replayed undefined if that is gone */
+export function recoveredInstance(history: string, replayed?: number) {
+  const page = Buffer.alloc(8_192);
+  page.writeUInt32LE(0x2_d118);
+  page.writeBigUInt64LE(BigInt(2 * segmentBytes), 8);
+  Object.assign(page.subarray(recordBytes), { 0: 114, 24: 255, 25: 88, 38: replayed });
+  return (sql: string): string | undefined => {
+    if (sql.includes(".history")) return history;
+    return replayed && sql.includes("pg_read_binary_file") ? page.toString("hex") : undefined;
+  };
+}

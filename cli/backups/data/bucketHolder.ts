@@ -94,6 +94,7 @@ export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boo
     kind: "bucket",
     ...(!isOnly && { name: bucket }),
     sharedAs: path,
+    cronJob: path,
     list: async (log) =>
       listSeries(app(log), { template: await template() }, "bucket", bucketPath(bucket)),
     backUp: async (log) => {

@@ -105,6 +105,10 @@ export interface Holder {
   readonly test?: (backup: Backup, log: Log, owners?: readonly string[]) => Promise<void>;
   /** The room that `test` needs; of several, one at a time. It first deletes what a killed test has left there. */
   readonly testNeeds?: (backup: Backup, log: Log) => Promise<TestNeeds | readonly TestNeeds[]>;
+  /** Fails if the archive ends before the live data. @returns why they cannot be compared */
+  readonly compareEnd?: (log: Log) => Promise<string | undefined>;
+  /** The API path of a CronJob, each of whose successful runs adds a backup to `list`. */
+  readonly cronJob?: string;
   /** What `test` shows, if that is less than `restored and verified`. */
   readonly testResult?: string;
   /** Verifies the backup while the users still run, and changes no data. Absent if a runbook restores it. */

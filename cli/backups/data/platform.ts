@@ -21,6 +21,7 @@ async function holderOf(
     {
       owner,
       kind: "snapshot",
+      cronJob: path,
       list: () => bucketFiles(context, bucket, job.pattern),
       backUp: async (log) => {
         const app = new Application(context, job.namespace, log);

@@ -223,6 +223,7 @@ export const appVolumes: HolderSearch = {
   find: async (context, owner) =>
     (await appsWithBackups(context, owner)).map((name) => ({
       ...volumeHolder(context, name),
+      cronJob: `/apis/batch/v1/namespaces/${name}/cronjobs/backup`,
       testNeeds: async ({ sizeBytes }, log) => {
         const [app, needs] = [new Application(context, name, log), [] as TestNeeds[]];
         for (const like of claimsOfCronJob(await app.cronJob("restore")))

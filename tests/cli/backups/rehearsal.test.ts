@@ -285,6 +285,37 @@ describe("hybrid backup --test", () => {
     const result = await run([holder("state", "snapshot")]);
     expect(result).toEqual([code, expect.stringContaining(text)]);
     expect(result[1]).not.toContain("mistyped");
+    const resources = [{ type: "pulumi:pulumi:Stack", modified: "2999-01-01T00:00:00Z" }];
+    const state = { decrypted: () => Promise.resolve({ deployment: { resources } }) };
+    const [, output] = await run([holder("state", "snapshot")], [], {
+      state,
+    } as unknown as StackContext);
+    expect(output.includes("the state has had a later one")).toBe(code === 0);
+  });
+
+  it.each([
+    ["has vanished", 1, 1, 1],
+    ["is the tested one", 0, 0, 0],
+    ["has failed", 1, 0, 0],
+  ])("compares with the last scheduled backup, which %s", async (_, began, succeeded, code) => {
+    const [{ cluster, run }, [backup]] = [await start(), await list()];
+    const after = (days: number): string =>
+      new Date(Date.parse(backup?.time ?? "") + days * 86_400_000).toISOString();
+    const cronJob = "/apis/batch/v1/namespaces/wiki/cronjobs/backup";
+    cluster.api.set(cronJob, {
+      status: { lastScheduleTime: after(began), lastSuccessfulTime: after(succeeded) },
+    });
+    expect((await run([holder("wiki", "volumes", { list, cronJob, test: passes() })]))[0]).toBe(
+      code,
+    );
+  });
+
+  it("names an archive that it cannot compare with its instance", async () => {
+    const [{ run }, compareEnd] = [await start(), () => Promise.resolve("no pod")];
+    const [, output] = await run([
+      holder("wiki", "database", { list, compareEnd, test: passes() }),
+    ]);
+    expect(output).toMatch(/Not tested.*the end of its backups: no pod/s);
   });
 
   it("does not pass over a printed sheet that it cannot compare", async () => {

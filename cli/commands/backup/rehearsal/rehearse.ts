@@ -13,6 +13,7 @@ import { sheetProblem } from "../../../backups/sheet/record";
 import type { StackContext } from "../../../stack/context";
 import { conclude } from "../commands";
 import type { Scope } from "../scope";
+import { compareWithLive } from "./live";
 import { asPlanned, planTotalLoss, type TestPlan, untestedParts } from "./plan";
 import { requireRoom } from "./room";
 import { sheetTest } from "./sheet";
@@ -133,9 +134,21 @@ export async function rehearse(
     if (typeof own === "string") skip(`${titleOf(found)}: ${own}`, found.owner);
     else {
       const holder = guarded(context, { ...found, ...own });
-      tested.push(
-        plan && planned.includes(holder.owner) ? asPlanned(plan, holder, owners) : holder,
+      const chosen =
+        plan && planned.includes(holder.owner) ? asPlanned(plan, holder, owners) : holder;
+      const sharing = scope.holders.filter(
+        ({ sharedAs }) => sharedAs && sharedAs === found.sharedAs,
       );
+      const test: Holder["test"] = async (backup, log) => {
+        const doubt = isLatest && (await compareWithLive(context, holder, backup, log));
+        if (doubt)
+          skip(
+            `${titleOf(found)}: the end of its backups: ${doubt}`,
+            ...ownersOf([found, ...sharing]),
+          );
+        return chosen.test?.(backup, log);
+      };
+      tested.push({ ...chosen, test });
     }
   }
   for (const { owner, line } of plan ? untestedParts(plan, scope.holders, names) : [])

@@ -1,4 +1,5 @@
 import { messageOf } from "../../../../config/messageOf";
+import { parseState } from "../../../../config/pulumi/state";
 import type { Holder } from "../../../backups/data/holder";
 import { collectSheet } from "../../../backups/sheet/collect";
 import { storedSheet } from "../../../backups/sheet/sheet";
@@ -6,6 +7,7 @@ import { fetchArchive } from "../../../backups/state/fetchProject";
 import { maximumTime } from "../../../base/time";
 import type { StackContext } from "../../../stack/context";
 import { identityFile } from "../../../stack/passphrase";
+import { generationOf } from "../../../stack/state/generation";
 
 /** The first step of a restore, with the stored sheet or else the keys of the project. @returns why it is skipped, without the keys */
 export async function sheetTest(context: StackContext): Promise<Partial<Holder> | string> {
@@ -17,10 +19,13 @@ export async function sheetTest(context: StackContext): Promise<Partial<Holder> 
   if (typeof sheet === "string") return sheet;
   if (sheet.identity === undefined) return "keys/ has neither the sheet nor its age identity";
   const source = stored ? `keys/${stack}.sheet.txt` : "the keys of the project";
+  // Each backup of a changed state raises it. Read first, so that a backup during the test does not count.
+  const live = await context.state.decrypted().then(generationOf, messageOf);
   return {
+    compareEnd: () => Promise.resolve(typeof live === "string" ? live : undefined),
     testResult: `decrypted and authenticated with ${source}`,
     list: async (print) => {
-      const { time } = await fetchArchive(
+      const { time, state } = await fetchArchive(
         { bucket, terminal: { print } },
         { sheet, at: maximumTime },
       ).catch((error: unknown) => {
@@ -30,6 +35,10 @@ export async function sheetTest(context: StackContext): Promise<Partial<Holder> 
           `${source}: ${messageOf(error).replace(/\.?\s+(Fix\b|To restore |Nothing was changed)[^]*/, "")}. Fix: if the key is revoked, set hybrid:backupAccessKeyId and hybrid:backupSecretKey, and run 'hybrid up'. Then: hybrid backup state && hybrid sheet --save`,
         );
       });
+      if (typeof live === "number" && generationOf(parseState(state)) < live)
+        throw new Error(
+          `${source}: leads to the backup of ${time.toISOString()}, and the state has had a later one. Fix: hybrid backup state && hybrid sheet --save`,
+        );
       return [{ id: "", time: time.toISOString() }];
     },
     test: () => Promise.resolve(),

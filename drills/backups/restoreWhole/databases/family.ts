@@ -48,7 +48,7 @@ const moreApps = [
 export interface Ground extends Estate {
   readonly node: HomeNode;
   readonly operator: Operator;
-  readonly vault: RealVault;
+  readonly vault: RealVault | undefined;
   readonly proxy: FaultyProxy;
   readonly endpoint: string;
 }
@@ -77,10 +77,9 @@ export class Family {
       file.setIn(["config", "hybrid:backup", "cron"], idleCron);
     });
     await deployFirst({ ...ground, context }, owner);
-    await ground.vault.write("wiki", this.#secret);
+    await ground.vault?.write("wiki", this.#secret);
     for (const name of ["immich", "vaultwarden", "notes", "removed", sharesNamespace]) {
-      const [pod] = await this.#podsOf(name);
-      const disk = await (pod ? ground.node.mount(pod, "data") : this.#diskOf(name));
+      const disk = await this.mounted(name);
       await fill(disk, 1_000, 0);
       if (name !== "removed") this.#files.set(name, filesIn(disk));
     }
@@ -94,6 +93,12 @@ export class Family {
     // As by the default schedules, the last base backup is later than the files.
     requireEnd(context, await this.hybrid("postgres backup"), 0);
     for (let batch = 0; batch < 3; batch += 1) await this.addRows();
+  }
+
+  /** The disk of an application, as its pod gets it. */
+  public async mounted(name: string): Promise<string> {
+    const [pod] = await this.#podsOf(name);
+    return pod ? this.ground.node.mount(pod, "data") : this.#diskOf(name);
   }
 
   /** Types a command, and prints its output. */
@@ -118,8 +123,8 @@ export class Family {
   }
 
   /** Adds 100 rows to each database, and archives them in a segment of their own. */
-  public async addRows(): Promise<void> {
-    for (const name of users)
+  public async addRows(names = users): Promise<void> {
+    for (const name of names)
       await this.sql(name, "INSERT INTO rows SELECT FROM generate_series(1, 100)");
     const archived = this.ground.operator.instances.map(async (instance) => {
       const segment = await instance.sql("SELECT pg_walfile_name(pg_switch_wal() - 1)");
@@ -149,8 +154,8 @@ export class Family {
         this.context.check("the share is written", lacks.length === 0, false);
       else this.context.check(`files of ${name}`, lacks, []);
     }
-    await this.context.eventually("the secret in Vault", this.#secret, () =>
-      this.ground.vault.read("wiki"),
+    await this.context.eventually("the secret in Vault", this.#secret, async () =>
+      this.ground.vault?.read("wiki"),
     );
   }
 

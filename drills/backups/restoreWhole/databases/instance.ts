@@ -59,7 +59,11 @@ export class Instance {
   readonly #home = `${instances}/${this.#address}`;
   readonly #end = new AbortController();
 
-  public constructor(name: string) {
+  /** @param keptWal the cluster's `wal_keep_size` */
+  public constructor(
+    name: string,
+    private readonly keptWal: string,
+  ) {
     mkdirSync(this.#home);
     chownSync(this.#home, user, user);
     writeFileSync(`${instances}/${name}-rw`, this.#address);
@@ -95,6 +99,8 @@ export class Instance {
     try {
       await this.restart();
       while ((await this.sql("SELECT pg_is_in_recovery()")) === "t") await seconds(1);
+      // The operator recovers in a Job, so the instance remembers nothing of it.
+      await this.restart();
     } catch (cause) {
       const log = readFileSync(`${this.#home}/postgres.log`, "utf8");
       throw new Error(/FATAL: +(.*)/.exec(log)?.[1] ?? log, { cause });
@@ -145,7 +151,11 @@ export class Instance {
   }
 
   #configure(settings: Readonly<Record<string, string>>): void {
-    const own = { listen_addresses: this.#address, unix_socket_directories: this.#home };
+    const own = {
+      listen_addresses: this.#address,
+      unix_socket_directories: this.#home,
+      wal_keep_size: this.keptWal,
+    };
     const file = `${this.#home}/data/postgresql.auto.conf`;
     writeFileSync(file, "archive_mode = on\n");
     for (const [key, value] of Object.entries({ ...own, ...settings }))

@@ -38,6 +38,9 @@ PATH=${programs}:$PATH PGHOST=${instances}/$own PGUSER=postgres exec "\${words[@
 
 const options = { manager: "cloudnative-pg" };
 
+const needsEmpty = (cluster: ApiObject): boolean =>
+  annotationOf(cluster, "cnpg.io/skipEmptyWalArchiveCheck") === "";
+
 interface Running {
   readonly uid: string;
   readonly instance: Instance;
@@ -114,8 +117,11 @@ export class Operator {
     await this.#keepOnly(clusters);
     for (const cluster of clusters) {
       const { name } = cluster.metadata;
-      if (this.#running.has(name)) continue;
-      const running = { uid: uidOf(cluster), instance: new Instance(name) };
+      const known = this.#running.get(name);
+      if (known?.isReady) await this.#followArchiver(cluster, known);
+      if (known) continue;
+      const keptWal = textAt(cluster, "spec", "postgresql", "parameters", "wal_keep_size");
+      const running = { uid: uidOf(cluster), instance: new Instance(name, keptWal) };
       this.#running.set(name, running);
       void this.#bootstrap(client, cluster, running)
         .catch((error: unknown) => this.#fail(client, cluster, error))
@@ -132,6 +138,14 @@ export class Operator {
           });
       }
     }
+  }
+
+  /** The plugin reads its folder from the cluster for each upload. */
+  async #followArchiver(cluster: ApiObject, running: Running): Promise<void> {
+    const folder = textAt(objectsAt(cluster, "spec", "plugins")[0], "parameters", "serverName");
+    if (running.place === undefined || running.place.at(-1) === folder) return;
+    running.place = running.place.with(-1, folder);
+    await running.instance.archiveTo(running.place, needsEmpty(cluster));
   }
 
   async #bootstrap(client: WatchedClient, cluster: ApiObject, running: Running): Promise<void> {
@@ -160,10 +174,7 @@ export class Operator {
       this.recovered.push(name);
     } else await instance.initialize();
     running.place = archiver && placeOf(archiver);
-    await instance.archiveTo(
-      running.place,
-      annotationOf(cluster, "cnpg.io/skipEmptyWalArchiveCheck") === "",
-    );
+    await instance.archiveTo(running.place, needsEmpty(cluster));
     const policy = textAt(storeOf(archiver), "retentionPolicy");
     if (running.place && policy) await instance.expire(running.place, policy).catch(console.error);
     if (spec["enableSuperuserAccess"]) {
