@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withAbsentKey } from "./absentKeys";
 import { loadedFeatures } from "./apps/inCode";
 import { withKeptVersions } from "./apps/keptVersions";
+import { restoredImages } from "./backups/restoreRun";
 import { storedSecretKeys } from "./apps/storedSecrets";
 import { appStorageBudget } from "./checks/appStorageBudget";
 import type { PartialSettings } from "./checks/check";
@@ -165,7 +166,11 @@ function readConfig(
     Object.assign(sections, deployed?.sections);
     ofState.push(...(deployed?.problems ?? []));
     if (Array.isArray(sections["apps"])) {
-      const { apps, problems } = withKeptVersions<unknown>(sections["apps"], exportedResources);
+      const { apps, problems } = withKeptVersions<unknown>(
+        sections["apps"],
+        exportedResources,
+        restoredImages(pulumi.getStack()),
+      );
       sections["apps"] = apps;
       ofState.push(...problems);
     }

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { appKeysOf } from "../../config/apps/featureKeys";
 import { type AppInCode, featureListOf, resolveInCode } from "../../config/apps/inCode";
 import { withKeptVersions } from "../../config/apps/keptVersions";
+import { restoredImages } from "../../config/backups/restoreRun";
 import { missingKeys, withOnlySite } from "../../config/apps/resolve";
 import { appsIn } from "../../config/apps/resolved";
 import type { AppInput, AppSettings, WrittenApp } from "../../config/appSchema";
@@ -46,7 +47,11 @@ function invalidApp(
 
 /** As in the stack file, a deployed application keeps its major version. Its entry stays as it is written. */
 function inDeployedVersion(app: AppSettings, settings: ClusterSettings): AppInCode {
-  const { apps, kept, problems } = withKeptVersions([app], exportedResources);
+  const { apps, kept, problems } = withKeptVersions(
+    [app],
+    exportedResources,
+    restoredImages(pulumi.getStack()),
+  );
   for (const { message, fix, remedy, isWarning } of problems) {
     const edit =
       remedy?.kind === "edit"

@@ -3,6 +3,7 @@ import { appSchema } from "../appSchema";
 import { cleanForm } from "../cleanForm";
 import type { ReadState } from "../deployedDatabases";
 import { editFix, textFix } from "../fix";
+import { type JsonObject, textAt } from "../json";
 import { entryOf, factsOf } from "../planning/readyMadeSettings";
 import type { Problem } from "../problem";
 import { isRecord } from "../values";
@@ -60,6 +61,16 @@ function keptWarning({ index, name, entry }: Subject, kept: Release, pinned: Rel
   };
 }
 
+function restoredWarning({ index, name, entry }: Subject, kept: Release, pinned: Release): Problem {
+  const hole = holeOf(entry, kept);
+  return {
+    path: `apps[${index}].version`,
+    message: `'${name}' is restored in version ${kept.tag}, that of its backup${hole ? `. It is not safe: ${hole.text}` : ""}`,
+    ...textFix(`after the restore, 'hybrid up' updates it to ${pinned.tag}`),
+    isWarning: true,
+  };
+}
+
 function stopWarning({ index, entry, key }: Subject, from: Release, to: Release): Problem[] {
   const stop = skippedStop(entry, from, to);
   if (stop === undefined) return [];
@@ -91,10 +102,13 @@ interface KeptVersions<Entry> {
 /**
  * Adds `version` to each deployed ready-made application that the pinned one would take across a major version or a
  * required stop. It reads the state only if an entry depends on it.
+ *
+ * @param restored by application, the image that has written its backups. A restore keeps exactly that version
  */
 export function withKeptVersions<Entry>(
   apps: readonly Entry[],
   readState: ReadState,
+  restored: JsonObject = {},
 ): KeptVersions<Entry> {
   const subjects = subjectsOf(apps);
   const resources = subjects.length === 0 ? [] : readState();
@@ -106,13 +120,15 @@ export function withKeptVersions<Entry>(
   const versions = new Map<number, string>();
   const problems = subjects.flatMap((subject) => {
     const { index, name, entry, key, image } = subject;
-    const running = deployed.get(name)?.get(name) ?? "";
+    const ofBackup = textAt(restored, name);
+    const running = ofBackup || (deployed.get(name)?.get(name) ?? "");
     const [from, to] = [running, image].map((one) => releaseIn(entry, one));
     if (from === undefined || to === undefined) return [];
     if (key !== undefined) return stopWarning(subject, from, to);
-    if (keptRelease(entry, image, running) === undefined) return [];
+    const isKept = keptRelease(entry, image, running) !== undefined;
+    if (!isKept && (ofBackup === "" || from.tag === to.tag)) return [];
     versions.set(index, from.tag);
-    return [keptWarning(subject, from, to)];
+    return [(isKept ? keptWarning : restoredWarning)(subject, from, to)];
   });
   return {
     apps: apps.map((app, index) =>

@@ -1,4 +1,6 @@
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { type JsonObject, objectAt, tryParseJson } from "../json";
 
 /* The marks of an unfinished `hybrid restore`, which the command line writes and the program reads. */
 
@@ -9,6 +11,14 @@ export const isRestore = (): boolean => process.env[restoreVariable] === "true";
 
 /** The file with the confirmed plan, in the project. */
 export const journalName = (stack: string): string => `restore.${path.basename(stack)}.json`;
+
+/** For the program: `images` of the plan that it deploys. Empty outside a restore. */
+export function restoredImages(stack: string): JsonObject {
+  const file = journalName(stack);
+  return isRestore() && existsSync(file)
+    ? objectAt(tryParseJson(readFileSync(file, "utf8")), "images")
+    : {};
+}
 
 export const recordName = "hybrid-restore";
 export const recordNamespace = "kube-system";

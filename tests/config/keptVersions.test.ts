@@ -55,6 +55,16 @@ function update(deployed: Entry, written: Entry = { use: deployed.use }) {
   };
 }
 
+it.each([
+  [{ use: "immich" }, "3.4.0", "3.4.0"],
+  [{ use: "immich" }, pinOf("immich"), undefined],
+  [{ use: "immich", version: "3.4.1" }, "3.4.0", "3.4.1"],
+  [{ use: "jellyfin" }, "10.11.11", "10.11.11"],
+])("a restore of %j from a backup of %s has the version %s", (entry: Entry, version, expected) => {
+  const restored = { [entry.use]: appOf({ ...entry, version }).image };
+  expect(withKeptVersions([entry], () => [], restored).apps[0]?.["version"]).toBe(expected);
+});
+
 describe("a deployed application without version", () => {
   it.each([
     ["gitea", "1.27.3", "is a new major version.*CVE-.*", pinOf("gitea")],

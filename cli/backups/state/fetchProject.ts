@@ -11,6 +11,7 @@ import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet
 import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
 import { stackSettings } from "./destinations";
+import { withRunningRelease } from "./earlierRelease";
 import { readIdentities } from "./encryption";
 import { filesToWrite, isProjectFile } from "./restoreProject";
 import { readBackup, selectStateBackup } from "./selectBackup";
@@ -90,7 +91,7 @@ export function writeFetchedProject(
   }: Omit<FetchRequest, "at"> & { readonly beforeWriting?: () => void },
 ): void {
   const [{ directory }, log] = [place, place.terminal.print];
-  const wanted = filesToWrite(archive);
+  const wanted = filesToWrite(withRunningRelease(place, archive));
   const exists = (name: string): boolean => existsSync(path.join(directory, name));
   const isNew = !wanted.some(({ name }) => isProjectFile(name) && exists(name));
   const differing = wanted

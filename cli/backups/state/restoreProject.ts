@@ -12,6 +12,7 @@ import { stackFileOf } from "../../stack/project/pulumiFiles";
 import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { stackFiles } from "./backUp";
+import { withRunningRelease } from "./earlierRelease";
 import { projectContent } from "./projectContent";
 import { localRemote } from "./settings";
 
@@ -68,7 +69,7 @@ export function replaceProject(
   { directory, stack, terminal }: Pick<StackContext, "directory" | "stack" | "terminal">,
   archive: Pick<Archive, "files" | "content">,
 ): readonly string[] {
-  const wanted = filesToWrite(archive);
+  const wanted = filesToWrite(withRunningRelease({ directory, terminal }, archive));
   const known = [...wanted.map(({ name }) => name), ...(archive.content?.omitted ?? [])];
   const own = Object.keys(projectContent(directory).files).filter((name) =>
     name.startsWith("custom/"),

@@ -1,7 +1,7 @@
 import { imagesIn } from "../../../config/apps/deployedImages";
 import { withKeptVersions } from "../../../config/apps/keptVersions";
 import { appsIn } from "../../../config/apps/resolved";
-import { type JsonObject, textAt } from "../../../config/json";
+import { textAt } from "../../../config/json";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import type { Recovery } from "../../backups/loss/record";
@@ -16,6 +16,13 @@ export const deployedAppsIn = (resources: readonly Resource[]): readonly string[
         .map((app) => textAt(inputsOf(app), "app"))
     : undefined;
 
+const imagesOf = (resources: readonly Resource[]) =>
+  imagesIn(resources.map((one) => ({ urn: one.urn, inputs: inputsOf(one) })));
+
+/** The image of each application's main container. */
+export const mainImagesIn = (resources: readonly Resource[]): Readonly<Record<string, string>> =>
+  Object.fromEntries([...imagesOf(resources)].map(([name, own]) => [name, own.get(name) ?? ""]));
+
 /** How the applications of the stack file differ from the deployed ones. A preview would need the cluster. */
 export function pendingEditsOf(
   settings: Settings,
@@ -25,8 +32,8 @@ export function pendingEditsOf(
   const apps = appsIn(settings);
   const names = apps.map(({ name }) => name);
   const deployed = deployedAppsIn(resources) ?? names;
-  const images = imagesIn(resources.map((one) => ({ urn: one.urn, inputs: inputsOf(one) })));
-  const { kept } = withKeptVersions(settings.apps, () => resources as unknown as JsonObject[]);
+  const images = imagesOf(resources);
+  const { kept } = withKeptVersions(settings.apps, () => [], mainImagesIn(resources));
   const changes = apps
     .filter((_, index) => !kept.some(({ path }) => path === `apps[${index}].version`))
     .flatMap((app) =>

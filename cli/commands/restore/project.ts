@@ -4,12 +4,14 @@ import { program } from "../../../config/root";
 import { stackNames } from "../../../config/stackNames";
 import { readSheet } from "../../backups/sheet/readSheet";
 import { sheetFile } from "../../backups/sheet/sheet";
+import { isOfEarlierRelease } from "../../backups/state/earlierRelease";
 import {
   fetchArchive,
   finishFetch,
   writeFetchedProject,
   writeKeys,
 } from "../../backups/state/fetchProject";
+import { hybridSource } from "../../backups/state/hybridSource";
 import { moveLocalRemote } from "../../backups/state/restoreProject";
 import { UsageError } from "../../base/command/exitCodes";
 import { replaceFile } from "../../base/files/newFile";
@@ -89,6 +91,14 @@ export async function ensureProject(
     await finishFetch(invocation, sheet);
     return { stack };
   }
+  const { content } = archive;
+  const hasNewPackages = content?.hybrid.isClone === false && "package-lock.json" in content.files;
+  const { version, source, isClone } = hybridSource(directory);
+  if (hasNewPackages && isOfEarlierRelease(archive) && source === "" && !isClone) {
+    throw new UsageError(
+      `package.json: lacks hybrid, so the backup would install ${content.hybrid.version} in place of ${version}. Nothing was changed. Fix: install the release that you want into this folder (docs/releases.md#the-package), and run its command`,
+    );
+  }
   const beforeWriting = (): void => {
     replaceFile(marker, "");
   };
@@ -97,8 +107,6 @@ export async function ensureProject(
     invocation.terminal.print("Omit --replace from now on: it would overwrite your edits.");
   moveLocalRemote(directory);
   await finishFetch(invocation, sheet);
-  const { content } = archive;
-  const hasNewPackages = content?.hybrid.isClone === false && "package-lock.json" in content.files;
   if (hasNewPackages) await installPackages(invocation, stack);
   rmSync(marker);
   return { stack, hasNewPackages };

@@ -1,3 +1,4 @@
+import { withKeptVersions } from "../../../config/apps/keptVersions";
 import { authorityOf } from "../../../config/clusterIssuer";
 import { totalEuros } from "../../../config/cost/bill";
 import type { Change } from "../../../config/fix";
@@ -81,6 +82,9 @@ export function proposalText(
       : []),
     [
       ...notes,
+      ...withKeptVersions(settings.apps, () => [], journal.images).problems.map(
+        ({ message, fix }) => `${message}. Fix: ${fix}`,
+      ),
       ...(journal.isNewCluster && authorityOf(settings.certificates) === "production"
         ? [certificateLimit]
         : []),

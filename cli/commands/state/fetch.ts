@@ -19,7 +19,7 @@ export async function run(
   terminal.print(`the backup of ${time} is authentic; hybrid ${version} has created it`);
   writeFetchedProject(invocation, archive, { sheet, replaces: options.replace });
   await finishFetch(invocation, sheet);
-  const steps = [...(isClone ? [] : ["npm ci"]), ...restoreSteps(sheet)];
+  const steps = [...(isClone ? [] : ["npm install"]), ...restoreSteps(sheet)];
   const when = options.at === undefined ? "" : ` --at ${time}`;
   terminal.print(`To restore the state:\n  ${steps.join("\n  ")}${when}`);
   return exitCodes.success;

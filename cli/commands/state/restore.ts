@@ -68,7 +68,7 @@ export async function run(invocation: StateRestore): Promise<number> {
   if (!written.some((name) => /^package(-lock)?\.json$/.test(name)))
     return previewRestored(invocation);
   invocation.terminal.note(
-    "package.json: the backup has other packages. Fix: npm ci; in a clone of hybrid, first check out its version",
+    "package.json: the backup has other packages. Fix: npm install; in a clone of hybrid, first check out its version",
   );
   return exitCodes.incomplete;
 }
