@@ -2,6 +2,7 @@ import { appsIn } from "../../../config/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/apps/shares";
 import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/backups/databaseServers";
 import { inventoryOf } from "../../../config/backups/inventory";
+import { type Json, textAt } from "../../../config/json";
 import { containersOf, mainContainerOf } from "../../../config/planning/appContainers";
 import type { App } from "../../../config/planning/apps";
 import { databaseImageOf } from "../../../config/planning/databaseImages";
@@ -14,6 +15,7 @@ import { type FoundHolders, findHolders } from "../../backups/data/searches";
 import { regularOf } from "../../backups/data/selection";
 import { takeBackups } from "../../backups/data/take";
 import { shortId } from "../../backups/data/text";
+import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { extended } from "../../stack/context";
 import type { Plan } from "../guard/plan";
 import { imagesOf, versionChanges } from "../preview/versionChanges";
@@ -40,22 +42,37 @@ function isServer({ image, volumes }: App): boolean {
   return known !== undefined && (known.family !== "redis" || Object.keys(volumes).length > 0);
 }
 
-/** A new version migrates its data in these applications too. */
-function serversOf(settings: Settings, caller: string): readonly string[] {
-  const all = appsIn(settings);
-  const calls = all.find(({ name }) => name === caller)?.calls ?? [];
-  return all
-    .filter((app) => app.name !== caller && calls.includes(app.name) && isServer(app))
-    .map(({ name }) => name);
+/** Caller and database server. A new version migrates its data in that server too. */
+function callsOf(settings: Settings, { resources }: Plan): readonly (readonly [string, string])[] {
+  const [all, images] = [appsIn(settings), imagesOf(resources, "after")];
+  const objects = resources.map(({ after }) => (after?.inputs ?? {}) as Json);
+  // An application in TypeScript has a policy in each namespace that it calls.
+  const inCode = objects
+    .filter(
+      (one) => textAt(one, "kind") === "CiliumNetworkPolicy" && nameOf(one).startsWith("from."),
+    )
+    .map((one) => [nameOf(one).replace("from.", ""), namespaceOf(one)] as const);
+  return [
+    ...all.flatMap(({ name, calls }) => [...new Set(calls)].map((one) => [name, one] as const)),
+    ...inCode,
+  ].filter(([caller, called]) => {
+    const app = all.find(({ name }) => name === called);
+    const image = images.get(called)?.get(called) ?? "";
+    return caller !== called && (app ? isServer(app) : databaseImageOf(image) !== undefined);
+  });
 }
+
+const serversOf = (settings: Settings, plan: Plan, app: string): readonly string[] =>
+  callsOf(settings, plan).flatMap(([caller, server]) => (caller === app ? server : []));
 
 /** The applications and their servers. `--skip-backup` of a caller also covers those that only it needs. */
 function withServers(
   { settings, skipsBackupOf = [] }: UpContext,
+  plan: Plan,
   apps: readonly string[],
 ): readonly string[] {
   const isWanted = (name: string): boolean => !skipsBackupOf.includes(name);
-  const all = apps.filter(isWanted).flatMap((app) => [app, ...serversOf(settings, app)]);
+  const all = apps.filter(isWanted).flatMap((app) => [app, ...serversOf(settings, plan, app)]);
   return [...new Set(all)].filter(isWanted);
 }
 
@@ -70,12 +87,12 @@ function hasUnsavedDatabase(settings: Settings, name: string): boolean {
   return Object.keys(app.volumes).every((path) => app.skipBackup?.includes(path));
 }
 
-function appsToBackUp(context: UpContext, updates: readonly Update[]): readonly string[] {
+function appsToBackUp(context: UpContext, plan: Plan): readonly string[] {
   const { settings } = context;
   const stated = appsIn(settings).map(({ name }) => name);
   const saved = inventoryOf(settings).filter(({ backup }) => backup.by !== "nothing");
   // The inventory lacks the applications in TypeScript.
-  return withServers(context, appsOf(updates)).filter((app) =>
+  return withServers(context, plan, appsOf(updatesOf(plan))).filter((app) =>
     stated.includes(app)
       ? saved.some(({ namespace }) => namespace === app)
       : settings.appBackups !== undefined,
@@ -85,7 +102,7 @@ function appsToBackUp(context: UpContext, updates: readonly Update[]): readonly 
 /** For the question before a deployment: what it backs up first, and what it cannot. */
 export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
   const { settings } = context;
-  const apps = withServers(context, appsOf(updatesOf(plan)));
+  const apps = withServers(context, plan, appsOf(updatesOf(plan)));
   const data = inventoryOf(settings).filter(({ namespace = "" }) => apps.includes(namespace));
   const saved = data.filter(({ backup }) => backup.by !== "nothing").map(({ name }) => name);
   const lacking = data
@@ -130,12 +147,16 @@ async function backupToRestore(own: readonly Holder[], time: string): Promise<st
 }
 
 /** The owner of a broken application must be able to mend it, also without a backup. */
-async function requireConsentWithout(context: UpContext, apps: readonly string[]): Promise<void> {
+async function requireConsentWithout(
+  context: UpContext,
+  plan: Plan,
+  apps: readonly string[],
+): Promise<void> {
   const flags = [...(context.skipsBackupOf ?? []), ...apps].map((app) => ` --skip-backup ${app}`);
   const cause = `${apps.join(", ")}: the backup before the new version has failed`;
   if (canAsk(context))
     return context.terminal.requireConsent(`${cause}. Deploy without it?`, context.consent);
-  const servers = withServers(context, apps).filter((name) => !apps.includes(name));
+  const servers = withServers(context, plan, apps).filter((name) => !apps.includes(name));
   const also = servers.length > 0 ? `, and without that of ${servers.join(", ")}` : "";
   throw new Error(
     `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it${also}: hybrid up --stack ${context.stack}${flags.join("")}`,
@@ -164,17 +185,18 @@ async function reportPending(
 /** @returns for each application that is backed up, how to go back */
 export async function backUpFound(
   context: UpContext,
-  updates: readonly Update[],
+  plan: Plan,
   { holders, failures }: FoundHolders,
 ): Promise<readonly string[]> {
   const { settings, stack, progress, interruption } = context;
-  const apps = appsToBackUp(context, updates);
+  const apps = appsToBackUp(context, plan);
+  const updates = updatesOf(plan);
   for (const cause of failures) progress.say(`cannot look for ${cause}`);
   const pending = failures.length > 0 ? [] : await reportPending(context, apps, holders);
   const outcomes = await takeBackups(holders, progress, interruption, true);
   const time = new Date().toISOString();
   const failed = failures.length > 0 ? apps : ownersOf(failedOf(outcomes));
-  if (failed.length > 0) await requireConsentWithout(context, failed);
+  if (failed.length > 0) await requireConsentWithout(context, plan, failed);
   const isSaved = (app: string): boolean =>
     ownersOf(holders).includes(app) && !failed.includes(app);
   const isPending = (app: string): boolean => pending.some(({ owner }) => owner === app);
@@ -193,17 +215,17 @@ export async function backUpFound(
       (!isSaved(name) && (isCalled || apps.includes(name))) ||
       isPending(name) ||
       hasUnsavedDatabase(settings, name),
-    callers: appsIn(settings)
-      .map((app) => app.name)
-      .filter((app) => serversOf(settings, app).includes(name)),
+    callers: callsOf(settings, plan).flatMap(([caller, server]) => (server === name ? caller : [])),
   });
   // A downgrade is the way back.
   const saved = appsOf(updates.filter(({ isDowngrade }) => !isDowngrade)).filter((app) =>
-    withServers(context, [app]).some(isSaved),
+    withServers(context, plan, [app]).some(isSaved),
   );
   if (saved.length === 0) return [];
   const textOf = async (app: string): Promise<string> => {
-    const servers = await Promise.all(serversOf(settings, app).map((one) => partOf(one, true)));
+    const servers = await Promise.all(
+      serversOf(settings, plan, app).map((one) => partOf(one, true)),
+    );
     return goBackText(settings, stack, await partOf(app, false), servers);
   };
   return progress.phase("reading the backups", () => Promise.all(saved.map(textOf)));
@@ -224,11 +246,10 @@ export async function inOwnCluster<Result>(
  */
 export async function backUpUpdated(context: UpContext, plan: Plan): Promise<readonly string[]> {
   const { interruption } = context;
-  const updates = updatesOf(plan);
-  const apps = appsToBackUp(context, updates);
+  const apps = appsToBackUp(context, plan);
   if (apps.length === 0) return [];
   const texts = await inOwnCluster(context, async (cluster) =>
-    backUpFound(context, updates, await findHolders(cluster, apps)),
+    backUpFound(context, plan, await findHolders(cluster, apps)),
   );
   interruption.throwIfAborted();
   return texts;

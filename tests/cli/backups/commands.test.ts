@@ -6,12 +6,7 @@ import { type Scope, scopeOf } from "../../../cli/commands/backup/scope";
 import type { Plan } from "../../../cli/deploy/guard/plan";
 import type { UpContext } from "../../../cli/deploy/up/context";
 import { waysBackText } from "../../../cli/deploy/up/goBack";
-import {
-  backUpFound,
-  backUpUpdated,
-  updateNotes,
-  updatesOf,
-} from "../../../cli/deploy/up/updateBackups";
+import { backUpFound, backUpUpdated, updateNotes } from "../../../cli/deploy/up/updateBackups";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
@@ -19,6 +14,7 @@ import type { Administrator } from "../../../cli/stack/cluster/openAdministrator
 import { extended } from "../../../cli/stack/context";
 import { deploymentSpec } from "../../../components/apps/pod";
 import { appsIn } from "../../../config/apps/resolved";
+import { ciliumPolicy } from "../../../config/kubernetes/ciliumPolicy";
 import type { JsonObject } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
 import { tenantLabel } from "../../../config/tenantLabel";
@@ -378,7 +374,7 @@ describe("hybrid up", () => {
     const printed = (): string => machine.printed.output;
     const context = upContext({ settings: next, ...own }, machine);
     const backUp = (...holders: readonly Holder[]) =>
-      backUpFound(context, updatesOf(plan), { holders, failures: [] });
+      backUpFound(context, plan, { holders, failures: [] });
     return { context, plan, printed, backUp };
   }
 
@@ -465,6 +461,7 @@ describe("hybrid up", () => {
       apps: readonly object[],
       own: Partial<UpContext> = {},
       former: Readonly<Record<string, string>> = { blog: "me/blog:1" },
+      more: readonly object[] = [],
     ) {
       const next = stackWith({ backup: bucket, apps });
       const resources = appsIn(next).map((app) => {
@@ -474,11 +471,11 @@ describe("hybrid up", () => {
         }));
         return { urn: `${urn}-${app.name}`, before, after };
       });
-      const plan = { resources } as unknown as Plan;
+      const plan = { resources: [...resources, ...more] } as unknown as Plan;
       const machine = fakeMachine({ input: "yes\n", isTerminal: own.consent !== undefined });
       const context = upContext({ settings: next, ...own }, machine);
       const ways = async (...holders: readonly Holder[]) =>
-        (await backUpFound(context, updatesOf(plan), { holders, failures: [] })).map((text) =>
+        (await backUpFound(context, plan, { holders, failures: [] })).map((text) =>
           text.split("\n"),
         );
       return { context, plan, notes: updateNotes(context, plan), ways };
@@ -540,6 +537,16 @@ describe("hybrid up", () => {
         `  2. ${restore("blog")}`,
       ]);
       expect(lines.at(-1)).toMatch(new RegExp(`which blog, shop share\\..*: ${restore("db")}$`));
+    });
+
+    it("counts a caller in TypeScript, by its network policy", async () => {
+      const inputs = ciliumPolicy({
+        metadata: { name: "from.shop", namespace: "db" },
+        spec: { endpointSelector: {} },
+      });
+      const { ways } = update([blog, db], {}, undefined, [{ urn: "", after: { inputs } }]);
+      const [lines = []] = await ways(saved("blog"), saved("db"));
+      expect(lines.at(-1)).toContain("do not restore db, which blog, shop share");
     });
 
     it("takes a server that is updated with it back to its former version", async () => {
