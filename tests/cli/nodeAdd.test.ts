@@ -93,6 +93,23 @@ describe("hybrid node add", () => {
     ]);
   });
 
+  it.each([
+    ["erase", 0],
+    ["no", 1],
+  ])("asks before it takes a disk that looks empty: '%s' gives %i", async (answer, expected) => {
+    writeFileSync(path.join(directory, "Pulumi.main.yaml"), example);
+    const { code, output } = await runHybrid(
+      `node add 192.168.1.10 --stack main --yes --volumes-gib 100 ${onSystemDisk.join(" ")}`,
+      {
+        directory,
+        hardware: { "192.168.1.10": hardware({}, "192.168.1.10") },
+        answers: [answer],
+        env: { TERM: "xterm" },
+      },
+    );
+    expect([code, output]).toEqual([expected, expect.stringContaining("exFAT")]);
+  });
+
   it("takes the size of volumes that exist", async () => {
     const disks = [systemDisk(...installed, content("u-volumes", 200))];
     const { text } = await add(

@@ -121,7 +121,7 @@ function hardwareLines(hardware: Hardware, shares: readonly AnyShare[]): readonl
       ...(disk.contents.length === 0
         ? [`    ${unrecognized}`]
         : disk.contents.map((one) => `    has ${contentsText([one])}`)),
-      ...(identity && disk.contents.length > 0 ? [`    code ${eraseCode(disk)}`] : []),
+      ...(identity ? [`    code ${eraseCode(disk)}`] : []),
     ];
   };
   return [
@@ -148,17 +148,24 @@ async function askConsent(
   hardware: Hardware,
   { lost, code: erase, isLocked }: ReturnType<typeof atStake>,
 ): Promise<Pick<DiskSettings, "erase">> {
-  if (lost.length === 0) return {};
+  const isUnknown = disk.contents.length === 0;
+  if (lost.length === 0 && !isUnknown) return {};
+  // On a dataDisk without contents, the code means that it replaces a dead one.
+  const consent = isUnknown ? {} : { erase };
   const { prompts, warn } = setting.dialog;
-  if (listIn(String(setting.options.erase ?? "").toLowerCase()).includes(erase)) return { erase };
-  const data = `${titleOf(disk)} has data that the installation erases: ${contentsText(lost)}${isLocked ? `. ${lockedText(hardware)}` : ""}`;
-  if (prompts === undefined)
+  if (listIn(String(setting.options.erase ?? "").toLowerCase()).includes(erase)) return consent;
+  const data = isUnknown
+    ? `${titleOf(disk)} ${unrecognized}, such as NTFS or exFAT. The installation erases it`
+    : `${titleOf(disk)} has data that the installation erases: ${contentsText(lost)}${isLocked ? `. ${lockedText(hardware)}` : ""}`;
+  if (prompts === undefined && !isUnknown)
     throw new UsageError(
       `--erase: is missing, and ${data}. --yes does not replace it. Fix: save that data, then add --erase ${erase}`,
     );
   warn(data);
+  // Scripts name a new disk without a code.
+  if (prompts === undefined) return consent;
   if ((await prompts.text("To erase this data, type 'erase'")).trim().toLowerCase() === "erase")
-    return { erase };
+    return consent;
   throw new Error("not confirmed: nothing was written, and no disk was changed");
 }
 
