@@ -66,7 +66,7 @@ export const liteLlm: ReadyMade = {
     const models = clusterModels(facts, "LOCAL_API_BASE", "LOCAL_API_KEY");
     const hasModels = models.env !== undefined || facts.variables.includes("LOCAL_API_BASE");
     return {
-      image: "ghcr.io/berriai/litellm-non_root:v1.108.33",
+      image: "ghcr.io/berriai/litellm-non_root:v1.108.34",
       site: "home",
       port: 4000,
       args: ["--config", configFile, "--port", "4000", "--telemetry", "False"],
