@@ -39,7 +39,11 @@ export function desiredOf(store: Store, vendors: readonly MachineVendor[]): Desi
   const network = readNetwork(store, vendors);
   const outside = ownMachineApis(store, network, found?.[0]);
   if (found === undefined) {
-    const machineApis = [...outside, ...newServerApis(records, network)];
+    const machineApis = [
+      ...outside,
+      ...newServerApis(records, network),
+      ...resetApis(store, network),
+    ];
     return { ...emptyLab, ...(machineApis.length > 0 && { machineApis }) };
   }
   const [clusterId, cluster] = found;
@@ -80,6 +84,20 @@ const newServerApis = ({ machines }: Records, network: Network): readonly Desire
     .filter(({ id, site }) => site === "vps" && machines.get(id) === undefined)
     .filter((machine) => isReachable(network, machine, machineApiPort))
     .map(({ addresses: [address = ""] }) => ({ address, authority: "maintenance mode" }));
+
+/** The servers and VMs of a cluster that waits for a restore of etcd. */
+function resetApis(store: Store, network: Network): readonly DesiredMachineApi[] {
+  const { machines, configurations } = recordsOf(store);
+  const [signer = ""] =
+    machines.entries().find(([, one]) => one.wasReset && one.running.role === "controlplane") ?? [];
+  const text = configurations.get(signer)?.running;
+  if (text === undefined) return [];
+  return network.machines.flatMap((machine) => {
+    const record = ownMachines(store).get(machine.id) ? undefined : machines.get(machine.id);
+    if (!record || !hasApi(record) || !isReachable(network, machine, machineApiPort)) return [];
+    return { address: nodeAddress(machine, record.running), authority: clusterKeys(text).talos };
+  });
+}
 
 /** The existing machines outside the bootstrapped cluster: in maintenance mode, or with another machine config. */
 function ownMachineApis(

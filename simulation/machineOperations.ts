@@ -22,8 +22,14 @@ export function machineOperations(
     const [found] = recordsOf(store).clusters.entries();
     const own = allOwnMachines(store).find(({ address }) => address === endpoint);
     const record = own && recordsOf(store).machines.get(ownMachineId(own));
+    const [reset] = found
+      ? []
+      : recordsOf(store)
+          .machines.entries()
+          .filter(([, one]) => one.wasReset);
     const client = {
-      caCertificate: record?.running.osAuthority ?? found?.[1].keys.talos.cert ?? "",
+      caCertificate:
+        (record ?? reset?.[1])?.running.osAuthority ?? found?.[1].keys.talos.cert ?? "",
       clientCertificate: Buffer.from(certificatePem).toString("base64"),
       clientKey: "",
     };
@@ -55,6 +61,10 @@ export function machineOperations(
         if (!own) throw rpcError("FailedPrecondition", "blockdevice is in use");
         wipeDevices(store, own, devices, running);
       });
+    },
+    mountedVolumes: (caller) => {
+      const { machine } = connect(store, machineVendors(store), target(caller));
+      return Object.keys(recordsOf(store).mounts.get(machine.id) ?? {});
     },
     hasEtcdData: (caller) => api.hasEtcdData(target(caller)),
     pull: (caller, image) => {

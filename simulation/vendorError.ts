@@ -7,3 +7,13 @@ export class VendorError extends Error {
     super(message);
   }
 }
+
+/** The result of a request, or the vendor's refusal. */
+export function orRefusal<T>(request: () => T): T | VendorError {
+  try {
+    return request();
+  } catch (error) {
+    if (error instanceof VendorError) return error;
+    throw error;
+  }
+}

@@ -32,6 +32,9 @@ const idOf = ({ machineSecrets, bootstrapId }: DesiredCluster): string =>
     .update(JSON.stringify([machineSecrets, bootstrapId]))
     .digest("hex");
 
+export const etcdDirectoryOf = (directory: string, cluster: DesiredCluster): string =>
+  path.join(directory, "etcd", idOf(cluster));
+
 export const isSameCluster = ({ id }: ControlPlane, cluster: DesiredCluster): boolean =>
   id === idOf(cluster);
 
@@ -59,7 +62,7 @@ export class ControlPlane {
     { directory, timing, onExit, apiServerFlags }: ControlPlaneOptions,
   ): Promise<ControlPlane> {
     const id = idOf(cluster);
-    const etcdDirectory = path.join(directory, "etcd", id);
+    const etcdDirectory = etcdDirectoryOf(directory, cluster);
     // The data of an earlier bootstrap must not come back.
     if (!existsSync(etcdDirectory))
       rmSync(path.dirname(etcdDirectory), { recursive: true, force: true });

@@ -132,8 +132,8 @@ function controllerManager({ pki, timing, serviceCidr, podCidr }: ProgramPlan): 
     kubeconfig: pki.kubeconfig("controller-manager"),
     "leader-elect": false,
     "secure-port": 0,
-    // Simulated nodes attach no volumes, and that controller wakes up ten times a second.
-    controllers: "*,token-cleaner-controller,-persistentvolume-attach-detach-controller",
+    controllers: "*,token-cleaner-controller",
+    "attach-detach-reconcile-sync-period": `${timing.attachmentSyncSeconds}s`,
     "use-service-account-credentials": true,
     "root-ca-file": pki.file("k8s-ca.crt"),
     "service-account-private-key-file": pki.file("service-account.key"),

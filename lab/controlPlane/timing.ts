@@ -6,6 +6,8 @@ export interface Timing {
   readonly unreachableTolerationSeconds: number;
   readonly nodeEvictionsPerSecond: number;
   readonly leaseRenewSeconds: number;
+  /** Until a deleted VolumeAttachment is created again. */
+  readonly attachmentSyncSeconds: number;
 }
 
 /** `production` has the defaults of Kubernetes, `fast` is for tests and drills. */
@@ -17,6 +19,7 @@ export const timings = {
     unreachableTolerationSeconds: 300,
     nodeEvictionsPerSecond: 0.1,
     leaseRenewSeconds: 10,
+    attachmentSyncSeconds: 60,
   },
   fast: {
     // On a busy machine, the lab may renew leases seconds late.
@@ -26,6 +29,7 @@ export const timings = {
     unreachableTolerationSeconds: 3,
     nodeEvictionsPerSecond: 10,
     leaseRenewSeconds: 2,
+    attachmentSyncSeconds: 10,
   },
 } as const satisfies Record<string, Timing>;
 

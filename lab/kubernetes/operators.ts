@@ -9,6 +9,7 @@ import { galeraObjects, galeraStep, generationKey } from "./galera";
 import { powerDnsOperator } from "./powerDns";
 import { ownConditions, writeStatus } from "./statusConditions";
 import { talosCoreDns } from "./talosCoreDns";
+import { attacher } from "./attacher";
 import { volumes } from "./volumes";
 import type { WatchedClient } from "./watchedClient";
 
@@ -115,4 +116,8 @@ export const simulateOperators = (
   options: ControllerOptions,
   world?: Store,
 ): Promise<void> =>
-  runControllers(client, [...talosControllers, ...operators, volumes(world)], options);
+  runControllers(
+    client,
+    [...talosControllers, ...operators, volumes(world), ...(world ? [attacher(world)] : [])],
+    options,
+  );

@@ -1,18 +1,24 @@
 import { posix } from "node:path";
-import { objectAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
 import { machineProvisioner, machineVolumesDirectory } from "../../config/planning/volumeClasses";
+import { parseQuantity } from "../../config/quantity";
 import { toStrings } from "../../config/values";
+import { csiDriver, proxmoxDriver } from "../../simulation/csiDrivers";
 import { changeDirectories } from "../../simulation/own/disks";
+import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { hosts, hostsWithAccess } from "../../simulation/proxmox/home";
+import { freeGiB } from "../../simulation/proxmox/volumes";
 import type { Store } from "../../simulation/store";
+import { orRefusal, VendorError } from "../../simulation/vendorError";
 import type { ApiClient } from "./apiClient";
-import { annotationOf, type ApiObject } from "./apiObject";
+import { annotationOf, type ApiObject, referenceTo, uidOf } from "./apiObject";
 import type { Controller } from "./controllers";
 
 const storageApi = "storage.k8s.io/v1";
 const options = { manager: "lab", takesOver: true };
 
 const provisionedBy = "pv.kubernetes.io/provisioned-by";
+const selectedNode = "volume.kubernetes.io/selected-node";
 const zoneKey = "topology.kubernetes.io/zone";
 
 /**
@@ -38,6 +44,23 @@ export function volumeTopology(
   return isEverywhere
     ? region
     : { ...region, [zoneKey]: hostsWithAccess(world, label(zoneKey), datastore) };
+}
+
+/** Creates the disk of a claim at its vendor. @returns its part of a PersistentVolume */
+function diskFor(
+  claim: ApiObject,
+  storageClass: ApiObject,
+  node: string,
+  world: Store,
+): JsonObject | undefined {
+  const driver = textAt(storageClass, "provisioner");
+  const model = csiDriver(world, driver);
+  if (model === undefined) return undefined;
+  const bytes = parseQuantity(valueAt(claim, "spec", "resources", "requests", "storage")) ?? 0;
+  const sizeGiB = Math.max(model.leastGiB, Math.ceil(bytes / 2 ** 30));
+  const datastore = textAt(storageClass, "parameters", "storage");
+  const volumeHandle = model.create(`pvc-${uidOf(claim)}`, sizeGiB, node, datastore);
+  return { capacity: { storage: `${sizeGiB}Gi` }, csi: { driver, volumeHandle, fsType: "ext4" } };
 }
 
 function volumeFor(
@@ -68,7 +91,9 @@ function volumeFor(
       persistentVolumeReclaimPolicy: "Retain",
       storageClassName: storageClass.metadata.name,
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid },
-      local: { path },
+      ...((world && diskFor(claim, storageClass, node.metadata.name, world)) ?? {
+        local: { path },
+      }),
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     },
   };
@@ -94,12 +119,17 @@ async function provision(
 ): Promise<void> {
   const className = textAt(claim, "spec", "storageClassName");
   const storageClass = storageClasses.find(({ metadata }) => metadata.name === className);
-  const name = annotationOf(claim, "volume.kubernetes.io/selected-node");
+  const name = annotationOf(claim, selectedNode);
   if (storageClass === undefined || name === "") return;
-  if (textAt(claim, "status", "phase") !== "Pending") return;
+  if (textAt(claim, "status", "phase") !== "Pending" || textAt(claim, "spec", "volumeName")) return;
   const node = await client.get({ apiVersion: "v1", kind: "Node", name });
   if (node === undefined) return;
-  const volume = volumeFor(claim, storageClass, node, world);
+  const volume = orRefusal(() => volumeFor(claim, storageClass, node, world));
+  if (volume instanceof VendorError) {
+    // The scheduler then decides again.
+    const annotations = { [selectedNode]: null };
+    return client.patch(referenceTo(claim), { metadata: { annotations } });
+  }
   const directory = machineDirectoryOf(volume);
   if (world && directory) changeDirectories(world, name, (names) => [...names, directory.name]);
   await client.apply(volume, options);
@@ -112,6 +142,10 @@ async function deleteReleased(client: ApiClient, world?: Store): Promise<void> {
     if (textAt(volume, "spec", "persistentVolumeReclaimPolicy") !== "Delete") continue;
     // Kubernetes takes a local volume for its own, and cannot delete it.
     if (!["Released", "Failed"].includes(textAt(volume, "status", "phase"))) continue;
+    const csi = objectAt(volume, "spec", "csi");
+    const driver = world && csiDriver(world, textAt(csi, "driver"));
+    if (orRefusal(() => driver?.remove(textAt(csi, "volumeHandle"))) instanceof VendorError)
+      continue;
     const directory = machineDirectoryOf(volume);
     if (world && directory)
       changeDirectories(world, directory.node, (names) =>
@@ -121,36 +155,53 @@ async function deleteReleased(client: ApiClient, world?: Store): Promise<void> {
   }
 }
 
+/** The Proxmox driver publishes the free bytes of each host. Any other class has room. */
+function roomsOf(
+  storageClass: ApiObject,
+  world?: Store,
+): readonly (readonly [host: string, gib: number])[] {
+  if (!world || storageClass["provisioner"] !== proxmoxDriver) return [["", 2 ** 20]];
+  return hosts(world).flatMap(({ name, datastores }) =>
+    datastores
+      .filter(({ id }) => id === textAt(storageClass, "parameters", "storage"))
+      .map((one) => [name, freeGiB(new ProxmoxCluster(world), name, one)] as const),
+  );
+}
+
 /** The scheduler considers a class without a published capacity full. */
 async function publishCapacity(
   client: ApiClient,
-  storageClasses: readonly ApiObject[],
+  storageClass: ApiObject,
+  world?: Store,
 ): Promise<void> {
   const published = await client.list(storageApi, "CSIStorageCapacity");
-  for (const { metadata } of storageClasses) {
-    if (published.some(({ storageClassName }) => storageClassName === metadata.name)) continue;
+  for (const [host, gib] of roomsOf(storageClass, world)) {
+    const name = [storageClass.metadata.name, host.toLowerCase()].filter(Boolean).join(".");
+    const bytes = Math.max(0, Math.floor(gib)) * 2 ** 30;
+    const capacity = published.find(({ metadata }) => metadata.name === name)?.["capacity"];
+    if (parseQuantity(capacity) === bytes) continue;
     const object = {
       apiVersion: storageApi,
       kind: "CSIStorageCapacity",
-      metadata: { name: metadata.name, namespace: "kube-system" },
-      storageClassName: metadata.name,
-      nodeTopology: {},
-      capacity: "1Pi",
+      metadata: { name, namespace: "kube-system" },
+      storageClassName: storageClass.metadata.name,
+      nodeTopology: host === "" ? {} : { matchLabels: { [zoneKey]: host } },
+      capacity: `${bytes}`,
     };
     await client.apply(object, options);
   }
 }
 
 /**
- * Provisions volumes in place of the storage drivers. No vendor has a disk for them.
+ * Provisions volumes in place of the storage drivers.
  *
- * @param world has the Proxmox datastores; without it, none is shared
+ * @param world has the vendors; without it, each volume is a local one
  */
 export const volumes = (world?: Store): Controller => ({
   name: "storage drivers (simulated)",
   reconcile: async (client) => {
     const storageClasses = await client.list(storageApi, "StorageClass");
-    await publishCapacity(client, storageClasses);
+    for (const one of storageClasses) await publishCapacity(client, one, world);
     for (const claim of await client.list("v1", "PersistentVolumeClaim")) {
       await provision(client, claim, storageClasses, world);
     }

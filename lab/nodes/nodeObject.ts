@@ -22,7 +22,10 @@ export function nodeObject(node: SimulatedNode, live?: ApiObject): ApiObject {
     kind: "Node",
     metadata: {
       name,
-      annotations,
+      annotations: {
+        "volumes.kubernetes.io/controller-managed-attach-detach": "true",
+        ...annotations,
+      },
       labels: {
         "kubernetes.io/arch": "amd64",
         "kubernetes.io/hostname": name,

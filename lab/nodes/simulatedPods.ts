@@ -1,11 +1,13 @@
 import { isWriter } from "../../cli/stack/cluster/writingJobs";
 import { refusalCode } from "../../components/backup/names";
 import { type Json, objectAt, objectsAt, textAt } from "../../config/json";
+import type { Store } from "../../simulation/store";
 import type { ApiClient } from "../kubernetes/apiClient";
 import { type ApiObject, isReady, referenceTo, uidOf } from "../kubernetes/apiObject";
 import type { Controller } from "../kubernetes/controllers";
 import { pullError } from "./brokenImages";
 import { runningNodesSelector } from "./nodeObject";
+import { mountVolumes } from "./volumeManager";
 
 const condition = (type: string, isTrue: boolean, now: string) => ({
   type,
@@ -101,14 +103,16 @@ async function end(client: ApiClient, pod: ApiObject): Promise<void> {
  * Replaces the kubelets of the nodes that run: starts and ends pods, and reports the nodes as ready.
  *
  * @param isReal selects the pods that another controller starts and ends
+ * @param world has the disks; without it, no pod waits for one
  */
-export function simulatedPods(isReal?: (pod: ApiObject) => boolean): Controller {
+export function simulatedPods(isReal?: (pod: ApiObject) => boolean, world?: Store): Controller {
   /** Resource versions of the pods that were changed here, until the watch delivers a newer version. */
   const handled = new Map<string, string>();
   const reconcile = async (client: ApiClient): Promise<void> => {
     const now = new Date().toISOString();
     const nodes = await client.list("v1", "Node", { labelSelector: runningNodesSelector });
     const pods = await client.list("v1", "Pod");
+    const waiting = world ? await mountVolumes(world, client, nodes, pods) : [];
     const used = new Set(pods.map((pod) => textAt(pod, "status", "podIP")));
     const work = nodes
       .filter((node) => !isReady(node))
@@ -124,6 +128,10 @@ export function simulatedPods(isReal?: (pod: ApiObject) => boolean): Controller 
         if (handled.get(uidOf(pod)) === version || isReal?.(pod)) continue;
         if (isDeleted(pod)) {
           work.push(end(client, pod));
+        } else if (waiting.includes(pod)) {
+          if (!isReady(pod)) continue;
+          const status = { conditions: podConditions(pod, false, now) };
+          work.push(client.patch(referenceTo(pod), { status }, "status"));
         } else if (pullError(objectAt(pod, "spec")) !== undefined) {
           work.push(failPull(client, pod, now));
           continue;

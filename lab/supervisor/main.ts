@@ -23,6 +23,7 @@ command(async (interruption) => {
     directory,
     say,
     changes,
+    world,
     timingProfile: timingProfile as TimingProfile,
     readDesired: readDesired(directory),
     machineOperations: machineOperations(directory),

@@ -5,7 +5,7 @@ import { messageOf } from "../../config/messageOf";
 import { type DesiredLab, emptyLab, type ReadDesired } from "../../simulation/desiredLab";
 import { MachineApis } from "../../simulation/machineApi/machineApis";
 import type { MachineOperations } from "../../simulation/machineApi/operations";
-import { isBusy } from "../../simulation/store";
+import { isBusy, type Store } from "../../simulation/store";
 import { ControlPlane, isSameCluster } from "../controlPlane/controlPlane";
 import { Forwarders } from "../controlPlane/forwarders";
 import { type TimingProfile, timings } from "../controlPlane/timing";
@@ -29,6 +29,8 @@ export interface SupervisorOptions {
   /** Replaces the operators, whose pods are simulated, while the control plane runs. */
   readonly runOperators?: (client: WatchedClient, signal: AbortSignal) => Promise<void>;
   readonly machineOperations?: Partial<MachineOperations>;
+  /** Has the disks that pods mount. */
+  readonly world?: Store;
 }
 
 /** Changes within this time cause one reconciliation. Also the delay of a retry. */
@@ -164,7 +166,7 @@ export class Supervisor {
     this.#running = { client, controllers, kubelets: new Kubelets(client, timing) };
     this.#phase = "ready";
     const { signal: ending } = controllers;
-    const pods = simulatedPods(realTasksOf(directory));
+    const pods = simulatedPods(realTasksOf(directory), this.#options.world);
     Promise.all([
       runControllers(client, [pods, devicePlugins], { signal: ending, say }),
       runOperators?.(client, ending),

@@ -125,6 +125,13 @@ export async function execute(
     case "MachineService/Version":
       return reply({ version: { tag: operation("boot")(caller).version, arch: "amd64" } });
     case "MachineService/Read":
+      if (read("Text")["text"] === "/proc/mounts") {
+        const lines = operation("mountedVolumes")(caller).map(
+          (name) =>
+            `/dev/sdb /var/lib/kubelet/pods/0/volumes/kubernetes.io~csi/${name}/mount ext4\n`,
+        );
+        return chunksOf(Buffer.from(`proc /proc proc\n${lines.join("")}`));
+      }
       if (read("Text")["text"] !== "/proc/sys/kernel/random/boot_id") unimplemented();
       return chunksOf(Buffer.from(`${operation("boot")(caller).id}\n`));
     case "MachineService/List": {

@@ -27,6 +27,8 @@ export interface MachineOperations {
   readonly boot: (caller: Caller) => Boot;
   readonly stage: (caller: Caller) => string;
   readonly hasEtcdData: (caller: Caller) => boolean;
+  /** The names of PersistentVolumes. */
+  readonly mountedVolumes: (caller: Caller) => readonly string[];
   readonly peers: (caller: Caller) => readonly PeerStatus[];
   readonly pull: (caller: Caller, image: string) => void;
   readonly install: (caller: Caller, image: string) => void;

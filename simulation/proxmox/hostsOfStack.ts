@@ -24,7 +24,8 @@ function datastoresOf(proxmox: Proxmox): readonly Datastore[] {
         ...(hasFiles ? (["iso", "import"] as const) : []),
         ...(ofDisks.includes(id) ? (["images"] as const) : []),
       ],
-      sizeGiB: 4_000,
+      // A stack file does not state the size either, and its volumes must fit.
+      sizeGiB: 100_000,
     };
   });
 }

@@ -148,7 +148,10 @@ export class MachineApi {
       disks.put(machine.id, { partitions: partitions ?? [], errors: {} });
       if (wipes("STATE")) deleteMachineRecord(this.#records, machine.id);
       else
-        machines.put(machine.id, { ...(wipes("EPHEMERAL") ? withoutData : record), isUp: false });
+        machines.put(machine.id, {
+          ...(wipes("EPHEMERAL") ? { ...withoutData, wasReset: true } : record),
+          isUp: false,
+        });
       if (!reboots || labels.length === 0)
         new Outages(this.store).begin({ kind: "machineDown", machine: machine.id });
       updateRecords(this.store, this.vendors);

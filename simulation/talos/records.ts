@@ -36,6 +36,8 @@ export interface InstalledMachine {
   readonly isUp: boolean;
   /** The services that have not started since its boot. With any, its stage is `booting`. */
   readonly waitsFor?: readonly Service[];
+  /** Whether a reset has deleted its etcd data, and kept its machine config. */
+  readonly wasReset?: true;
   /** The etcd member on its disk; undefined if the data directory is empty. */
   readonly etcd?: { readonly clusterId: string; readonly memberId: string };
 }
@@ -96,6 +98,8 @@ export interface Records {
   readonly configurations: Collection<{ readonly running: string }>;
   /** The system disks. They outlast a reset. */
   readonly disks: Collection<Disk>;
+  /** For each machine, the vendor's ID of the disk that it has mounted for each PersistentVolume. */
+  readonly mounts: Collection<Readonly<Record<string, string>>>;
   readonly clusters: Collection<Cluster>;
   /** By `<cluster id>/<node name>`. */
   readonly nodes: Collection<RegisteredNode>;
@@ -106,6 +110,7 @@ export const recordsOf = (store: Store): Records => ({
   machines: store.collection("talos machine"),
   configurations: store.collection("talos configuration"),
   disks: store.collection("talos disk"),
+  mounts: store.collection("talos mounts"),
   clusters: store.collection("talos cluster"),
   nodes: store.collection("talos node"),
   events: store.collection("etcd event"),

@@ -94,6 +94,7 @@ function updateMachine(
     records.machines.put(id, { ...record, isUp, boot: { ...boot, schematic: installerSchematic } });
   } else if (isUp !== record.isUp) {
     records.machines.put(id, { ...record, isUp, waitsFor: allServices });
+    records.mounts.remove(id);
   }
 }
 
@@ -101,6 +102,7 @@ function updateMachine(
 export function deleteMachineRecord(records: Records, id: string): void {
   records.machines.remove(id);
   records.configurations.remove(id);
+  records.mounts.remove(id);
 }
 
 /** The existing machines of a cluster, on or off. */

@@ -3,18 +3,17 @@ import { textAt } from "../../../config/json";
 import { imageIdOf } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { createServer } from "../../../simulation/hetzner/servers";
-import { attachVolume, createVolume } from "../../../simulation/hetzner/volumes";
+import { createVolume } from "../../../simulation/hetzner/volumes";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
 import { allocate } from "../../../simulation/proxmox/volumes";
 import type { Cluster } from "./cluster";
 import type { Lab } from "../../../lab/lab";
 
 /** Creates a disk as the CSI driver of a site does. @returns its handle */
-export function createDisk(
+function createDisk(
   { world, adopted }: Pick<Lab, "world" | "adopted">,
   site: "vps" | "home",
   name: string,
-  isAttached: boolean,
 ): string | undefined {
   if (site === "vps") {
     const cloud = new HetznerCloud(world);
@@ -22,15 +21,20 @@ export function createDisk(
     if (server === undefined) return undefined;
     const labels = { "pvc-name": "data", "pvc-namespace": "shop" };
     const { id } = createVolume(cloud, { name, labels, sizeGb: 10, location: server.location });
-    if (isAttached) attachVolume(cloud, id, server.id);
     return `${id}`;
   }
   const proxmox = new ProxmoxCluster(world);
   const [vm] = proxmox.all("vm");
   if (vm === undefined || adopted === undefined) return undefined;
   const datastoreId = adopted.sites.home.proxmox.volumeDatastore;
-  const attachedTo = isAttached ? { vmId: vm.vmId, slot: name } : null;
-  allocate(proxmox, { name, node: vm.node, datastoreId, sizeGiB: 1, ownerVmId: 9_999, attachedTo });
+  allocate(proxmox, {
+    name,
+    node: vm.node,
+    datastoreId,
+    sizeGiB: 1,
+    ownerVmId: 9_999,
+    attachedTo: null,
+  });
   return `home/${vm.node}/${datastoreId}/vm-9999-${name}`;
 }
 
@@ -43,24 +47,20 @@ export interface Disks {
   readonly foreign: readonly string[];
 }
 
-/**
- * The lab's volumes have no disk at a vendor. This gives each of them one, and each site a retained volume and a disk
- * of another cluster whose claim has the same name.
- */
+/** Gives each site a retained volume, and a disk of another cluster whose claim has the same name. */
 export async function addDisks(lab: Lab, cluster: Cluster): Promise<Disks> {
   const [claimed, foreign] = [new Map<string, string>(), new Array<string>()];
   for (const volume of await cluster.client().list("v1", "PersistentVolume")) {
     const storageClass = textAt(volume, "spec", "storageClassName");
     if (!/^(hcloud|proxmox)/.test(storageClass)) continue;
-    createDisk(lab, storageClass.startsWith("hcloud") ? "vps" : "home", volume.metadata.name, true);
     const claim = ["namespace", "name"].map((key) => textAt(volume, "spec", "claimRef", key));
     claimed.set(claim.join("/"), volume.metadata.name);
   }
   for (const site of ["vps", "home"] as const) {
     const [own, other] = [`pvc-${randomUUID()}`, `pvc-${randomUUID()}`];
-    const volumeHandle = createDisk(lab, site, own, false);
+    const volumeHandle = createDisk(lab, site, own);
     if (volumeHandle === undefined) continue;
-    createDisk(lab, site, other, false);
+    createDisk(lab, site, other);
     const spec = {
       capacity: { storage: "10Gi" },
       accessModes: ["ReadWriteOnce"],

@@ -4,9 +4,6 @@ import path from "node:path";
 import { qualifiedName } from "../../../cli/stack/cluster/objects";
 import { parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
 import { type JsonObject, textAt } from "../../../config/json";
-import { readStackFile } from "../../../config/stackFile";
-import { parseSettings } from "../../../config/stackSettings";
-import { features } from "../../../features";
 import type { HetznerTokens } from "../../../simulation/http/hetzner";
 import type { ServedVendors } from "../../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
@@ -18,7 +15,6 @@ import {
 } from "../../../simulation/runningProcesses";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { requireEnd, types } from "../../harness/hybrid";
-import { createDisk } from "./disks";
 import type { DrillContext } from "../../harness/drill";
 import { prepareForLab, Owner, stack } from "../../harness/owner";
 import { up } from "./home";
@@ -166,24 +162,10 @@ export async function fieldOf(
 export const volumeOf = (owner: Owner, app: string): Promise<string> =>
   fieldOf(owner, "PersistentVolumeClaim", `${app}/data`, "spec", "volumeName");
 
-/** Deploys the stack, gives its volumes disks at the vendors, and keeps the sheet. */
+/** Deploys the stack, and keeps the sheet. */
 export async function deployFirst({ context, sheet }: Estate, owner: Owner): Promise<Finished> {
   const end = await owner.hybrid(up(true));
   requireEnd(context, end, 0);
-  const lab = {
-    world: context.stage.lab.world,
-    adopted: parseSettings(
-      readStackFile(owner.project, stack),
-      stack,
-      () => undefined,
-      owner.project,
-      features,
-    ),
-  };
-  for (const volume of await objectsOf(owner, "PersistentVolume")) {
-    const [, driver] = /^(hcloud|proxmox)/.exec(textAt(volume, "spec", "storageClassName")) ?? [];
-    if (driver) createDisk(lab, driver === "hcloud" ? "vps" : "home", volume.metadata.name, true);
-  }
   requireEnd(context, await owner.hybrid(["sheet", "--save"]), 0);
   copyFileSync(sheetFile(owner.project, stack), sheet);
   return end;

@@ -16,7 +16,7 @@ export function leftovers(world: Store): readonly Leftover[] {
   return [
     ...created.map(({ kind, id }) => ({
       what: `${kind} ${cloud.get(kind, id).name} at Hetzner`,
-      isRetained: false,
+      isRetained: cloud.get(kind, id).name.startsWith("pvc-"),
     })),
     ...new ProxmoxCluster(world).allObjects().map(({ kind, id }) => ({
       what: `${kind} ${id} at home`,

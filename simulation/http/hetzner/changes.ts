@@ -14,6 +14,7 @@ import type { FirewallRule, Labels, Named } from "../../hetzner/objects";
 import { createPrimaryIp, protectPrimaryIp } from "../../hetzner/primaryIps";
 import { changeServerType, powerOff, powerOn, runAction } from "../../hetzner/serverActions";
 import { createServer, deleteServer, protectServer } from "../../hetzner/servers";
+import { detachVolume } from "../../hetzner/volumes";
 import { defined } from "../../plugins/inputs";
 import type { Routes } from "../request";
 import { listedTypes, shown } from "./shapes";
@@ -126,6 +127,7 @@ export const changeRoutes: Routes<Call> = {
       next_actions: [started(cloud, "start_server")],
     };
   },
+  "POST volumes/*/actions/detach": action("detach_volume", detachVolume),
   "DELETE servers/*": action("delete_server", deleteServer),
   "POST servers/*/actions/poweron": action("start_server", powerOn),
   "POST servers/*/actions/poweroff": action("stop_server", powerOff),

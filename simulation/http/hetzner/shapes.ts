@@ -128,6 +128,7 @@ const shapes: { readonly [K in Kind]?: (object: Kinds[K], cloud: HetznerCloud) =
     location: { name: location },
     size: sizeGb,
     server: serverId,
+    assignee: serverId === null ? null : { type: "server", id: serverId },
   }),
   image: ({ name, labels, created, sizeGb }) => ({
     ...anyImage,

@@ -1,6 +1,7 @@
 import { canAccess, getHost, proxmoxError } from "../../proxmox/home";
 import { deleteFile, download } from "../../proxmox/hostObjects";
 import { checkPrivileges } from "../../proxmox/permissions";
+import { freeGiB } from "../../proxmox/volumes";
 import type { Routes } from "../request";
 import { type Call, task } from "./call";
 
@@ -46,7 +47,8 @@ export const storageRoutes: Routes<Call> = {
       content: contents.join(","),
       active: 1,
       shared: isShared ? 1 : 0,
-      avail: sizeGiB * gib,
+      avail: freeGiB(cluster, host, { id, sizeGiB }) * gib,
+      used: (sizeGiB - freeGiB(cluster, host, { id, sizeGiB })) * gib,
     })),
   "GET nodes/*/storage/*/content": contentOf,
   "GET nodes/*/storage/*/content/*": ({ cluster }, _host, datastore, name) => ({

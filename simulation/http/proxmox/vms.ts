@@ -38,8 +38,12 @@ export function setOptions({ cluster, sent }: Call, host: string, id: string): v
   });
   const kept = Object.entries(config.options ?? {}).filter(([key]) => !deleted.includes(key));
   updateVm(cluster, vmId, configOf(cluster, { ...Object.fromEntries(kept), ...changes }));
+  unlink(cluster, vmId, deleted);
+}
+
+function unlink(cluster: ProxmoxCluster, vmId: number, slots: readonly string[]): void {
   for (const disk of cluster.all("volume")) {
-    if (disk.attachedTo?.vmId === vmId && deleted.includes(disk.attachedTo.slot))
+    if (disk.attachedTo?.vmId === vmId && slots.includes(disk.attachedTo.slot))
       cluster.objects("volume").put(disk.id, { ...disk, attachedTo: null });
   }
 }
@@ -68,6 +72,11 @@ export const vmRoutes: Routes<Call> = {
   "GET nodes/*/qemu/*/config": ({ cluster }, host, id) =>
     shownOptions(cluster, vmAt(cluster, host, id)),
   "PUT nodes/*/qemu/*/config": setOptions,
+  "PUT nodes/*/qemu/*/unlink": ({ cluster, sent: { idlist = "" } }, host, id) => {
+    const { vmId } = vmAt(cluster, host, id);
+    checkOptions(cluster, vmId, { [idlist]: "" });
+    unlink(cluster, vmId, [idlist]);
+  },
   "PUT nodes/*/qemu/*/resize": vmTask("resize", (cluster, vmId, { disk = "", size = "" }) => {
     // A size without a unit is in bytes.
     const bytes = Number.parseFloat(size) * 1024 ** ("KMGT".indexOf(size.slice(-1)) + 1);

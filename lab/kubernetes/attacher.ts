@@ -1,0 +1,36 @@
+import { findNamed, isDeleted, nodeNameOf } from "../../cli/stack/cluster/objects";
+import { type Json, textAt, valueAt } from "../../config/json";
+import { csiDriver } from "../../simulation/csiDrivers";
+import type { Store } from "../../simulation/store";
+import { orRefusal, VendorError } from "../../simulation/vendorError";
+import { referenceTo } from "./apiObject";
+import type { Controller } from "./controllers";
+
+/** Like the external attacher of each driver, it never checks an attachment that has once succeeded. */
+export const attacher = (world: Store): Controller => ({
+  name: "attachers (simulated)",
+  reconcile: async (client) => {
+    const volumes = await client.list("v1", "PersistentVolume");
+    for (const one of await client.list("storage.k8s.io/v1", "VolumeAttachment")) {
+      if (valueAt(one, "status", "attached") === true && !isDeleted(one)) continue;
+      const driver = csiDriver(world, textAt(one, "spec", "attacher"));
+      if (driver === undefined) continue;
+      const volume = findNamed(volumes, textAt(one, "spec", "source", "persistentVolumeName"));
+      const [handle, node] = [textAt(volume, "spec", "csi", "volumeHandle"), nodeNameOf(one)];
+      const report = (status: Json) => client.patch(referenceTo(one), { status }, "status");
+      if (isDeleted(one)) {
+        driver.detach(handle, node);
+        await client.patch(referenceTo(one), { metadata: { finalizers: null } });
+      } else if ("finalizers" in one.metadata) {
+        const result = orRefusal(() => driver.attach(handle, node));
+        if (!(result instanceof VendorError))
+          await report({ attached: true, attachmentMetadata: result, attachError: null });
+        else if (textAt(one, "status", "attachError", "message") !== result.message)
+          await report({ attachError: { message: result.message } });
+      } else {
+        const metadata = { finalizers: ["external-attacher/lab"] };
+        await client.patch(referenceTo(one), { metadata });
+      }
+    }
+  },
+});
