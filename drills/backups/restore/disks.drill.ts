@@ -2,6 +2,7 @@ import { namespaceOf } from "../../../cli/stack/cluster/objects";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { disableProtections } from "../../../simulation/hetzner/protection";
 import { deleteServer } from "../../../simulation/hetzner/servers";
+import { recordsOf } from "../../../simulation/talos/records";
 import {
   deployFirst,
   type Estate,
@@ -93,6 +94,14 @@ async function loseServer({ context }: Estate, owner: Owner): Promise<void> {
     const end = await owner.hybrid(["restore", "--yes"]);
     requireEnd(context, end, 0, "late/data: has no claim yet", "main: restored");
     context.check("applications that run", await running(), kept);
+    const records = recordsOf(cloud.store);
+    const mounts = records.mounts.get(
+      [...records.nodes.entries()].find(([, { node }]) => node.isAlive)?.[1].machineId ?? "",
+    );
+    const mounted = await Promise.all(
+      kept.map(async (name) => mounts?.[await volumeOf(owner, name)]),
+    );
+    context.check("the disk that each has mounted", mounted, disks.slice(0, kept.length));
   });
   await context.step("a claim that is created after the restore", async () => {
     await kubectl("create namespace late");
