@@ -283,11 +283,20 @@ ${compared}${restoreVolumes("compared download", 'rm -f "$marker"')}`;
 export const manualRestoreScript = `${start}
 ${stays}${restoreVolumes("download", 'rm -f "$marker"')}`;
 
+/** With BELOW, that directory of the claim `$NAME` stands for the whole volume. */
+const takeDirectory = `if [ -n "\${BELOW:-}" ]; then
+  top=${volumeDirectory}/$NAME
+  restic ls --no-lock --json "$SNAPSHOT" ${volumeDirectory} "$top/$BELOW" >/tmp/below
+  jq -c --arg top "$top" 'select(.path != $top) | if .path == $top + "/" + env.BELOW then .path = $top else . end' /tmp/below >/tmp/top
+  source_of() { echo "$1/$BELOW"; }
+fi`;
+
 /**
  * The same without the files that are damaged in the backup. It then prints `lost <count>`, and `lost <path>` for the
  * first ones. Their volume keeps its marker for another attempt. A damaged copy of a database still fails.
  */
 export const salvageScript = `${start}
+${takeDirectory}
 ${stays}
 ${compared}
 ${scriptFile(__dirname, "salvage.sh")}${restoreVolumes("compared salvage", 'grep -q "^$volume/" /tmp/lost || rm -f "$marker"', "compared download")}

@@ -32,7 +32,7 @@ export const placeOf = (share: AnyShare): string =>
     ? posix.join(shareName(share), share.directory ?? ".")
     : `${share.server}:${share.path}`;
 
-const directoryIn = (share: AnyShare, directory: string): AnyShare =>
+export const directoryIn = (share: AnyShare, directory: string): AnyShare =>
   isOnMachine(share)
     ? { ...share, directory: posix.join(directory, ".") }
     : { ...share, path: posix.join(share.path ?? "", directory) };

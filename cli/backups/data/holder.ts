@@ -70,6 +70,8 @@ export interface TestNeeds {
   readonly sizeBytes: number;
   /** A claim on the same disk, as `<namespace>/<name>`. */
   readonly beside?: string;
+  /** Verifies the whole backup without a copy. It replaces the test unless the copy is known to fit. */
+  readonly read?: () => Promise<unknown>;
 }
 
 export type HolderKind = "volumes" | "database" | "bucket" | "snapshot";
@@ -101,8 +103,9 @@ export interface Holder {
    * Restores a backup beside the data, verifies it, and deletes the copy, also after Ctrl-C.
    *
    * @param owners of those with the same `sharedAs`; by default all
+   * @returns a text that replaces `testResult`, if any
    */
-  readonly test?: (backup: Backup, log: Log, owners?: readonly string[]) => Promise<void>;
+  readonly test?: (backup: Backup, log: Log, owners?: readonly string[]) => Promise<unknown>;
   /** The room that `test` needs; of several, one at a time. It first deletes what a killed test has left there. */
   readonly testNeeds?: (backup: Backup, log: Log) => Promise<TestNeeds | readonly TestNeeds[]>;
   /** Fails if the archive ends before the live data. @returns why they cannot be compared */

@@ -19,6 +19,8 @@ export const searchesOf = ({ features = [] }: Settings): readonly HolderSearch[]
 
 export interface FoundHolders {
   readonly holders: readonly Holder[];
+  /** The whole shares that an application mounts. Their backups belong to another owner. */
+  readonly shares?: readonly Holder[];
   /** For each search that has failed, what it looks for and the cause. */
   readonly failures: readonly string[];
 }

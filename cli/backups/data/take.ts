@@ -64,14 +64,14 @@ export async function testBackups(
       if (backups.length === 0)
         throw new Error(`it has no backup yet. Fix: hybrid backup ${owner}`);
       const backup = selectBackup(backups, at);
-      await test?.(backup, log);
+      const result = await test?.(backup, log);
       const details = [
         kind !== "snapshot" && shortId(backup.id),
         timeText(backup.time),
         sizeText(backup.sizeBytes),
         backup.isIncomplete && "incomplete",
       ];
-      return `${testResult} (${details.filter(Boolean).join(", ")})`;
+      return `${typeof result === "string" ? result : testResult} (${details.filter(Boolean).join(", ")})`;
     },
     done: (titles, result) => `${titles}: ${result}`,
   };

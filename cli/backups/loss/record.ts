@@ -43,6 +43,14 @@ export interface LostPart {
   readonly isShared?: true;
   /** With `isShared`: the result of `placeOf`. */
   readonly place?: string;
+  /** With `isShared`: the stack file has no claim with the name of its backup at that place. `name` is then that of a temporary one. */
+  readonly moved?: {
+    readonly claim: string;
+    /** The former place, or else the claim. */
+    readonly from: string;
+    /** The directory of the backup that is written, or `.`. */
+    readonly below: string;
+  };
   /** With `isShared`: it is on a machine, and no NFS export. */
   readonly isOnMachine?: true;
   /** With `isShared`: the UUID in the stack file, if no machine has that disk. */
@@ -89,6 +97,8 @@ export interface SavedExport {
   /** The one whose claim has the backup. */
   readonly namespace: string;
   readonly part: LostPart;
+  /** Only the owner can tell whether the backup belongs at this place. */
+  readonly isAmbiguous?: boolean;
   /** The namespaces that mount the export. */
   readonly users: readonly string[];
   /** What a new cluster lacks of a claim from Git or Helm. Its class has no StorageClass, and must stay. */

@@ -1,5 +1,5 @@
 import { appsIn } from "../../../config/apps/resolved";
-import { inheritedBackupsOf, placeOf, sharedDirectoriesOf } from "../../../config/apps/shares";
+import { directoryIn, placeOf, sharedDirectoriesOf } from "../../../config/apps/shares";
 import { messageOf } from "../../../config/messageOf";
 import type { Settings } from "../../../config/schema";
 import type { Backup } from "../data/holder";
@@ -7,6 +7,7 @@ import { secondsText } from "../data/text";
 import type { BucketContext } from "../loss/loss";
 import type { LostPart, LostStore, Recovery, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
+import { pathIn } from "./sharePlaces";
 import { storesOf } from "./stores";
 
 /* The moment to which each database is restored. It follows the files that its application has afterwards. */
@@ -26,11 +27,14 @@ function sharesOf(name: string, recovery: Recovery, target: Settings) {
   const app = appsIn(target).find((one) => one.name === name);
   if (app === undefined) return [];
   const written = recovery.waiting.flatMap(({ parts }) => parts);
-  return sharedDirectoriesOf(app, target).flatMap(({ mountPath, storage }) => {
-    if (!storage || storage.readOnly === true) return [];
-    const own = inheritedBackupsOf(app, target).find((one) => one.mountPath === mountPath);
-    return [written.find(({ place }) => place === placeOf(own ?? storage))];
-  });
+  return sharedDirectoriesOf(app, target).flatMap<LostPart | undefined>(
+    ({ storage, directory }) => {
+      if (!storage || storage.readOnly === true) return [];
+      const own = placeOf(directoryIn(storage, directory));
+      const parts = written.filter(({ place }) => place && pathIn(place, own));
+      return parts.length > 0 ? parts : [undefined];
+    },
+  );
 }
 
 interface Match {

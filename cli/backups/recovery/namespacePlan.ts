@@ -15,18 +15,26 @@ import { type JsonObject, objectAt } from "../../../config/json";
 import { volumeName } from "../../../config/planning/appNames";
 import { namespaceOwners } from "../../../config/planning/installedParts";
 import type { Settings } from "../../../config/schema";
+import { sharesNamespace } from "../../../config/sharedStorageSchema";
+import { savedNameIn } from "../../../config/sharedVolume";
 import { findClaims } from "../data/claims/search";
 import { nearestBackup } from "../data/selection";
 import { timeText } from "../data/text";
 import { lastUntil } from "../loss/files";
 import { areLost, claimsOfCluster, clusterOf, isLost, type Loss } from "../loss/loss";
-import type { LostStore, LostPart, SavedExport, Waiting } from "../loss/record";
+import type { LostStore, LostPart, Waiting } from "../loss/record";
 import type { Store } from "../loss/store";
 import { groupBy } from "../../base/groupBy";
-import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import {
+  annotationOf,
+  findNamed,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
 import { disksOf, offersOf } from "./offers";
 import type { Repositories, Snapshot } from "./repositories";
-import { isSharedClaim } from "./sharedExport";
+import { type Found, isSharedClaim } from "./sharedExport";
 import { bucketsOf } from "./stores";
 import { partTitle } from "./text";
 
@@ -51,8 +59,7 @@ export interface NamespacePlan {
   readonly leftOut: readonly string[];
   /** Whether one of its volumes or its bucket has survived. */
   readonly hasSurvivors?: boolean;
-  /** The last backup of each of its claims of the NFS export. */
-  readonly shared: readonly Pick<SavedExport, "namespace" | "part">[];
+  readonly shared: readonly Found[];
 }
 
 /** Each method that finds no backup, or leaves one out, notes that. */
@@ -235,8 +242,11 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   const stores = facts.stores.filter(({ users }) => users.includes(name));
   const hasDatabase =
     entries.some(({ backup }) => backup.by === "barman") && stores.every(({ backup }) => backup);
+  const app = appsIn(settings).find((one) => one.name === name);
+  const caches = (app?.skipBackup ?? []).map(volumeName);
+  const hasFiles = claims.some((one) => !lost.includes(one) && !caches.includes(nameOf(one)));
   // A volume that has survived is of today, and is not overwritten.
-  const isMatched = !isTenant && lost.length === claims.length && (hasBucket || hasDatabase);
+  const isMatched = !isTenant && !hasFiles && (hasBucket || hasDatabase);
 
   const planner = new Planner(name, facts);
   const { withoutBackup, leftOut } = planner;
@@ -248,7 +258,6 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     else withoutBackup.push(`${partTitle({ kind: "objects" })} of ${name}`);
   }
   const ofApp = (claim: JsonObject): boolean => isOfApp(claim, settings);
-  const app = appsIn(settings).find((one) => one.name === name);
   // After `hybrid destroy`, only a backup of the objects names the claims. The program creates them again.
   const isUnlisted = loss.isNewCluster && !claims.some(ofApp) && repositories.names.includes(name);
   const volumes =
@@ -266,22 +275,28 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
   }
   if (isBucketLost) parts.push(...(await planner.buckets(anchor())));
 
-  const shared: NamespacePlan["shared"][number][] = [];
-  for (const one of all.filter(isSharedClaim)) {
-    const claim = nameOf(one);
+  const shared: Found[] = [];
+  const ofShares = all.filter(isSharedClaim);
+  const hasShares = ofShares.length > 0 || name === sharesNamespace;
+  // A renamed or moved share has backups under its former name.
+  const former = (hasShares ? await planner.series("claim") : [])
+    .map(({ path }) => path.replace(/.*\//, ""))
+    .filter((one) => savedNameIn(one));
+  for (const claim of new Set([...ofShares.map(nameOf), ...former])) {
+    const one = findNamed(ofShares, claim);
     const series = await planner.series("claim", claimPath(claim));
     // An export whose backups began after `--at` has none to offer.
     const early = series.filter(({ backup }) => lastUntil([backup], loss.at));
     // A machine creates the directory of a share again. Only a snapshot with files names its disk.
     const filled = early.filter((own) => disksOf(own).length > 0 || own.backup.isIncomplete);
-    const isOnMachine = annotationOf(one, savedDirectoryMark) !== "" && filled.length > 0;
+    const isOnMachine = (!one || annotationOf(one, savedDirectoryMark) !== "") && filled.length > 0;
     const part = planner.chosen({ kind: "claim", name: claim }, isOnMachine ? filled : early);
-    if (part) shared.push({ namespace: name, part: { ...part, isShared: true } });
+    if (part) shared.push({ namespace: name, part: { ...part, isShared: true }, isFormer: !one });
   }
   const awaited = stores.filter(({ backup }) => backup !== undefined).map((store) => store.name);
   const jobs = hasBucket ? [`${buckets.namespace}/${bucketJobName(name)}`] : [];
   const waits = parts.length + awaited.length > 0;
   const waiting = waits ? { name, parts, stores: awaited, isMatched, jobs } : undefined;
-  const hasSurvivors = lost.length < claims.length || (hasBucket && !isBucketLost);
+  const hasSurvivors = hasFiles || (hasBucket && !isBucketLost);
   return { waiting, withoutBackup, leftOut, shared, hasSurvivors };
 }

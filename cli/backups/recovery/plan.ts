@@ -6,6 +6,7 @@ import { inventoryOf } from "../../../config/backups/inventory";
 import { type JsonObject, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import type { Settings } from "../../../config/schema";
+import { sharesNamespace } from "../../../config/sharedStorageSchema";
 import { lastUntil } from "../loss/files";
 import {
   areLost,
@@ -19,9 +20,11 @@ import {
 import { type Manifest, manifestOf } from "../loss/manifest";
 import type { Recovery } from "../loss/record";
 import { annotationOf, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import type { Resource } from "../../stack/state/resources";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";
 import { withShares } from "./sharedExport";
+import { deployedLayout } from "./sharePlaces";
 import { storesOf } from "./stores";
 
 export interface PlanOptions {
@@ -31,6 +34,8 @@ export interface PlanOptions {
   readonly skipped?: readonly string[];
   /** The applications of the state, if it is known to have all. */
   readonly deployedApps?: readonly string[] | undefined;
+  /** Of the state, which has the former places of the shares. */
+  readonly resources?: readonly Resource[];
 }
 
 const skipText = (name: string): string =>
@@ -68,7 +73,7 @@ const ownersIn = (settings: Settings): readonly string[] => [
 export async function planRecovery(
   context: BucketContext,
   loss: Loss,
-  { target = context.settings, skipped = [], deployedApps }: PlanOptions = {},
+  { target = context.settings, skipped = [], deployedApps, resources = [] }: PlanOptions = {},
 ): Promise<Recovery> {
   const { settings } = context;
   const { isNewCluster, at, storage, volumes } = loss;
@@ -99,6 +104,7 @@ export async function planRecovery(
     ...ownersIn(settings),
     ...inventoryOf(settings).flatMap(({ namespace }) => namespace ?? []),
     ...storage.claims.map(namespaceOf),
+    ...repositories.names.filter((name) => name === sharesNamespace),
   ]);
   const kept = [...names].filter((name) => !dropped.includes(name));
   const plans = await planNamespaces(kept, facts, skipped).finally(() => {
@@ -170,5 +176,6 @@ export async function planRecovery(
     plans.flatMap(({ shared }) => shared),
     loss,
     target,
+    deployedLayout(resources, settings),
   );
 }

@@ -2,21 +2,36 @@ import { isOnMachine, shareKey, shareName } from "../../../config/apps/machineSh
 import { appsIn } from "../../../config/apps/resolved";
 import {
   exportsOf,
+  inheritedBackupsOf,
   machineSharesOf,
   placeOf,
   savedDirectoriesOf,
+  savedExportsOf,
   sharedDirectoriesOf,
 } from "../../../config/apps/shares";
 import { backupMark } from "../../../config/backups/claims";
 import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/json";
 import type { Settings } from "../../../config/schema";
-import { type AnyShare, sharedStorageClass } from "../../../config/sharedStorageSchema";
-import { savedClaimName, savedNameIn } from "../../../config/sharedVolume";
+import {
+  type AnyShare,
+  sharedStorageClass,
+  sharesNamespace,
+} from "../../../config/sharedStorageSchema";
+import { savedClaimName, savedNameIn, sharedClaimName } from "../../../config/sharedVolume";
 import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";
+import { checksumOf } from "../../base/files/checksum";
 import { groupBy } from "../../base/groupBy";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import {
+  type Destination,
+  destinationsOf,
+  type Layout,
+  layoutOf,
+  overlaps,
+  shareAt,
+} from "./sharePlaces";
 
 /* The shares behind the class `shared`. Each claim of that class counts as a whole share. Only its owner knows the fate of an NFS export. */
 
@@ -27,30 +42,85 @@ export const isSharedClaim = (claim: JsonObject): boolean =>
 const programsName = (name: string | undefined, { sharedStorage }: Settings): string =>
   savedNameIn(name) ?? (sharedStorage ? savedClaimName(sharedStorage) : "");
 
-/** The share or the directory of which the stack will have a claim with the name of this backup. */
-export const shareOfPart = (settings: Settings, { name }: LostPart): AnyShare | undefined =>
-  [...exportsOf(settings), ...savedDirectoriesOf(settings)].find(
-    (one) => savedClaimName(one) === programsName(name, settings),
-  );
+/** The share to which a part is written. */
+export const shareOfPart = (settings: Settings, { place }: LostPart): AnyShare | undefined =>
+  shareAt(settings, place);
 
 /** Undefined also for an NFS export. */
 const fateOf = ({ shares }: Loss, share: AnyShare | undefined): ShareFate | undefined =>
   share && isOnMachine(share) ? shares?.[shareName(share)] : undefined;
 
-type Found = Pick<SavedExport, "namespace" | "part">;
+/** The last backup of a claim of a share. */
+export interface Found extends Pick<SavedExport, "namespace" | "part"> {
+  /** The lost cluster no longer had the claim. */
+  readonly isFormer: boolean;
+}
 
-function savedExportOf(newest: Found, loss: Loss, target: Settings): SavedExport {
-  const { storage, isNewCluster } = loss;
-  const { namespace, part } = newest;
-  const key = programsName(part.name, target);
-  const all = storage.claims.filter(
-    (claim) => isSharedClaim(claim) && programsName(nameOf(claim), target) === key,
-  );
-  const apps = appsIn(target).filter((app) =>
+/** Whether the stack will have the claim of a backup. Git, Helm and `custom/` create their own. */
+function hasClaim({ namespace, part: { name = "" } }: Found, target: Settings): boolean {
+  if (!savedNameIn(name)) return true;
+  if (namespace === sharesNamespace)
+    return savedExportsOf(target).map(savedClaimName).includes(name);
+  const app = appsIn(target).find((one) => one.name === namespace);
+  if (app === undefined)
+    return exportsOf(target)
+      .map(savedClaimName)
+      .includes(savedNameIn(name) ?? "");
+  return (
+    inheritedBackupsOf(app, target).map(savedClaimName).includes(name) ||
     sharedDirectoriesOf(app, target).some(
-      (one) => one.storage && savedClaimName(one.storage) === key,
-    ),
+      ({ storage }) => storage && sharedClaimName(storage) === name,
+    )
   );
+}
+
+interface Match extends Found, Destination, Pick<SavedExport, "isAmbiguous"> {
+  /** The place that was backed up, if it is known. */
+  readonly from: string | undefined;
+}
+
+/** Where each backup belongs. A backup without a match is offered to each place that should have one, and has none. */
+function matchesOf(found: readonly Found[], former: Layout, target: Settings): readonly Match[] {
+  const places = new Map([...former.places, ...layoutOf(target).places]);
+  const all = found
+    .map((one) => ({ ...one, from: places.get(programsName(one.part.name, target)) }))
+    .toSorted((a, b) => b.part.time.localeCompare(a.part.time));
+  const isCurrent = (one: Found): boolean => !one.isFormer || hasClaim(one, target);
+  const newest = [
+    ...groupBy(all, (one) => `${isCurrent(one)} ${one.from ?? one.part.name ?? ""}`).values(),
+  ].flatMap((own) => own.slice(0, 1));
+  const matches = newest.flatMap((one) =>
+    (one.from && isCurrent(one) ? destinationsOf(one.from, former, target) : []).map((to) => ({
+      ...one,
+      ...to,
+    })),
+  );
+  const lacking = [...new Set(savedDirectoriesOf(target).map(placeOf))].filter(
+    (place) => !matches.some((one) => overlaps(one.place, place)),
+  );
+  const guesses = newest
+    .filter(({ part }) => !matches.some((one) => one.part === part))
+    .flatMap((one) => {
+      const { from = "" } = one;
+      const own =
+        lacking.some((place) => from && overlaps(place, from)) && shareAt(target, from)
+          ? [from]
+          : lacking;
+      return own.map((place) => ({ ...one, place, below: ".", isAmbiguous: true }));
+    });
+  const hasRival = (one: Match): boolean =>
+    matches.some((other) => other !== one && other.place === one.place);
+  return [...matches.map((one) => ({ ...one, isAmbiguous: hasRival(one) })), ...guesses];
+}
+
+function savedExportOf(match: Match, loss: Loss, target: Settings): SavedExport {
+  const { storage, isNewCluster } = loss;
+  const { namespace, part, place, below, isAmbiguous } = match;
+  const { mounts, places } = layoutOf(target);
+  const all = storage.claims.filter(
+    (claim) => isSharedClaim(claim) && places.get(programsName(nameOf(claim), target)) === place,
+  );
+  const apps = mounts.filter((one) => overlaps(one.place, place)).map(({ app }) => app);
   const missing = all
     .filter((claim) => namespaceOf(claim) === namespace && nameOf(claim) === part.name)
     .filter(() => isNewCluster && !savedNameIn(part.name));
@@ -63,35 +133,35 @@ function savedExportOf(newest: Found, loss: Loss, target: Settings): SavedExport
   const namespaces = storage.namespaces
     .filter((one) => missing.map(namespaceOf).includes(nameOf(one)))
     .map((one) => manifestOf(one, "namespaces"));
-  const users = [...new Set([...all.map(namespaceOf), ...apps.map(({ name }) => name)])];
-  const share = shareOfPart(target, part);
-  const place = share ? placeOf(share) : (part.name ?? "");
+  const users = [...new Set([...all.map(namespaceOf), ...apps])];
+  const share = shareAt(target, place);
+  const moved = { claim: part.name ?? "", from: match.from ?? part.name ?? "", below };
+  const isMoved = match.from !== place || below !== "." || !hasClaim(match, target);
   const missingDisk = fateOf(loss, share) === "missing" && share?.filesystem;
   return {
     namespace,
     part: {
       ...part,
       place,
+      ...(isMoved && {
+        moved,
+        name: `restore-${checksumOf([moved.claim, below, place].join()).slice(0, 8)}`,
+      }),
       ...(share && isOnMachine(share) && { isOnMachine: true }),
       ...(missingDisk && { missingDisk }),
     },
     users,
+    ...(isAmbiguous && { isAmbiguous }),
     creates: { claims, namespaces },
   };
 }
 
-/** @param found the last backup of each claim of a share. @returns the newest of each share that may be lost */
-const savedExportsOf = (
-  found: readonly Found[],
-  loss: Loss,
-  target: Settings,
-): readonly SavedExport[] =>
-  [...groupBy(found, ({ part }) => programsName(part.name, target)).values()]
-    .flatMap((own) => own.toSorted((a, b) => a.part.time.localeCompare(b.part.time)).slice(-1))
-    .filter(
-      ({ part }) => !["survived", "silent"].includes(fateOf(loss, shareOfPart(target, part)) ?? ""),
-    )
-    .map((newest) => savedExportOf(newest, loss, target));
+/** Files that have survived at their former place need no backup, unless their new place is known to lack them. */
+function mayBeLost({ from, place, isFormer }: Match, loss: Loss, target: Settings): boolean {
+  const fate = fateOf(loss, shareAt(target, place));
+  const former = from && !isFormer ? loss.shares?.[from.replace(/\/.*/, "")] : fate;
+  return fate === "lost" || fate === "missing" || (former !== "survived" && former !== "silent");
+}
 
 /** Adds the backups of shares to a plan. It writes those that their machines have lost, and names what has no backup. */
 export function withShares(
@@ -99,8 +169,18 @@ export function withShares(
   found: readonly Found[],
   loss: Loss,
   target: Settings,
+  former: Layout,
 ): Recovery {
-  const savedExports = savedExportsOf(found, loss, target);
+  const matches = matchesOf(found, former, target);
+  const savedExports = matches
+    .filter((one) => mayBeLost(one, loss, target))
+    .map((one) => savedExportOf(one, loss, target));
+  const leftOut = found.flatMap(({ namespace, part, isFormer }) => {
+    const key = programsName(part.name, target);
+    const own = matches.filter((one) => programsName(one.part.name, target) === key);
+    if (own.some(({ below }) => below === ".") || (isFormer && !loss.isNewCluster)) return [];
+    return `${own.length > 0 ? "the other" : "the shared"} directories in ${former.places.get(key) ?? part.name ?? ""} of ${namespace}: have no place in the stack file`;
+  });
   const places = savedExports.map(({ part }) => part.place ?? "");
   const unsaved = machineSharesOf(target).filter((one) => !places.includes(placeOf(one)));
   const isPartlySaved = (share: AnyShare): boolean =>
@@ -112,16 +192,17 @@ export function withShares(
       `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}". Fix: connect it. If it is dead, remove this key: the share then starts as an empty directory beside the volumes`,
     );
   }
-  const withoutBackup = unsaved
+  const withoutBackup = machineSharesOf(target)
     .filter((one) => fateOf(loss, one) === "lost")
-    .map(
-      (one) => `${isPartlySaved(one) ? "the other directories of " : ""}the share ${placeOf(one)}`,
-    );
+    .map((one) => `the share ${placeOf(one)}`);
   return savedExports
-    .filter(({ part }) => fateOf(loss, shareOfPart(target, part)) === "lost")
+    .filter(
+      ({ part, isAmbiguous }) => !isAmbiguous && fateOf(loss, shareOfPart(target, part)) === "lost",
+    )
     .reduce(withLostExport, {
       ...recovery,
       savedExports,
+      leftOut: [...(recovery.leftOut ?? []), ...leftOut],
       withoutBackup: [...recovery.withoutBackup, ...withoutBackup],
     });
 }
@@ -153,9 +234,13 @@ export function withLostExport(recovery: Recovery, saved: SavedExport): Recovery
     if (one.name === namespace) return { ...one, parts: [...one.parts, part] };
     return waits(one.name) ? { ...one, exportsOf: [...(one.exportsOf ?? []), namespace] } : one;
   });
+  const lack = `the share ${part.place ?? ""}`;
   return {
     ...recovery,
     waiting,
+    withoutBackup: recovery.withoutBackup
+      .filter((line) => !line.endsWith(lack))
+      .map((line) => (lack.startsWith(`${line}/`) ? `the other directories of ${line}` : line)),
     namespaces: [...recovery.namespaces, ...creates.namespaces],
     claims: [...recovery.claims, ...creates.claims],
   };

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import type { Backup } from "../data/holder";
 import { ageOf, backupText, shortId, timeText } from "../data/text";
 import { claimOfVolume } from "../loss/loss";
@@ -86,18 +87,24 @@ function needOf({ missingDisk, isOnMachine }: LostPart): string {
   return isOnMachine ? "" : "must exist. It ";
 }
 
+/** The directory that was backed up. */
+export const formerPlace = ({ moved, place = "" }: LostPart): string =>
+  moved ? posix.join(moved.from, moved.below) : place;
+
 const exportsText = (recovery: Recovery, areWritten: boolean): string =>
   (recovery.savedExports ?? [])
     .filter((saved) => isWritten(recovery, saved) === areWritten)
     .flatMap(({ namespace, part, users }) =>
       areWritten
-        ? `${part.place ?? ""} ${needOf(part)}gets the files that it lacks; none is replaced or deleted. Waiting for it: ${users.join(", ")}`
+        ? `${part.place ?? ""} ${needOf(part)}gets the files that it lacks${formerPlace(part) === part.place ? "" : ` from the backup of ${formerPlace(part)}`}; none is replaced or deleted. Waiting for it: ${users.join(", ")}`
         : [
             ...titledTable("Has a backup, and its share is left as it is", [
               rowOf(namespace, part),
             ]),
             ...(part.offers ? [offersText(namespace, part)] : []),
-            `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""} --at ${shortId(part.backup?.id ?? "")}`,
+            part.moved
+              ? `  The backup is of ${formerPlace(part)}. Only a new plan restores it there: if it is lost, add --lost-export`
+              : `  If it is lost, add --lost-export. Later: hybrid app restore ${namespace} --volume ${part.name ?? ""} --at ${shortId(part.backup?.id ?? "")}`,
           ],
     )
     .join("\n");

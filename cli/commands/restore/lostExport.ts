@@ -1,7 +1,8 @@
-import { timeText } from "../../backups/data/text";
+import { backupText } from "../../backups/data/text";
 import type { RestoreJournal } from "../../backups/loss/journal";
+import type { SavedExport } from "../../backups/loss/record";
+import { formerPlace } from "../../backups/recovery/text";
 import { UsageError } from "../../base/command/exitCodes";
-import { sizeText } from "../../base/terminal/amounts";
 import { canAsk } from "../../deploy/up/context";
 import { refuseRestore, type RestoreRun } from "./context";
 import {
@@ -22,36 +23,47 @@ export function refuseIdleExport(
   );
 }
 
-/** Adds each share to a new plan that the owner calls lost. `--yes` does not. */
-export async function askAboutExport(
-  run: Pick<RestoreRun, "options" | "terminal" | "consent" | "settings">,
-  journal: RestoreJournal,
-): Promise<RestoreJournal> {
+type Run = Pick<RestoreRun, "options" | "terminal" | "consent" | "settings">;
+
+/** Whether the owner wants this backup at its place. `--yes` does not answer. */
+async function isWanted(run: Run, { part, isAmbiguous }: SavedExport): Promise<boolean> {
+  const { time, backup = { id: "", time }, place = "", missingDisk, isOnMachine } = part;
+  const fact = `The shared directories in ${formerPlace(part)} have the backup ${backupText(backup)}.`;
+  const isMoved = formerPlace(part) !== place;
+  if (!isAmbiguous && run.options.lostExport) return true;
+  const ofLoss = missingDisk
+    ? "Their disk is missing. Is it lost for good?"
+    : isOnMachine
+      ? "Has their machine lost them?"
+      : "Is their NFS export lost?";
+  const question = `${fact} ${isAmbiguous || isMoved ? `Add its files to ${place}?` : ofLoss}`;
+  if (canAsk(run)) return run.terminal.confirm(question);
+  // Its applications would start without their files.
+  if ((isAmbiguous || isMoved) && (isOnMachine || run.options.lostExport))
+    refuseRestore([
+      `${question} Fix: answer in a terminal, without --yes${isAmbiguous ? "" : ", or agree with --lost-export"}`,
+    ]);
+  return false;
+}
+
+/** Adds each share to a new plan that the owner calls lost. */
+export async function askAboutExport(run: Run, journal: RestoreJournal): Promise<RestoreJournal> {
   let { recovery } = journal;
   if (recovery.id === journal.follows) return journal;
-  for (const saved of recovery.savedExports ?? []) {
-    if (isWritten(recovery, saved)) continue;
-    const { time, backup, place = "", missingDisk, isOnMachine } = saved.part;
-    const share = shareOfPart(run.settings, saved.part);
-    const ask = missingDisk
-      ? "Their disk is missing. Is it lost for good?"
-      : isOnMachine
-        ? "Has their machine lost them?"
-        : "Is their NFS export lost?";
-    const question = `The shared directories in ${place} have a backup of ${timeText(time)}, ${sizeText(backup?.sizeBytes)}. ${ask}`;
-    if (!run.options.lostExport && !(canAsk(run) && (await run.terminal.confirm(question)))) {
-      // A new cluster would wait in vain for the pods that mount it.
-      if (!missingDisk || !recovery.isNewCluster) continue;
-      refuseRestore([
-        `${place}: ${share?.node ?? ""} lacks its disk (${missingDisk}). Fix: connect it. If it is lost for good, add --lost-export`,
-      ]);
-    }
-    if (share === undefined) {
-      throw new Error(
-        `hybrid:sharedStorage: the backup of ${saved.namespace} is of another server or path. Fix: set the former ones, and serve the new export there until the restore has ended`,
-      );
-    }
-    recovery = withLostExport(recovery, saved);
-  }
+  const { savedExports = [] } = recovery;
+  for (const saved of savedExports)
+    if (!isWritten(recovery, saved) && (await isWanted(run, saved)))
+      recovery = withLostExport(recovery, saved);
+  const replaced = savedExports
+    .filter((one) => isWritten(recovery, one))
+    .map(({ part }) => part.missingDisk);
+  // A new cluster would wait in vain for the pods that mount it.
+  refuseRestore(
+    savedExports.flatMap(({ part }) =>
+      recovery.isNewCluster && part.missingDisk && !replaced.includes(part.missingDisk)
+        ? `${part.place ?? ""}: ${shareOfPart(run.settings, part)?.node ?? ""} lacks its disk (${part.missingDisk}). Fix: connect it. If it is lost for good, add --lost-export`
+        : [],
+    ),
+  );
   return recovery === journal.recovery ? journal : { ...journal, recovery };
 }

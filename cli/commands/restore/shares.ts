@@ -2,6 +2,7 @@ import { type MachineShare, shareKey, shareName } from "../../../config/apps/mac
 import { machineSharesOf } from "../../../config/apps/shares";
 import type { Settings } from "../../../config/schema";
 import type { Loss, ShareFate } from "../../backups/loss/loss";
+import { deployedLayout, destinationsOf, shareAt } from "../../backups/recovery/sharePlaces";
 import type { Resource } from "../../stack/state/resources";
 import { deployedPlace, fileSystemOf, shareDoubt } from "../../stack/vendors/machineDisks";
 import type { MachineView } from "./ownMachines";
@@ -27,8 +28,29 @@ function exists(
 }
 
 /** A disk can move to another machine. */
-const whereIs = ({ node, filesystem }: MachineShare): string =>
-  filesystem === undefined ? `the volumes' disk of ${node}` : `the disk ${filesystem}`;
+const whereIs = (share: MachineShare): string =>
+  share.filesystem === undefined
+    ? `the volumes' disk of ${share.node}, as ${shareName(share)}`
+    : `the disk ${share.filesystem}`;
+
+/** The deployed share that has left the stack file, and whose applications now mount this one. */
+function beforeRename(
+  share: MachineShare,
+  settings: Settings,
+  resources: readonly Resource[],
+): MachineShare | undefined {
+  const layout = deployedLayout(resources, settings);
+  const [name, ...others] = [...new Set(layout.places.values())].filter(
+    (from) =>
+      !from.includes("/") &&
+      !shareAt(settings, from) &&
+      destinationsOf(from, layout, settings).some(
+        ({ below, place }) => below === "." && place === shareName(share),
+      ),
+  );
+  if (name === undefined || others.length > 0) return undefined;
+  return deployedPlace({ node: share.node, ...(name !== shareName({}) && { name }) }, resources);
+}
 
 export interface ShareSurvey extends Required<Pick<Loss, "shares">> {
   /** About each disk that a machine lacks. */
@@ -45,7 +67,7 @@ export function surveyShares(
   const shares: Record<string, ShareFate> = {};
   const refusals: string[] = [];
   const doubts = machineSharesOf(settings).flatMap((share) => {
-    const former = deployedPlace(share, resources);
+    const former = deployedPlace(share, resources) ?? beforeRename(share, settings, resources);
     const { node, answer, volumes } = views.find((one) => one.node.name === share.node) ?? {};
     const doubt =
       node && answer && "disks" in answer && shareDoubt(settings, share, node, answer, resources);
@@ -56,6 +78,8 @@ export function surveyShares(
     else if (isThere === false) shares[shareName(share)] = "lost";
     else if (former && isThere) shares[shareName(share)] = "survived";
     else if (former && !isMoved && volumes === "unknown") shares[shareName(share)] = "silent";
+    const fate = shares[shareName(share)];
+    if (former && fate) shares[shareName(former)] = fate;
     if (isMoved && isThere) {
       refusals.push(
         `hybrid:${shareKey(share)}: its files are still on ${whereIs(former)}, got ${whereIs(share)}. Fix: name the former place again. If that disk is dead, unplug it`,

@@ -228,7 +228,11 @@ async function propose(
   const planned = await planRecovery(
     bucketContextOf(run, resources),
     { ...data, isNewCluster, at: timeLimitOf(run) },
-    { skipped: run.options.skip, deployedApps: isSettled ? deployedAppsIn(resources) : undefined },
+    {
+      resources,
+      skipped: run.options.skip,
+      deployedApps: isSettled ? deployedAppsIn(resources) : undefined,
+    },
   );
   const continued =
     unfinished && (hasLostData ? withUnfinished(planned, unfinished) : unfinished.recovery);

@@ -16,7 +16,10 @@ export interface Status {
 }
 
 export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise<Status> {
-  const [cluster, lists] = await Promise.all([readSnapshot(api), readOperators(api)]);
+  const [cluster, lists] = await Promise.all([
+    readSnapshot(api, wanted.settings),
+    readOperators(api),
+  ]);
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };

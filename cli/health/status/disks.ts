@@ -1,8 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { charts } from "../../../catalog";
 import { isReady } from "../../../components/kubernetes/readiness";
+import { shareName } from "../../../config/apps/machineShares";
+import { type Exports, machineSharesOf } from "../../../config/apps/shares";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { machineStorageClass } from "../../../config/planning/volumeClasses";
-import { nameOf, qualifiedName } from "../../stack/cluster/objects";
+import { savedClaimName } from "../../../config/sharedVolume";
+import { labelOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 
 /** The system disk of a node, or a volume that a pod mounts. */
@@ -12,6 +16,8 @@ export interface DiskUse {
   readonly name: string;
   /** The machine whose partition the volume shares. The figures are those of that partition. */
   readonly machine?: string;
+  /** The name of a share on a machine. The figures are those of its file system. */
+  readonly share?: string;
   readonly usedBytes: number;
   /** Without the blocks that are reserved for root. */
   readonly sizeBytes: number;
@@ -60,6 +66,32 @@ export async function readDisks(
   // Several pods can mount one volume.
   const byName = new Map(all.map((one) => [`${one.namespace ?? ""}/${one.name}`, one]));
   return [...byName].toSorted(([a], [b]) => a.localeCompare(b)).map(([, one]) => one);
+}
+
+/** Reads the last line of each pod that links a share. A share without an answer is left out. */
+export async function readShares(
+  api: ClusterReader,
+  pods: readonly Json[],
+  exports: Exports,
+): Promise<readonly DiskUse[]> {
+  const { namespace } = charts.localPath;
+  const links = pods.filter((pod) => namespaceOf(pod) === namespace && isReady(pod));
+  const all = machineSharesOf(exports).map(async (share) => {
+    const name = savedClaimName(share);
+    const link = links.find((pod) => labelOf(pod, "app.kubernetes.io/name") === name);
+    if (link === undefined) return [];
+    const path = `/api/v1/namespaces/${namespace}/pods/${nameOf(link)}/log`;
+    const log = await Promise.race([
+      (api.impatient ?? api)
+        .askText({ method: "GET", path, query: { tailLines: "1" }, seconds: answerSeconds })
+        .catch(() => ""),
+      sleep(answerSeconds * 1_000, "", { ref: false }),
+    ]);
+    const [, used = 0, free = 0] = /(\d+) MiB used, (\d+) MiB free\n?$/.exec(log) ?? [];
+    const stats = { usedBytes: Number(used) * 2 ** 20, availableBytes: Number(free) * 2 ** 20 };
+    return useOf(stats, name, namespace).map((one) => ({ ...one, share: shareName(share) }));
+  });
+  return (await Promise.all(all)).flat();
 }
 
 /** The disks with one entry for all volumes of a machine. */

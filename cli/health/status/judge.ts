@@ -1,3 +1,5 @@
+import { shareName } from "../../../config/apps/machineShares";
+import { machineSharesOf } from "../../../config/apps/shares";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
 import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
 import { groupBy } from "../../base/groupBy";
@@ -39,6 +41,9 @@ export function judge(context: StatusContext): Report {
     ...entries.map((entry) => judgeEntry(context, entry, workloads.get(entry.app.name) ?? [])),
     ...withoutEntry,
   ];
+  const unmeasuredShares = machineSharesOf(settings)
+    .map(shareName)
+    .filter((name) => !cluster.disks.some(({ share }) => share === name));
   return {
     cluster: settings.cluster.name,
     nodes: judgeNodes(context),
@@ -47,6 +52,7 @@ export function judge(context: StatusContext): Report {
     flux: judgeFlux(cluster),
     objects: otherCertificates(context, [...platform, ...applications]),
     disks: cluster.disks,
+    ...(unmeasuredShares.length > 0 && { unmeasuredShares }),
     notes: notesOf(context).filter(({ name }) => !isOfTenant(name)),
     unread: Object.entries(cluster.unread).map(([list, reason]) => `${list}: ${reason}`),
   };

@@ -37,13 +37,14 @@ const diskNotes = (context: StatusContext): readonly Note[] =>
   withPartitions(context.cluster.disks)
     .filter((disk) => shareOf(disk) >= fullShare)
     .map((disk): Note => {
-      const { namespace, name, machine } = disk;
+      const { namespace, name, machine, share } = disk;
       const note = (owner: string, what: string, next: string): Note => ({
         name: owner,
         kind: "disk",
         text: `its ${what} is ${Math.floor(100 * shareOf(disk))} % full`,
         next,
       });
+      if (share) return note(`share ${share}`, "disk", roomInVolume(context, name));
       if (machine) return note(machine, "partition for volumes", roomOnMachine);
       return namespace
         ? note(namespace, `volume ${name}`, roomInVolume(contextOf(context, namespace), name))

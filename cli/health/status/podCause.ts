@@ -4,6 +4,7 @@ import { servicesMountOf } from "../../../components/vault/external";
 import { vaultNamespace } from "../../../components/vault/names";
 import { defaults } from "../../../config/apps/app";
 import { type Json, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { savedNameIn } from "../../../config/sharedVolume";
 import { secretsOf } from "../../../config/planning/appSecrets";
 import { ageText } from "../../base/terminal/amounts";
 import {
@@ -204,12 +205,13 @@ function probeCause(
 function withFullVolume(context: StatusContext, pod: Json, cause: Cause): Cause {
   const full = context.cluster.disks.find(
     (one) =>
-      one.namespace === namespaceOf(pod) &&
-      claimNamesOf(pod).includes(one.name) &&
+      (one.share
+        ? claimNamesOf(pod).map(savedNameIn).includes(one.name)
+        : one.namespace === namespaceOf(pod) && claimNamesOf(pod).includes(one.name)) &&
       shareOf(one) > 0.99,
   );
   if (full === undefined) return cause;
-  const text = `${cause.cause}, and its volume ${full.name} is full`;
+  const text = `${cause.cause}, and its ${full.share ? `share ${full.share}` : `volume ${full.name}`} is full`;
   return { ...cause, kind: "volume", cause: text, next: roomInVolume(context, full.name) };
 }
 

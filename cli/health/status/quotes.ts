@@ -57,7 +57,10 @@ async function quoteOf(
 /** Words of a log, with the keys of an entry that may mend it. */
 const hints: readonly (readonly [RegExp, string])[] = [
   // The kubelet measures no volume of a pod whose containers have all ended.
-  [/no space left|ENOSPC|disk is full/i, "a volume is full: raise the size in 'volumes' of"],
+  [
+    /no space left|ENOSPC|disk is full/i,
+    "a volume is full: free space if it is a share, or else raise the size in 'volumes' of",
+  ],
   [/read-only file system|EROFS/i, "add that directory to 'scratch' or 'volumes' of"],
   [/exec format error/, "name an image for linux/amd64 in"],
   [/to create extension/, "add that extension to 'database.extensions' of"],

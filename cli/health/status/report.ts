@@ -133,6 +133,8 @@ export interface Report {
   readonly objects: readonly ObjectStatus[];
   /** Of the nodes that answer. Empty without the right `nodes/proxy`. */
   readonly disks: readonly DiskUse[];
+  /** The shares on machines that `disks` lacks. Absent if there are none. */
+  readonly unmeasuredShares?: readonly string[];
   readonly notes: readonly Note[];
   /** The lists that the API server refused, each with the reason. */
   readonly unread: readonly string[];

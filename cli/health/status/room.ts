@@ -1,5 +1,6 @@
 import { volumeName } from "../../../config/planning/appNames";
 import { vendorOf } from "../../../config/planning/topology";
+import { savedNameIn } from "../../../config/sharedVolume";
 import { type StatusContext, up } from "./context";
 
 /* The next step for a full disk. */
@@ -17,6 +18,8 @@ export const roomOnMachine =
   "delete files, or move large ones to a share on a further disk (docs/apps.md#a-share-on-a-machine)";
 
 export function roomInVolume(context: StatusContext, claim: string): string {
+  if (savedNameIn(claim))
+    return "delete files in the share, or move it to a larger disk (docs/apps.md#a-share-on-a-machine)";
   const { entry } = context;
   if (entry?.app.volumesOn !== undefined) return roomOnMachine;
   const directory = Object.keys(entry?.app.volumes ?? {}).find((one) => volumeName(one) === claim);

@@ -86,16 +86,18 @@ function problemSection(report: Report, title: string, isFailure: boolean): read
 }
 
 const diskRow = (disk: DiskUse): readonly string[] => [
-  disk.machine
-    ? `volumes on ${disk.machine}`
-    : disk.namespace
-      ? `${disk.namespace}/${disk.name}`
-      : disk.name,
+  disk.share
+    ? `share ${disk.share}`
+    : disk.machine
+      ? `volumes on ${disk.machine}`
+      : disk.namespace
+        ? `${disk.namespace}/${disk.name}`
+        : disk.name,
   `${Math.floor(100 * shareOf(disk))} %`.padStart(5),
   `${sizeText(disk.usedBytes)} of ${sizeText(disk.sizeBytes)}`,
 ];
 
-function diskSection({ disks, nodes }: Report): readonly string[] {
+function diskSection({ disks, nodes, unmeasuredShares = [] }: Report): readonly string[] {
   if (disks.length === 0) return ["", "Disks: their use is unknown (docs/status.md#disks)"];
   const unknown = nodes.filter(
     ({ name }) => !disks.some((one) => !one.namespace && one.name === name),
@@ -103,6 +105,7 @@ function diskSection({ disks, nodes }: Report): readonly string[] {
   return titledTable("\nDisks", [
     ...unknown.map(({ name }) => [name, "", "unknown"]),
     ...withPartitions(disks).map(diskRow),
+    ...unmeasuredShares.map((name) => [`share ${name}`, "", "unknown"]),
   ]);
 }
 

@@ -15,7 +15,8 @@ import {
   namespaceOf,
 } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
-import { type DiskUse, readDisks } from "./disks";
+import type { Exports } from "../../../config/apps/shares";
+import { type DiskUse, readDisks, readShares } from "./disks";
 
 /** Without one of these, there is no judgement. */
 const required = {
@@ -121,9 +122,7 @@ export class Snapshot {
 }
 
 /** Reads each kind with one request for all namespaces, and the use of the disks with one for each node. */
-export async function readSnapshot(
-  api: Pick<ClusterReader, "ask" | "impatient">,
-): Promise<Snapshot> {
+export async function readSnapshot(api: ClusterReader, exports: Exports = {}): Promise<Snapshot> {
   const unread: Partial<Record<ListName, string>> = {};
   const read = once(async (name: ListName): Promise<readonly JsonObject[]> => {
     const fieldSelector = selectors[name];
@@ -137,9 +136,10 @@ export async function readSnapshot(
     }
   });
   const names = Object.keys(listPaths) as ListName[];
-  const [lists, disks] = await Promise.all([
+  const [lists, ...disks] = await Promise.all([
     Promise.all(names.map(async (name) => [name, await read(name)])),
     Promise.all([read("nodes"), read("claims")]).then((both) => readDisks(api, ...both)),
+    read("pods").then((pods) => readShares(api, pods, exports)),
   ]);
-  return new Snapshot(Object.fromEntries(lists) as Lists, unread, Date.now(), disks);
+  return new Snapshot(Object.fromEntries(lists) as Lists, unread, Date.now(), disks.flat());
 }

@@ -216,6 +216,21 @@ describe("hybrid backup --test", () => {
     ]);
   });
 
+  it.each<[Partial<TestNeeds>, string]>([
+    [{}, "restored"],
+    [{ sizeBytes: 600 * gib }, "read"],
+    [{ storageClass: "other" }, "read"],
+  ])("copies a share only if it is known to fit: %j is %s", async (more, way) => {
+    const [{ run }, test, read] = [await start(), passes(), jest.fn(() => Promise.resolve())];
+    const testNeeds = () =>
+      Promise.resolve({ memoryMiB: 0, storageClass: "local-path", sizeBytes: gib, read, ...more });
+    const holders = [holder("wiki", "volumes", { list, test, testNeeds })];
+    expect(await run(holders)).toEqual([0, expect.stringContaining(`${way} and verified`)]);
+    expect(way === "read" ? test : read).not.toHaveBeenCalled();
+    read.mockRejectedValue(new Error("damaged"));
+    expect((await run(holders))[0]).toBe(way === "read" ? 1 : 0);
+  });
+
   it("gives no scratch volume the class of the NFS export", async () => {
     const { cluster, created } = await start();
     cluster.api.set(`${claims}/share`, { spec: { storageClassName: "shared" } });

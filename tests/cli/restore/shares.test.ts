@@ -333,6 +333,27 @@ describe("the status", () => {
     expect(problems).toEqual([expect.stringContaining(text), `player${text}`]);
   });
 
+  it("measures a share by the log of its link, and names it as the cause of a crash", async () => {
+    const api = new StatusCluster(settings);
+    api.run(link, "busybox", node.name, "DaemonSet");
+    const reportAfter = async (log: string) => {
+      api.askText = () => Promise.resolve(log);
+      return (await statusThrough(api, { stack: "main", settings })).report;
+    };
+    expect((await reportAfter("/var/mnt/disk is available\n")).unmeasuredShares).toEqual(["films"]);
+    const { notes, disks } = await reportAfter("900 MiB used, 100 MiB free\n");
+    expect(disks.at(-1)).toMatchObject({ share: "films", sizeBytes: 1_000 * 2 ** 20 });
+    expect(notes[0]).toMatchObject({ name: "share films", text: "its disk is 90 % full" });
+    const problems = await problemsAfter((own) => {
+      own.askText = () => Promise.resolve("1000 MiB used, 0 MiB free\n");
+      own.fail("player/player", {
+        state: { waiting: { reason: "CrashLoopBackOff" } },
+        lastState: { terminated: { exitCode: 1 } },
+      });
+    });
+    expect(problems.join()).toContain("its share films is full. delete files in the share");
+  });
+
   it("does not call a disk missing that is mounted, or has had no time for that", async () => {
     expect(await problemsAfter(() => undefined)).toEqual([]);
     expect((await problemsAfter(unready(5))).join()).not.toContain("missing");

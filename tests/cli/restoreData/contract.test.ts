@@ -273,7 +273,10 @@ describe("the NFS export", () => {
 
   it("is asked about separately from another export", async () => {
     const other = { server: "192.168.1.6", path: "/films" };
-    const stack = settingsWith([wiki, ...apps], { sharedStorage, shares: { films: other } });
+    const stack = settingsWith([wiki, ...apps], {
+      sharedStorage: { ...sharedStorage, backup: true },
+      shares: { films: { ...other, backup: true } },
+    });
     const second = sharedClaimName(other);
     const repositories = {
       "_repositories/shares": [name, second].map((one) => snapshot("claim", `/volumes/${one}`)),
@@ -310,13 +313,6 @@ describe("the NFS export", () => {
       [])
       await createClaim(context as unknown as DataContext, one, true);
     expect(ask.mock.calls).toMatchObject([[{ body: { spec: { storageClassName: "shared" } } }]]);
-  });
-
-  it("is refused if another server would give its claim another name", async () => {
-    const stack = { ...settings, sharedStorage: { ...sharedStorage, server: "192.168.1.6" } };
-    await expect(askAboutExport(owner({ stack }), await journalOf())).rejects.toThrow(
-      "is of another server or path",
-    );
   });
 
   it("is not added to a plan that the cluster has already", async () => {

@@ -12,8 +12,10 @@ import {
   mergeJson,
   objectAt,
   objectsAt,
+  textAt,
   valueAt,
 } from "../../../../config/json";
+import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
 import { volumeClassOf } from "../../../../config/planning/volumeClasses";
 import { annotationOf, claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
@@ -67,8 +69,13 @@ async function tolerationsOf(jobs: ClaimJobs, log: Log): Promise<readonly JsonOb
   return objectsAt((await jobs.app(log).pods()).find(mountsIt), "spec", "tolerations");
 }
 
-/** A claim that no application declares. */
-export function claimHolder(jobs: ClaimJobs): Holder {
+/**
+ * A claim that no application declares.
+ *
+ * @param written the claim that a restore writes
+ * @param below the directory of the backup that a restore with `salvages` writes
+ */
+export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = "."): Holder {
   const { found, context } = jobs;
   const { namespace, name } = found;
   const unmounted = jobs.template(claimPod(found, { isRoot: false, mount: "none" }));
@@ -104,7 +111,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
   };
 
   async function existingClaim(log: Log): Promise<Json> {
-    const path = jobs.app(log).path("core", `persistentvolumeclaims/${name}`);
+    const path = jobs.app(log).path("core", `persistentvolumeclaims/${written}`);
     const claim = await context.cluster.find(path);
     if (claim !== undefined) return claim;
     const size = /^[\w.]+$/.exec(valueIn(await newestTags(log), "size") ?? "")?.[0];
@@ -125,7 +132,11 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     const isNew = phaseOf(claim) !== "Bound" || isAfterLoss;
     const directory = annotationOf(claim, savedDirectoryMark) || ".";
     const verifies = !isNew && !isContinued;
-    const variables = { SNAPSHOT: backup.id, REQUIRED: "1" };
+    const variables = {
+      SNAPSHOT: backup.id,
+      REQUIRED: "1",
+      ...(below !== "." && { BELOW: below }),
+    };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
     const isExclusive = [valueAt(claim, "spec", "accessModes")].flat().includes("ReadWriteOncePod");
     // For `fsGroup`, the kubelet would change the files.
@@ -150,7 +161,7 @@ export function claimHolder(jobs: ClaimJobs): Holder {
             sizeBytes: backup.sizeBytes,
           });
     const groups = lines.map((line) => Number(line.split(" ")[1]));
-    const template = await writable(log, isNew, { groups, directory });
+    const template = await writable(log, isNew, { groups, directory, claimName: written });
     const target = { template, variables, givesUp: true } as const;
     const tags = (await newestTags(log)).filter((tag) => /^\w+=[\w.:-]+$/.test(tag));
     return {
@@ -194,9 +205,24 @@ export function claimHolder(jobs: ClaimJobs): Holder {
     reader: unmounted,
     backUp: (log) => jobs.backUp(log),
     test,
-    testNeeds: async ({ sizeBytes }, log) => {
-      await existingClaim(log);
-      return scratchNeeds(jobs.app(log), { like: name, sizeBytes, homeClass });
+    testNeeds: async ({ id, sizeBytes }, log) => {
+      const isShare =
+        textAt(await existingClaim(log), "spec", "storageClassName") === sharedStorageClass;
+      const read = (): Promise<unknown> =>
+        runStep(jobs.app(log), {
+          template: unmounted,
+          variables: { SNAPSHOT: id, REQUIRED: "1", CLAIMS: name },
+          title: `reading the backup of ${name}`,
+          script: verifyScript,
+          fix: anotherBackup(namespace),
+          givesUp: true,
+          verifies: true,
+          sizeBytes,
+        });
+      return {
+        ...(await scratchNeeds(jobs.app(log), { like: name, sizeBytes, homeClass })),
+        ...(isShare && { read }),
+      };
     },
     prepareRestore,
   };

@@ -1,9 +1,14 @@
 import { ApiError } from "../../../../components/kubernetes/connection";
 import { claimOfCopy } from "../../../../config/apps/copyMark";
+import { appsIn } from "../../../../config/apps/resolved";
+import { sharedDirectoriesOf } from "../../../../config/apps/shares";
 import { messageOf } from "../../../../config/messageOf";
 import { volumeName } from "../../../../config/planning/appNames";
+import { sharesNamespace } from "../../../../config/sharedStorageSchema";
+import { savedClaimName } from "../../../../config/sharedVolume";
+import { foundClaims } from "../../../backups/data/claims/holders";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
-import type { Holder } from "../../../backups/data/holder";
+import type { Backup, Holder } from "../../../backups/data/holder";
 import { type FoundHolders, findHolders, searchesOf } from "../../../backups/data/searches";
 import { nearestBackup } from "../../../backups/data/selection";
 import { partOf, shortId, timeText, titleOf } from "../../../backups/data/text";
@@ -56,7 +61,16 @@ export async function otherHolders(
     const wanted = wantedOf(directory, stack || selectStack(directory));
     const settings = await deployedSettings(wanted, cluster);
     const searches = searchesOf(settings).filter((search) => search !== appVolumes);
-    return await findHolders(backupContext(invocation, settings), args, searches);
+    const context = backupContext(invocation, settings);
+    const own = await findHolders(context, args, searches);
+    const app = appsIn(settings).find(({ name }) => name === args[0]);
+    const mounted = sharedDirectoriesOf(app ?? {}, settings).flatMap(({ storage }) =>
+      storage?.backup ? savedClaimName(storage) : [],
+    );
+    if (mounted.length === 0) return own;
+    const { holders, failures } = await findHolders(context, [sharesNamespace], [foundClaims]);
+    const shares = holders.filter(({ name = "" }) => mounted.includes(name));
+    return { ...own, shares, failures: [...new Set([...own.failures, ...failures])] };
   } catch (error) {
     interruption.throwIfAborted();
     if (options.stack !== undefined && !(error instanceof ApiError)) throw error;
@@ -111,12 +125,19 @@ export async function recordParts(app: Application, { parts }: RestoreChoice): P
 }
 
 /** The command for each export with a backup. It has no `--replace`, because other applications can use the export. */
-async function shareLines(command: string, { parts: [first], shares }: RestoreChoice) {
+async function shareLines(options: AppRestoreOptions, shares: readonly Holder[], anchor?: Backup) {
   const lines: string[] = [];
-  for (const { name = "", list } of shares) {
+  for (const { owner, name = "", list } of shares) {
+    const command = withStack(`hybrid app restore ${owner}`, options);
     const backups = await list(() => undefined).catch(() => undefined);
     if (backups?.length === 0) continue;
-    const nearest = backups && first && nearestBackup(backups, first.backup);
+    const nearest =
+      backups &&
+      anchor &&
+      nearestBackup(
+        backups.filter(({ isIncomplete }) => !isIncomplete),
+        anchor,
+      );
     lines.push(
       `not restored: its shared directories. For the whole share: ${command} --volume ${shellWord(name)}${nearest ? ` --at ${shortId(nearest.id)}` : ""}`,
     );
@@ -144,7 +165,9 @@ async function restore(
   const own = hasVolumes ? [volumeHolder(app, name)] : [];
   const needsNoOthers = hasVolumes && (volume !== undefined || only.join() === "volumes");
   const others = await findOthers(invocation);
-  const { failures } = others;
+  const { failures, shares = [] } = others;
+  if (own.length + others.holders.length === 0)
+    for (const line of await shareLines(options, shares)) log(line);
   const needsAll = !needsNoOthers && (all || only.length > 0);
   const holders = restorable(name, { holders: [...own, ...others.holders], failures }, needsAll);
   for (const cause of needsNoOthers ? [] : failures)
@@ -188,7 +211,13 @@ async function restore(
     log(
       `not restored: its ${choice.omitted.map(partOf).join(" and its ")}. For the whole application: ${command} --at ${id} --replace --all`,
     );
-  if (volume === undefined) for (const line of await shareLines(command, choice)) log(line);
+  if (volume === undefined)
+    for (const line of await shareLines(
+      options,
+      [...choice.shares, ...shares],
+      choice.parts[0]?.backup,
+    ))
+      log(line);
   return 0;
 }
 

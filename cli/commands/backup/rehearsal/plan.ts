@@ -41,7 +41,8 @@ export async function planTotalLoss(
     { isNewCluster: true, storage, lostClaims, volumes: [] },
     { skipped },
   );
-  for (const saved of plan.savedExports ?? []) plan = withLostExport(plan, saved);
+  for (const saved of plan.savedExports ?? [])
+    if (!saved.part.moved) plan = withLostExport(plan, saved);
   return {
     ...(await matchDatabases(context, await chooseBackups(plan), { skipped })),
     objects: storage.backup,
@@ -129,7 +130,8 @@ export const asPlanned = (plan: TestPlan, holder: Holder, owners: readonly strin
     );
   },
   test: async (backup, log) => {
-    const all = holder.isContinuous ? backupsOf(plan, holder, owners) : [backup];
+    if (!holder.isContinuous) return holder.test?.(backup, log, owners);
+    const all = backupsOf(plan, holder, owners);
     for (const one of all) {
       // A database can be newer than the files of another application.
       const copied = plan.waiting
@@ -139,5 +141,6 @@ export const asPlanned = (plan: TestPlan, holder: Holder, owners: readonly strin
         .map(({ name }) => name);
       await holder.test?.(one, log, one === all.at(-1) ? owners : copied);
     }
+    return undefined;
   },
 });

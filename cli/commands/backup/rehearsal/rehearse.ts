@@ -15,7 +15,7 @@ import { conclude } from "../commands";
 import type { Scope } from "../scope";
 import { compareWithLive } from "./live";
 import { asPlanned, planTotalLoss, type TestPlan, untestedParts } from "./plan";
-import { requireRoom } from "./room";
+import { isKnownToFit, requireRoom } from "./room";
 import { sheetTest } from "./sheet";
 import { vaultTest } from "./vault";
 
@@ -75,7 +75,7 @@ async function platformTest(
 const guarded = (context: StackContext, holder: Holder): Holder => ({
   ...holder,
   test: async (backup, log, owners) => {
-    const work = async (): Promise<void> => {
+    const work = async (): Promise<unknown> => {
       // A backup can be tested while its database is down.
       const wanted = await holder.testNeeds?.(backup, log).catch((error: unknown) => {
         context.interruption.throwIfAborted();
@@ -84,12 +84,15 @@ const guarded = (context: StackContext, holder: Holder): Holder => ({
         );
         return [];
       });
-      for (const needs of [wanted ?? []].flat())
+      for (const needs of [wanted ?? []].flat()) {
+        if (needs.read && !(await isKnownToFit(context, needs)))
+          return needs.read().then(() => "read and verified, without room for a copy");
         for (const room of await requireRoom(context, needs))
           context.progress.say(`  ${titleOf(holder)}: needs ${room}; the free room is unknown`);
-      await holder.test?.(backup, log, owners);
+      }
+      return holder.test?.(backup, log, owners);
     };
-    await (holder.owner === "state" ? work() : RestoreLease.during(context, holder.owner, work));
+    return holder.owner === "state" ? work() : RestoreLease.during(context, holder.owner, work);
   },
 });
 

@@ -61,6 +61,11 @@ async function hasMemory({ cluster, settings }: Context, needs: TestNeeds): Prom
   return (await cluster.list("/api/v1/nodes")).filter(isReady).some(fits);
 }
 
+export async function isKnownToFit(context: Context, needs: TestNeeds): Promise<boolean> {
+  const free = await freeBytes(context, needs).catch(() => []);
+  return free.length > 0 && Math.min(...free) >= needs.sizeBytes;
+}
+
 /** @returns what is unknown @throws Error if the room is known to be too small */
 export async function requireRoom(context: Context, needs: TestNeeds): Promise<readonly string[]> {
   const memory = `${needs.memoryMiB} MiB of memory`;

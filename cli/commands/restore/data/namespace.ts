@@ -30,10 +30,13 @@ import { shareOfPart } from "../../../backups/recovery/sharedExport";
 import { bucketsOf } from "../../../backups/recovery/stores";
 import { offersText, partTitle } from "../../../backups/recovery/text";
 import { claimIds } from "./comparison";
+import { claimNewPlace } from "./movedShare";
 import { restoreObjects } from "./tenantObjects";
 
 interface Source {
   readonly holder: Holder;
+  /** Follows a write that has ended. */
+  readonly release?: () => Promise<void>;
   /** The lost ones, if other volumes of the holder have survived. */
   readonly volumes?: readonly string[];
 }
@@ -86,6 +89,7 @@ export class NamespaceRestore {
           const work = async (): Promise<void> =>
             void written.push(...(await this.#restore(part, source)));
           await (source.holder.isContinuous ? this.inTurn(work) : work());
+          await source.release?.();
         }
         if (this.#losses.has(part)) continue;
         if (ids) await record.finish(claimsStep(waiting.name, part), [ids]);
@@ -104,11 +108,17 @@ export class NamespaceRestore {
 
   /** @returns what the owner must know */
   async #restore(part: LostPart, { holder, volumes }: Source): Promise<readonly string[]> {
-    const [{ log }, { survives, isShared }, title] = [this, part, titleOf(holder)];
+    const [{ log }, { survives, isShared }, title] = [
+      this,
+      part,
+      part.moved ? partTitle(part) : titleOf(holder),
+    ];
     const backup = part.backup ?? (await this.#backupOf(part, holder));
     if (backup === undefined) return [`${title}: had no backup`];
     this.#anchor ??= backup;
-    const another = `choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> ${isShared ? `--volume ${part.name ?? ""}` : "--replace --all"}`;
+    const another = part.moved
+      ? `skip ${holder.owner}: only its former place can get another backup`
+      : `choose another from 'hybrid backups ${holder.owner}': hybrid app restore ${holder.owner} --at <id> ${isShared ? `--volume ${part.name ?? ""}` : "--replace --all"}`;
     const lists: string[] = [];
     const explain = (error: unknown): never => {
       if (this.context.interruption.aborted || error instanceof JobGoesOnError) throw error;
@@ -146,9 +156,10 @@ export class NamespaceRestore {
     if (lists.length > 0) this.#losses.set(part, [...lists, advice]);
     if (holder.isContinuous) return [];
     const later = part.offers?.find((one) => one.backup.isIncomplete)?.backup;
-    const addition = later
-      ? `. The incomplete backup ${backupText(later)}, can have later files. To add them: hybrid app restore ${holder.owner} --at ${shortId(later.id)} --only ${holder.name ?? holder.kind}`
-      : "";
+    const addition =
+      later && !part.moved
+        ? `. The incomplete backup ${backupText(later)}, can have later files. To add them: hybrid app restore ${holder.owner} --at ${shortId(later.id)} --only ${holder.name ?? holder.kind}`
+        : "";
     const lack = backup.isIncomplete
       ? `. That is incomplete, after a failed run or a repair: 'hybrid backups ${holder.owner}' lists the others`
       : addition;
@@ -187,6 +198,11 @@ export class NamespaceRestore {
       throw new Error(
         `${partTitle(part)}: has no new disk yet. Fix: connect one, and run 'hybrid node add ${node?.site === "home" ? node.address : "<address>"}'. If the former disk is back, skip ${owner}`,
       );
+    }
+    if (part.moved) {
+      const { claimName, release } = await claimNewPlace(context, owner, part);
+      const jobs = await this.#jobs("volumes", part.moved.claim, claimName);
+      return [{ holder: claimHolder(jobs, claimName, part.moved.below), release }];
     }
     switch (kind) {
       case "objects":

@@ -133,7 +133,12 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     return planRecovery(
       bucket,
       { isNewCluster: true, storage, lostClaims, volumes: [], shares, at },
-      { target: settings, skipped: old.options.skip, deployedApps: deployedAppsIn(resources) },
+      {
+        resources,
+        target: settings,
+        skipped: old.options.skip,
+        deployedApps: deployedAppsIn(resources),
+      },
     );
   });
   const left = old.settings.apps

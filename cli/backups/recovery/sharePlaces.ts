@@ -1,0 +1,122 @@
+import { posix } from "node:path";
+import { appsIn } from "../../../config/apps/resolved";
+import {
+  directoryIn,
+  exportsOf,
+  placeOf,
+  savedDirectoriesOf,
+  sharedDirectoriesOf,
+} from "../../../config/apps/shares";
+import { savedDirectoryMark } from "../../../config/backups/claims";
+import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
+import type { Settings } from "../../../config/schema";
+import { type AnyShare, sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { savedClaimName, savedNameIn } from "../../../config/sharedVolume";
+import { annotationOf, findNamed, namespaceOf } from "../../stack/cluster/objects";
+import { inputsOf, type Resource } from "../../stack/state/resources";
+
+/* Follows shared directories from their deployed places to those of the stack file, by application and mount path. A place is a result of `placeOf`. */
+
+interface Mount {
+  readonly app: string;
+  readonly mountPath: string;
+  readonly place: string;
+}
+
+export interface Layout {
+  readonly mounts: readonly Mount[];
+  /** By `savedClaimName`. */
+  readonly places: ReadonlyMap<string | undefined, string>;
+}
+
+/** The path of a place in another: `.` for the same one, and undefined for one outside it. */
+export function pathIn(top: string, place: string): string | undefined {
+  const path = posix.relative(`/${top}`, `/${place}`) || ".";
+  return path.split("/")[0] === ".." ? undefined : path;
+}
+
+export const overlaps = (one: string, other: string): boolean =>
+  (pathIn(one, other) ?? pathIn(other, one)) !== undefined;
+
+/** The share that has a place. */
+export const shareAt = (settings: Settings, place = ""): AnyShare | undefined =>
+  exportsOf(settings).find((one) => pathIn(placeOf(one), place));
+
+export function layoutOf(settings: Settings): Layout {
+  const mounts = appsIn(settings).flatMap((app) =>
+    sharedDirectoriesOf(app, settings).flatMap(({ mountPath, storage, directory }) => {
+      const share = storage && directoryIn(storage, directory);
+      return share ? { app: app.name, mountPath, share, place: placeOf(share) } : [];
+    }),
+  );
+  const all = [...exportsOf(settings), ...mounts.map(({ share }) => share)];
+  return { mounts, places: new Map(all.map((one) => [savedClaimName(one), placeOf(one)])) };
+}
+
+/** The stack file may have changed since the backups. @param settings count if the state has no shares, as after `hybrid destroy` */
+export function deployedLayout(resources: readonly Resource[], settings: Settings): Layout {
+  const objects = resources.filter(({ type }) => type.startsWith("kubernetes:")).map(inputsOf);
+  const stated = layoutOf(settings);
+  const places = new Map(stated.places);
+  for (const spec of objects.map((one) => objectAt(one, "spec"))) {
+    const claim = textAt(spec, "claimRef", "name");
+    if (spec["storageClassName"] !== sharedStorageClass || !savedNameIn(claim)) continue;
+    const top =
+      posix.parse(textAt(spec, "hostPath", "path")).name ||
+      `${textAt(spec, "nfs", "server")}:${textAt(spec, "nfs", "path")}`;
+    places.set(
+      savedNameIn(claim),
+      posix.join(top, annotationOf(findNamed(objects, claim), savedDirectoryMark)),
+    );
+  }
+  const mountsOf = (app: string, pod: Json): readonly Mount[] =>
+    objectsAt(objectsAt(pod, "containers")[0], "volumeMounts").flatMap((mount) => {
+      const top = places.get(savedNameIn(textAt(mount, "name")));
+      const mountPath = textAt(mount, "mountPath");
+      return top ? { app, mountPath, place: posix.join(top, textAt(mount, "subPath")) } : [];
+    });
+  const mounts = objects.flatMap((object) =>
+    [object, objectAt(object, "spec", "jobTemplate")].flatMap((owner) =>
+      mountsOf(namespaceOf(object), objectAt(owner, "spec", "template", "spec")),
+    ),
+  );
+  return { places, mounts: mounts.length > 0 ? mounts : stated.mounts };
+}
+
+/** A directory of a backup, and where it belongs. */
+export interface Destination {
+  readonly below: string;
+  readonly place: string;
+}
+
+/** The whole stays at its place, or follows its mounts if they agree. Each mount that has left it gets its own directory. */
+export function destinationsOf(
+  from: string,
+  former: Layout,
+  target: Settings,
+): readonly Destination[] {
+  const next = layoutOf(target).mounts;
+  const mounts = former.mounts.flatMap(({ app, mountPath, place }) => {
+    const below = pathIn(from, place);
+    const now = next.find((one) => one.app === app && one.mountPath === mountPath);
+    return below && now ? { below, place: now.place } : [];
+  });
+  const has = (whole: Destination, one: Destination): boolean => {
+    const path = pathIn(whole.below, one.below);
+    return path !== undefined && path === pathIn(whole.place, one.place);
+  };
+  const kept = [...exportsOf(target), ...savedDirectoriesOf(target)].map(placeOf).includes(from);
+  const top = kept
+    ? from
+    : mounts
+        .map(({ below, place }) => posix.join(place, posix.relative(`/${below}`, "/")))
+        .find(
+          (place) =>
+            shareAt(target, place) && mounts.every((one) => has({ below: ".", place }, one)),
+        );
+  const all = [
+    ...(top ? [{ below: ".", place: top }] : []),
+    ...mounts.toSorted((a, b) => a.place.length - b.place.length),
+  ];
+  return all.filter((one, index) => all.findIndex((whole) => has(whole, one)) === index);
+}
