@@ -39,7 +39,7 @@ export default [
   programDrill({
     name: "restore-shares",
     description:
-      "'hybrid restore' with real restic on two machines: each of them is lost, the disk of a share is kept and lost, and a dataDisk dies",
+      "'hybrid restore' with real restic on two machines: each of them is lost, disks die, also during a backup, and the shares move to another stack",
     tools: [...backupTools, "bao"],
     programs: ["drills/backups/restoreWhole/main.ts --two-machines"],
   }),

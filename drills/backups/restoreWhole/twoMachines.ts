@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
 import type { JsonObject } from "../../../config/json";
 import { savedClaimName } from "../../../config/sharedVolume";
@@ -15,8 +15,9 @@ import {
 } from "../../../simulation/own/machines";
 import { recordsOf } from "../../../simulation/talos/records";
 import { deleteMachineRecord } from "../../../simulation/talos/updateRecords";
-import { agree, deployFirst, initStack } from "../../grounds/cluster/estate";
+import { agree, deployFirst, domain, initStack } from "../../grounds/cluster/estate";
 import { app, up } from "../../grounds/cluster/home";
+import { run } from "../../grounds/daemons/command";
 import { idleCron } from "../../grounds/idleCron";
 import type { Drill } from "../../harness/drill";
 import { requireEnd } from "../../harness/hybrid";
@@ -25,7 +26,8 @@ import { differences, type Files, filesIn, fill } from "./files";
 import type { Ground } from "./home";
 
 /*
- * The control plane has the volume of `wiki` on a dataDisk, the directory `notes` beside it, and the disk `photos`.
+ * The control plane has the volume of `wiki` on a dataDisk, the directory `notes` beside it, and the disk `photos`,
+ * of which only the directory of Immich has a backup.
  * The worker has the volume of `player`, the directory `scraps` without a backup, and the disk `films`.
  */
 
@@ -33,8 +35,18 @@ const [controlPlane, worker] = [0, 1] as const;
 const nameOf = (index: number): string => `${stack}-home-${index}`;
 const macOf = (index: number): string => `02:00:00:00:00:1${index}`;
 
-const apps = [
-  app("wiki", { volumes: { "/data": 1 }, shared: { "/notes": "notes:.", "/photos": "photos:." } }),
+const appsWith = (notes: string, keys: string) => [
+  app("wiki", {
+    volumes: { "/data": 1 },
+    shared: { "/notes": notes, "/keys": keys, "/photos": "photos:immich" },
+  }),
+  {
+    use: "immich",
+    hostname: `photos.${domain}`,
+    database: false,
+    env: { DB_URL: "postgres://127.0.0.1/immich" },
+    shared: { "/data": "photos:immich" },
+  },
   app("player", { volumes: { "/data": 1 }, shared: { "/tmp2": "scraps:.", "/films": "films:." } }),
 ];
 
@@ -59,6 +71,7 @@ class Home {
   /** The UUIDs of the disks. */
   readonly #disks = { photos: randomUUID(), films: randomUUID() };
   readonly #startedEarly: string[] = [];
+  #hasMoved = false;
 
   public constructor(public readonly ground: Ground) {
     this.owner = ground.newLaptop();
@@ -141,21 +154,70 @@ class Home {
     await this.require(`node add ${this.address(worker)} --disk eui.00a1 --yes`, 0);
     const shares: JsonObject = {
       notes: { node: nameOf(controlPlane), backup: true },
-      photos: { node: nameOf(controlPlane), filesystem: photos, backup: true },
+      photos: { node: nameOf(controlPlane), filesystem: photos },
       scraps: { node: nameOf(worker) },
       films: { node: nameOf(worker), filesystem: films, backup: true },
     };
     owner.edit((file) => {
       file.setIn(["config", "hybrid:shares"], shares);
-      file.setIn(["config", "hybrid:apps"], JSON.parse(JSON.stringify(apps)));
+      file.setIn(
+        ["config", "hybrid:apps"],
+        JSON.parse(JSON.stringify(appsWith("notes:.", "notes:private"))),
+      );
       file.setIn(["config", "hybrid:backup", "cron"], idleCron);
     });
     await deployFirst(ground, owner);
     for (const place of places) {
+      mkdirSync(await this.#directoryOf(place), { recursive: true });
       await fill(await this.#directoryOf(place), 1_000, 0);
-      this.#saved.set(place, await this.#filesOf(place));
     }
+    await this.backUp();
+  }
+
+  public async backUp(): Promise<void> {
+    for (const place of places) this.#saved.set(place, await this.#filesOf(place));
     await this.require("backup", 0);
+  }
+
+  /** restic finds no photo, and fails for a path that even root cannot read. */
+  public async failBackup(): Promise<void> {
+    const tooLong = `${"x".repeat(250)}/`.repeat(17);
+    await run("sh", [
+      "-ec",
+      'cd "$1"; rm -r ./*; mkdir -p "$2"',
+      "sh",
+      await this.#directoryOf("photos"),
+      tooLong,
+    ]);
+    await this.require("backup immich", 1);
+  }
+
+  /** Replaces both machines by one. `photos` gets `backup`, `notes` another name, and one of its directories a share of its own. */
+  public async initOtherStack(name: string): Promise<void> {
+    const { ground, owner } = this;
+    const filesystem = randomUUID();
+    this.boot(worker, "eui.00c1", []);
+    this.boot(controlPlane, "eui.00c0", [shareDisk(filesystem)]);
+    await ground.context.eventually("a cluster is left", false, () => ground.node.hasCluster);
+    const saved = { node: `${name}-home-0`, backup: true };
+    const shares = {
+      photos: { ...saved, filesystem },
+      papers: saved,
+      keys: saved,
+      films: saved,
+      scraps: saved,
+    };
+    const machine = ["--machine", this.address(controlPlane), "--disk", "eui.00c0"];
+    await initStack(ground, owner, {
+      name,
+      shape: "machine",
+      machine,
+      sections: { shares, apps: appsWith("papers:.", "keys:.") },
+    });
+    owner.edit((file) => {
+      file.setIn(["config", "hybrid:backup", "cron"], idleCron);
+    }, name);
+    this.#hasMoved = true;
   }
 
   /** Changes every place, and notes which of them the next loss takes. */
@@ -205,13 +267,22 @@ class Home {
       const pod = (await node.list("Pod", place)).find((one) => !isRealPod(one));
       return pod ? node.mount(pod, "data") : node.disk(place, "data");
     }
-    return node.disk("shares", savedClaimName({ name: place, node: "" }));
+    if (place !== "photos")
+      return this.share(this.#hasMoved && place === "notes" ? "papers" : place);
+    const own = savedClaimName({ name: place, node: "", directory: "immich" });
+    return `${await (this.#hasMoved ? this.share(place) : node.disk("immich", own))}/immich`;
+  }
+
+  /** The directory of a share with `backup`. */
+  public share(name: string): Promise<string> {
+    return this.ground.node.disk("shares", savedClaimName({ name, node: "" }));
   }
 }
 
 async function loseDisksAndWorker(home: Home): Promise<void> {
   const { context } = home.ground;
   await home.workUntilLoss("wiki", "notes", "photos", "player");
+  await home.failBackup();
   home.swap(controlPlane, "sdd", blankDisk("eui.00d1", 1_800));
   home.swap(controlPlane, "sdb");
   const ofShare = ["the disk of the share photos is missing", "which stops wiki"];
@@ -234,14 +305,17 @@ async function loseDisksAndWorker(home: Home): Promise<void> {
     0,
   );
   const { output } = await home.require(
-    `restore --lost ${nameOf(worker)}`,
+    `restore --lost ${nameOf(worker)} --yes`,
     0,
+    "newest, incomplete",
+    "UTC, 0 files",
+    "UTC, 4 files",
     "The cluster keeps running",
     "The share films has survived",
   );
   context.check(
     "'scraps' is named as lost",
-    /without a backup\n.*the share scraps/.test(output),
+    /without a backup\n(.+\n)*.*the share scraps/.test(output),
     true,
   );
   context.check("the disk of 'films'", home.machine(worker).disks.slice(-1), kept);
@@ -251,6 +325,7 @@ async function loseDisksAndWorker(home: Home): Promise<void> {
 async function loseControlPlane(home: Home): Promise<void> {
   const { context, node } = home.ground;
   await home.workUntilLoss("wiki", "notes", "photos");
+  await home.failBackup();
   home.boot(controlPlane, "eui.00b0", [blankDisk("eui.00d2", 900)]);
   await context.eventually("a cluster is left", false, () => node.hasCluster);
   const disks = "--disk eui.00b0 --data-disk eui.00d2";
@@ -260,18 +335,44 @@ async function loseControlPlane(home: Home): Promise<void> {
   );
   const restore = `restore --lost ${nameOf(controlPlane)}`;
   await home.require(`${restore} --yes`, 1, "lacks its disk", "--lost-export");
-  await home.require(
-    `${restore} --lost-export`,
+  const { output } = await home.require(
+    `${restore} --lost-export --yes`,
     1,
     "The share films cannot be checked, and stays as it is",
-    "has no new disk yet",
+    "Fix: choose one",
   );
+  const choices = [...new Set(output.match(/restore --stack \S+ --backup \w+/g))];
+  context.check("choices after two incomplete backups", choices.length, 2);
+  await home.require(choices[0] ?? "", 1, "has no new disk yet");
   const running = (await node.list("Pod", "wiki")).filter((pod) => !isRealPod(pod));
   context.check("pods of wiki without its photos", running.length, 0);
   await home.replaceDisk(controlPlane, "photos");
   await home.require("restore", 0, `${stack}: restored`);
   await home.check();
   await home.require(up(false).join(" "), 0, "no changes");
+}
+
+async function move(home: Home): Promise<void> {
+  const { context, node } = home.ground;
+  await home.backUp();
+  await home.workUntilLoss(...places);
+  await home.initOtherStack("mini");
+  await home.require(
+    `restore --stack ${stack} --into mini --yes`,
+    0,
+    "mini: restored",
+    "last of an earlier disk",
+  );
+  await home.check();
+  const { ".": _top, ...keys } = filesIn(await home.share("keys"));
+  const { ".": _former, ...saved } = filesIn(`${await home.share("papers")}/private`);
+  context.check("other files in the directory that has moved", differences(keys, saved), []);
+  const volumes = (await node.list("PersistentVolume")).map(({ metadata }) => metadata.name);
+  context.check(
+    "temporary volumes",
+    volumes.filter((name) => name.includes("-restore-")),
+    [],
+  );
 }
 
 export const twoMachineDrills = (shared: Ground): readonly Drill[] => [
@@ -288,6 +389,9 @@ export const twoMachineDrills = (shared: Ground): readonly Drill[] => [
       );
       await context.step("the control plane is lost with the disk of its share", () =>
         loseControlPlane(home),
+      );
+      await context.step("the shares move to another stack, with other names and settings", () =>
+        move(home),
       );
     },
   },

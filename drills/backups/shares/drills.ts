@@ -5,6 +5,7 @@ import { backupNamespace } from "../../../config/backups/server";
 import { sharesNamespace } from "../../../config/sharedStorageSchema";
 import { savedClaimName } from "../../../config/sharedVolume";
 import { DrillBucket } from "../../grounds/cluster/bucket";
+import { run } from "../../grounds/daemons/command";
 import { becomesReady, type Context, shellOf } from "../../grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../grounds/realNode/stage";
 import type { Drill } from "../../harness/drill";
@@ -129,6 +130,43 @@ const backups: Drill<RealNodeStage> = {
   },
 };
 
+const likeVolume: Drill<RealNodeStage> = {
+  name: "like a volume",
+  description: "'app restore' names the share, 'status' measures it, and its test needs no room",
+  run: async (context) => {
+    const prints = async (line: string, text: RegExp, code = 0): Promise<string> => {
+      const [found = ""] = text.exec(await hybrid(context, line, code)) ?? [];
+      context.check(`it prints ${text.source}`, found !== "", true);
+      return found;
+    };
+    const resize = (disk: string | undefined, size: string): Promise<string> =>
+      run("mount", [
+        "-o",
+        `remount,size=${size}`,
+        context.stage.nodes[0].directory + filesOf(disk),
+      ]);
+    await resize(undefined, "8m");
+    await resize(oldDisk, "20m");
+    await inApp(context, "library", "head -c 18874368 /dev/urandom >/films/large");
+    await hybrid(context, `backup ${sharesNamespace} library`);
+    await prints(`backup --test ${sharesNamespace}`, /read and verified, without room for a copy/);
+    // This node lacks most of the platform.
+    await prints("status", /share films: its disk is 90 % full/, 1);
+    await inApp(context, "library", "rm /films/large");
+    await hybrid(
+      context,
+      await prints("app restore library --all --replace", /app restore shares .*--at \w+/),
+    );
+    context.check(
+      "the deleted file",
+      await onNode(context, `stat -c %s ${filesOf(oldDisk)}/large`),
+      "18874368",
+    );
+    await resize(undefined, "50%");
+    await allWrite(context);
+  },
+};
+
 const missingDisk: Drill<RealNodeStage> = {
   name: "missing disk",
   description: "it stops the pods and fails the backup, until it is plugged in",
@@ -189,6 +227,7 @@ export const drills: readonly Drill<RealNodeStage>[] = [
   setup,
   twoUsers,
   backups,
+  likeVolume,
   missingDisk,
   lostDisk,
   recorded,

@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   openSync,
   readFileSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
@@ -118,10 +119,20 @@ export function startContainer(plan: ContainerPlan): ChildProcess {
     writeFileSync(own, textAt(configMap, "data", key));
     return own;
   };
+  const filledFor = (mount: JsonObject): string | undefined => {
+    const top = plan.volumes?.[textAt(mount, "name")];
+    const volume = objectsAt(pod, "volumes").find(({ name }) => name === mount["name"]);
+    if (top === undefined || !volume?.["persistentVolumeClaim"]) return top;
+    const directory = path.join(top, textAt(mount, "subPath"));
+    // As a kubelet creates it.
+    if (mount["subPath"] && mkdirSync(directory, { recursive: true }))
+      chmodSync(directory, statSync(top).mode);
+    return directory;
+  };
   const mounts = [
     ...Object.entries(programs).flatMap(([name, file]) => [file, `/bin/${name}`, "ro"]),
     ...objectsAt(container, "volumeMounts").flatMap((mount) => [
-      plan.volumes?.[textAt(mount, "name")] ?? sourceOf(mount),
+      filledFor(mount) ?? sourceOf(mount),
       textAt(mount, "mountPath"),
       mount["readOnly"] === true ? "ro" : "rw",
     ]),
