@@ -6,7 +6,10 @@ const providedBy = "instance.hetzner.cloud/provided-by";
 export const hcloudCsi = {
   name: "hcloud-csi",
   source: "2.22.1, charts.hetzner.cloud",
-  nextVersion: { needs: "The same parameters of the StorageClass: they are immutable." },
+  nextVersion: {
+    needs:
+      "The same parameters of the StorageClass: they are immutable. Before 2027-10-27, a release that reads `assignee` of a volume: Hetzner then removes `server`, by which 2.22.1 attaches and detaches.",
+  },
   release: "hcloud-csi",
   namespace: "kube-system",
   chart: "hcloud-csi",

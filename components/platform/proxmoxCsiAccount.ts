@@ -80,6 +80,7 @@ export function proxmoxCsiAccount(
   const grantDatastore = (suffix: string, datastore: string): proxmox.Acl =>
     grant(suffix, `/storage/${datastore}`, { ...opts, retainOnDelete: true });
   const grants = [
+    // Proxmox deletes the permissions of a single VM with it, so a replaced node would lose them.
     grant("vms", "/vms"),
     grantDatastore("datastore", settings.volumeDatastore),
     ...Object.entries(settings.moreVolumeDatastores).map(([key, datastore]) =>

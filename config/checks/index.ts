@@ -55,6 +55,7 @@ import { publicAddresses } from "./publicAddresses";
 import { publishedPorts } from "./publishedPorts";
 import { quorumMembers } from "./quorumMembers";
 import { readyMade } from "./readyMade";
+import { reservedVmId } from "./reservedVmId";
 import { serverLocations } from "./serverLocations";
 import { shares } from "./shares";
 import { siteSettings } from "./siteSettings";
@@ -84,6 +85,7 @@ const inOrder: readonly Check[] = [
   homeLan,
   endpoints,
   proxmoxHa,
+  reservedVmId,
   extensions,
   talosPatches,
   helmValues,

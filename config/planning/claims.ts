@@ -1,6 +1,7 @@
 import { appsIn } from "../apps/resolved";
 import { visitStorage } from "../cost/storageClaims";
 import type { Settings } from "../schema";
+import { volumeName } from "./appNames";
 import { homeClassOfVolume } from "./volumeClasses";
 
 export interface PlannedClaim {
@@ -8,6 +9,21 @@ export interface PlannedClaim {
   readonly owner: string;
   readonly storageClass: string;
   readonly sizeGiB: number;
+  /** That of an application, with its namespace. */
+  readonly name?: string;
+  /** The number of claims that share the size. Default: 1. */
+  readonly count?: number;
+}
+
+/** Undefined for a class of another driver than that of Proxmox. */
+export function datastoreOfClass(
+  { sites }: Pick<Settings, "sites">,
+  storageClass: string,
+): string | undefined {
+  const { volumeDatastore, moreVolumeDatastores } = sites.home.proxmox;
+  return storageClass === "proxmox"
+    ? volumeDatastore
+    : moreVolumeDatastores[storageClass.replace(/^proxmox-/, "")];
 }
 
 const unknowns = {
@@ -26,6 +42,7 @@ export function homeClaimsOf(settings: Settings): readonly PlannedClaim[] {
     .flatMap((app) =>
       Object.entries(app.volumes).map(([path, sizeGiB]) => ({
         owner: app.name,
+        name: `${app.name}/${volumeName(path)}`,
         storageClass: homeClassOfVolume(app, path),
         sizeGiB,
       })),
@@ -40,7 +57,7 @@ export function featureClaimsOf(features: Settings["features"] = []): readonly P
   const claims: PlannedClaim[] = [];
   for (const { key: owner, plan } of features) {
     const onClaim = (storageClass: string, count: number, size = 0): void =>
-      void claims.push({ owner, storageClass, sizeGiB: count * size });
+      void claims.push({ owner, storageClass, sizeGiB: count * size, count });
     for (const one of [...(plan.objects ?? []), ...(plan.releases ?? [])])
       visitStorage("kind" in one ? one.kind : "", one, {
         onClaim,

@@ -19,3 +19,6 @@ export const proxmoxHosts = ({ nodes, sites }: Cluster): readonly string[] =>
  */
 export const imageSuffix = (cluster: Cluster, node: HomeNodeSettings): string =>
   proxmoxHosts(cluster).length > 1 ? `-${hostOf(node, cluster.sites)}` : "";
+
+/** The guest to which Proxmox CSI assigns the disks of every cluster. */
+export const csiGuestId = 9_999;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Hetzner } from "../../stack/vendors/hetzner";
+import { type Hetzner, volumeServer } from "../../stack/vendors/hetzner";
 
 const named = z.object({ id: z.number(), name: z.string() });
 const protection = z.object({ delete: z.boolean() });
@@ -12,7 +12,7 @@ const addressSchema = named.extend({
   auto_delete: z.boolean(),
   protection,
 });
-const volumeSchema = named.extend({ size: z.number(), server: z.number().nullable(), protection });
+const volumeSchema = named.extend({ size: z.number(), protection }).and(volumeServer);
 const snapshotSchema = z.object({
   id: z.number(),
   description: z.string(),

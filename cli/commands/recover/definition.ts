@@ -1,3 +1,5 @@
+import { UsageError } from "../../base/command/exitCodes";
+import { yesOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
 export const recoverCommand = defineCommand({
@@ -6,9 +8,26 @@ export const recoverCommand = defineCommand({
   details:
     "It removes the lock of the killed run, and imports resources that exist but are missing in the state.",
   stack: true,
-  needs: () => ({ tools: ["pulumi", "gateway-api"], passphrase: "required" }),
-  onLab: () => ["lab/recover/main.ts"],
+  options: {
+    attachments: {
+      description: "instead, make Kubernetes and the vendors agree on attached volumes",
+    },
+    snapshot: {
+      value: "file",
+      isPath: true,
+      description: "with --attachments: the etcd snapshot that you are about to restore",
+    },
+    yes: yesOption,
+  },
+  needs: ({ attachments }) => ({
+    tools: ["pulumi", attachments ? "talosctl" : "gateway-api"],
+    passphrase: "required",
+  }),
+  onLab: ({ options }) => {
+    if (!options.attachments && options.snapshot === undefined) return ["lab/recover/main.ts"];
+    throw new UsageError("--attachments: the lab restores no etcd. Fix: name another stack");
+  },
   stopsAtOnce: true,
-  examples: ["hybrid recover"],
+  examples: ["hybrid recover", "hybrid recover --attachments"],
   load: () => import("./run"),
 });

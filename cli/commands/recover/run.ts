@@ -1,11 +1,24 @@
+// @lazyImports
 import { existsSync } from "node:fs";
 import { recoveryVariable } from "../../../config/keys/recoveryRun";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
+import { UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";
+import { recoverAttachments } from "./attachments";
 import { recover } from "./recoverStack";
 
-export async function run(context: Invocation): Promise<number> {
+interface Options {
+  readonly attachments: boolean;
+  readonly snapshot: string | undefined;
+  readonly yes: boolean;
+}
+
+export async function run(context: Invocation<Options>): Promise<number> {
+  const { attachments, snapshot, yes } = context.options;
+  if (attachments) return recoverAttachments(context, snapshot, yes);
+  if (snapshot !== undefined)
+    throw new UsageError("--snapshot: has no effect without --attachments. Fix: add that");
   const { stack, hetzner, terminal } = context;
   const stackFile = `Pulumi.${stack}.yaml`;
   if (existsSync(stackFile)) refuseMisreadValues(stackFile, stack, terminal.warn);

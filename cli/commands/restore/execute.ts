@@ -26,7 +26,7 @@ import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } fro
 import { takeOverDns } from "./move/dns";
 import { carryOver } from "./move/move";
 import { recordDataDisks, untilMounted } from "./newDataDisks";
-import { removeLostNodes, restartSurvivors } from "./nodes";
+import { releaseDisks, removeLostNodes, restartSurvivors } from "./nodes";
 import { recordReboundClaims } from "./reboundClaims";
 import { saveProgress } from "./state";
 import { withAccess } from "./survey";
@@ -111,6 +111,7 @@ async function bringBack(
   const nodes = await nodesOf(run);
   if (isNewCluster) await hold();
   if (isNewCluster && lostNodes.length > 0) await restartSurvivors(nodes, lostNodes);
+  if (isNewCluster) await releaseDisks(nodes, recovery.volumes);
   const plan = hasNewMachines ? await checkedPlan(run, false) : first;
   const context = await dataContextOf(run, tenure);
   if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);

@@ -1,10 +1,16 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
+import type { JsonObject } from "../../../config/json";
+import { forgetAttachment, settleAttachments } from "../../deploy/nodes/attachments";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { waitForNodes } from "../../deploy/nodes/health";
 import { runsTalos } from "../../deploy/nodes/liveness";
 import { machineOf } from "../../deploy/nodes/machine";
 import { talosctl } from "../../deploy/nodes/programs";
-import { ignoreMissing } from "../../stack/cluster/cluster";
+import {
+  attachmentsPath,
+  compareAttachments,
+  sitesWithDisks,
+} from "../../health/doctor/attachments";
 import { nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
 
 async function removeMember(context: NodeContext, name: string): Promise<void> {
@@ -34,13 +40,9 @@ async function removeObjects({ cluster }: NodeContext, name: string): Promise<vo
       `/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}?gracePeriodSeconds=0`,
     );
   }
-  const attachments = "/apis/storage.k8s.io/v1/volumeattachments";
-  for (const attachment of await cluster.list(attachments)) {
+  for (const attachment of await cluster.list(attachmentsPath)) {
     if (nodeNameOf(attachment) !== name) continue;
-    const path = `${attachments}/${nameOf(attachment)}`;
-    await cluster.remove(path);
-    const body = { metadata: { finalizers: null } };
-    await cluster.patch(path, body).catch(ignoreMissing);
+    await forgetAttachment(cluster, nameOf(attachment));
   }
 }
 
@@ -68,5 +70,17 @@ export async function restartSurvivors(
     if (node.role === "controlplane" || [...lostNodes, ...registered].includes(node.name)) continue;
     context.progress.say(`restarting ${node.name}, which joins the new cluster`);
     await talosctl(context, node, ["reboot", "--wait=false"]);
+  }
+}
+
+/** A new cluster has no record through which a driver would take a disk from a survivor. @param volumes those of the plan */
+export async function releaseDisks(
+  context: NodeContext,
+  volumes: readonly JsonObject[],
+): Promise<void> {
+  if (volumes.length === 0) return;
+  for (const site of sitesWithDisks(context.settings)) {
+    const differences = await compareAttachments(context, context.cluster, site, volumes);
+    await settleAttachments(context, site, differences);
   }
 }

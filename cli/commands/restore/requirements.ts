@@ -3,6 +3,7 @@ import { fixedSettingProblems } from "../../../config/planning/fixedSettings";
 import { hasAccountAt } from "../../../config/planning/topology";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
+import type { Loss } from "../../backups/loss/loss";
 import { maskSecrets } from "../../base/terminal/printable";
 import { foreignLan, soldOut } from "../../deploy/nodes/newMachines";
 import { runChecks } from "../../health/checks/runChecks";
@@ -11,6 +12,8 @@ import { hetznerTokens } from "../../health/doctor/hetznerTokens";
 import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
 import { proxmoxToken } from "../../health/doctor/proxmoxToken";
 import { secretsSet } from "../../health/doctor/secretsSet";
+import { claimsWithoutRoom } from "../../health/doctor/space";
+import { qualifiedName } from "../../stack/cluster/objects";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 import type { RestoreRun } from "./context";
 import { findingsOfNew } from "./ownMachines";
@@ -73,6 +76,16 @@ export async function unmetRequirements(
     ...(await soldOut(run, created)),
     ...(await foreignLan(run, created)),
   ];
+}
+
+/** Too little room only warns: the other applications can be restored. @param loss default: no disk survives */
+export async function roomNotes(
+  run: RestoreRun,
+  loss?: Pick<Loss, "storage" | "lostClaims">,
+): Promise<readonly string[]> {
+  const kept = loss?.storage.claims.filter((one) => !loss.lostClaims.includes(qualifiedName(one)));
+  const findings = await claimsWithoutRoom(run, () => Promise.resolve(kept ?? []));
+  return findings.map(({ subject, seen, fix }) => `warning: ${subject}: ${seen}. Fix: ${fix}`);
 }
 
 /** The edits of the stack file that the surviving resources cannot take, such as another datastore for the volumes. */

@@ -13,7 +13,7 @@ const mayBeUnknown = ["lock", "clock", "bucket"];
 /** `hybrid up` installs the tools, refuses placeholders, renews the certificates and backs up the state. */
 const covered = ["versions", "placeholders", "certificates", "state-backup"];
 /** Their results do not depend on a deployment. */
-const unrelated = ["support", "pins", "hardware"];
+const unrelated = ["support", "pins", "hardware", "attachments"];
 
 export const stopsDeployment = ({ check, outcome }: CheckResult): boolean =>
   required.includes(check) &&

@@ -4,6 +4,7 @@ import type { Settings } from "../../../config/schema";
 import type { Check } from "../checks/check";
 import { addresses } from "./addresses";
 import { appBackups } from "./appBackups";
+import { attachments } from "./attachments";
 import { copies } from "./backups";
 import { bucket } from "./bucket";
 import { certificates } from "./certificates";
@@ -23,7 +24,7 @@ import { space } from "./space";
 import { stateBackup } from "./stateBackup";
 import { support } from "./support";
 import { versions } from "./versions";
-import { orphanedDisks } from "./volumes";
+import { orphanedDisks, reservedGuest } from "./volumes";
 
 /** The checks of existing machines. They share one answer of each, so they serve one run. */
 function machineChecks(): readonly Check[] {
@@ -55,6 +56,8 @@ export const coreChecks = (hasMachines = true): readonly Check[] => [
   support,
   pins,
   orphanedDisks,
+  attachments,
+  reservedGuest,
 ];
 
 /**

@@ -1,3 +1,4 @@
+import { csiDrivers, diskOfHandle } from "../../stack/vendors/attachedDisks";
 import type { HetznerVolume } from "../../stack/vendors/hetzner";
 import { isCsiDisk, type ProxmoxDisk } from "../../stack/vendors/proxmox";
 
@@ -27,10 +28,6 @@ const namespaceLabel = "pvc-namespace";
 const isFromHetznerDriver = ({ name, labels }: HetznerVolume): boolean =>
   name.startsWith("pvc-") || labels[claimLabel] !== undefined;
 
-/** A handle is `region/zone/datastore/disk`, and the disk can have a folder. Its volume ID is `datastore:disk`. */
-const proxmoxVolumeId = (handle: string): string =>
-  handle.split("/").slice(2).join("/").replace("/", ":");
-
 const gib = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(0)} GiB`;
 
 function claimOf(labels: HetznerVolume["labels"]): string {
@@ -46,8 +43,8 @@ export function orphanedVolumes(
   const handlesOf = (driver: string): readonly string[] =>
     volumes.filter((volume) => volume.driver === driver).map(({ handle }) => handle);
   const used = {
-    hetzner: new Set(handlesOf("csi.hetzner.cloud")),
-    proxmox: new Set(handlesOf("csi.proxmox.sinextra.dev").map(proxmoxVolumeId)),
+    hetzner: new Set(handlesOf(csiDrivers.vps)),
+    proxmox: new Set(handlesOf(csiDrivers.home).map(diskOfHandle)),
   };
   return [
     ...hetzner

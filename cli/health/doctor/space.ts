@@ -1,32 +1,32 @@
 import { imageGiB, platformGiB, usualImageGiB } from "../../../catalog/apps/imageSizes";
 import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { ownValue } from "../../../config/json";
-import { homeClaimsOf } from "../../../config/planning/claims";
+import { type JsonObject, ownValue, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import { datastoreOfClass, homeClaimsOf } from "../../../config/planning/claims";
 import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
 import { sum } from "../../../config/planning/sum";
 import { ephemeralMiB, systemDiskGiB } from "../../../config/planning/systemDisk";
 import { hasVendor, isUntainted, isVm } from "../../../config/planning/topology";
+import { parseQuantity } from "../../../config/quantity";
 import type { Settings } from "../../../config/schema";
 import { groupBy } from "../../base/groupBy";
 import { UnavailableError } from "../../base/unavailableError";
+import { phaseOf, qualifiedName } from "../../stack/cluster/objects";
 import { type Check, type CheckContext, type Finding, ok, unknown, warning } from "../checks/check";
+import { deployedCluster } from "./deployedCluster";
 
 const gib = 2 ** 30;
 
 /** The disks of the stack by datastore, each with its owner and its size. */
 function disksOf(settings: Settings) {
-  const { diskDatastore, volumeDatastore, moreVolumeDatastores } = settings.sites.home.proxmox;
-  const datastoreOf = (storageClass: string): string | undefined =>
-    storageClass === "proxmox"
-      ? volumeDatastore
-      : moreVolumeDatastores[storageClass.replace(/^proxmox-/, "")];
+  const { diskDatastore } = settings.sites.home.proxmox;
   const disks = [
     ...settings.nodes
       .filter(isVm)
       .map((node) => ({ owner: node.name, sizeGiB: node.systemDiskGiB, id: diskDatastore })),
     ...homeClaimsOf(settings).map((claim) => ({
       ...claim,
-      id: datastoreOf(claim.storageClass) ?? "",
+      id: datastoreOfClass(settings, claim.storageClass) ?? "",
     })),
   ];
   return [...groupBy(disks, ({ id }) => id)].filter(([id]) => id !== "");
@@ -74,6 +74,47 @@ async function datastoreFindings(context: CheckContext): Promise<readonly Findin
   return (await Promise.all(findings)).flat();
 }
 
+/**
+ * Warns of each new claim above the free space of its datastore. A thin datastore does not help it.
+ *
+ * @param withDisks returns the claims that have their disks
+ */
+export async function claimsWithoutRoom(
+  { settings, proxmox }: Pick<CheckContext, "settings" | "proxmox">,
+  withDisks: () => Promise<readonly JsonObject[]>,
+): Promise<readonly Finding[]> {
+  const claims = hasVendor(settings, "proxmox") ? homeClaimsOf(settings) : [];
+  if (claims.length === 0) return [];
+  // The check of the hosts reports a datastore that cannot be read.
+  const lists = proxmoxHosts(settings).map((host) => proxmox.datastores(host).catch(() => []));
+  const datastores = (await Promise.all(lists)).flat().filter(({ active }) => active);
+  const findings: Finding[] = [];
+  let existing: readonly JsonObject[] | undefined;
+  for (const { owner, name, storageClass, sizeGiB, count = 1 } of claims) {
+    const [id = "", size] = [datastoreOfClass(settings, storageClass), sizeGiB / (count || 1)];
+    const free = Math.max(
+      ...datastores.filter((one) => one.storage === id).map((one) => one.avail),
+    );
+    if (free < 0 || size * gib <= free) continue;
+    // Operators and charts name the claims of features.
+    const isSame = (claim: JsonObject): boolean =>
+      name === undefined
+        ? textAt(claim, "spec", "storageClassName") === storageClass &&
+          parseQuantity(textAt(claim, "spec", "resources", "requests", "storage")) === size * gib
+        : qualifiedName(claim) === name;
+    if ((existing ??= await withDisks()).some(isSame)) continue;
+    const seen = `a new volume of ${size} GiB gets no disk, because ${id} has ${Math.floor(free / gib)} GiB free`;
+    const fix = `make room on ${id}, or lower the size (docs/apps.md#a-volume-gets-no-disk)`;
+    findings.push(warning(name ?? owner, seen, fix));
+  }
+  return findings;
+}
+
+async function boundClaims(context: CheckContext): Promise<readonly JsonObject[]> {
+  const claims = await (await deployedCluster(context))?.list("/api/v1/persistentvolumeclaims");
+  return claims?.filter((claim) => phaseOf(claim) === "Bound") ?? [];
+}
+
 /** The kubelet evicts pods when less than 15 % of the disk with the images is free. */
 const usableShare = 0.85;
 
@@ -113,6 +154,9 @@ export const space: Check = {
     const images = imageFindings(context.settings);
     return [
       ...(await datastoreFindings(context)),
+      ...(await claimsWithoutRoom(context, () => boundClaims(context)).catch((error: unknown) => [
+        unknown("new volumes", messageOf(error), "kubectl get pvc -A"),
+      ])),
       ...(images.length > 0 ? images : [ok("images", "fit the disks of the nodes")]),
     ];
   },

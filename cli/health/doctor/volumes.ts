@@ -1,9 +1,18 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
+import { csiGuestId } from "../../../config/planning/proxmoxHosts";
 import { hasAccountAt, topologyOf } from "../../../config/planning/topology";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret } from "../../stack/secrets";
-import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
+import {
+  type Check,
+  type CheckContext,
+  type Finding,
+  ok,
+  problem,
+  unknown,
+  warning,
+} from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
 import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
 
@@ -44,6 +53,20 @@ async function checkVendor(
     throw error;
   }
 }
+
+/** Checks that no guest owns the disks of Proxmox CSI. */
+export const reservedGuest: Check = {
+  name: "guest-id",
+  site: "home",
+  run: async ({ proxmox }) => {
+    const guest = (await proxmox.resources()).find(({ vmid }) => vmid === csiGuestId);
+    if (guest === undefined) return [ok(`${csiGuestId}`, "no guest owns the disks of volumes")];
+    const seen = `the guest '${guest.name ?? ""}' has the ID of all volumes' disks, so its deletion can delete them`;
+    const fix =
+      "clone it to another ID, then delete it without 'Destroy unreferenced disks', while no volume is attached to it";
+    return [warning(`${csiGuestId}`, seen, fix)];
+  },
+};
 
 /** Checks that the CSI drivers left no disks that the cluster does not use. */
 export const orphanedDisks: Check = {

@@ -14,6 +14,7 @@ import {
   nodeAddressOf,
 } from "../../stack/cluster/objects";
 import { daySeconds, deployOr, limited, type StatusContext } from "./context";
+import { outOfService } from "./placementCause";
 import { type NodeStatus, type Problem, worstOf } from "./report";
 import { roomOnNode } from "./room";
 
@@ -45,6 +46,11 @@ function problemsOf(
     const where = site === "home" ? atHome : "its server";
     const next = `check ${where}: ${doctor} (docs/runbooks/lost-nodes.md)`;
     return [{ kind: "node", state: "down", cause: "it does not respond", next }];
+  }
+  if (objectsAt(node, "spec", "taints").some(({ key }) => key === outOfService)) {
+    const cause = "it responds, but is declared out of service";
+    const next = `kubectl taint node ${nameOf(node)} ${outOfService}-`;
+    return [{ kind: "node", state: "degraded", cause, next }];
   }
   const describe = `kubectl describe node ${nameOf(node)}`;
   if (!isReady(node)) {

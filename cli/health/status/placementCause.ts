@@ -1,6 +1,8 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { deviceDomain } from "../../../config/nodeLabels";
+import { datastoreOfClass } from "../../../config/planning/claims";
+import { hasVendor } from "../../../config/planning/topology";
 import {
   claimNamesOf,
   conditionOf,
@@ -43,13 +45,22 @@ const hasDisk = (cluster: Snapshot, pod: Json): boolean =>
       JSON.stringify(objectAt(claim, "spec")["accessModes"] ?? []).includes("Once"),
   );
 
+export const outOfService = "node.kubernetes.io/out-of-service";
+
 export function lostNodeCause(
   { cluster }: StatusContext,
   pod: Json,
   nodes: readonly string[],
 ): Cause {
   const [names, verb] = [nodes.join(", "), nodes.length > 1 ? "do" : "does"];
-  const next = `bring ${nodes.join(" or ")} back. If it is lost for good: hybrid replace-node ${nodes[0] ?? ""}`;
+  const [first = ""] = nodes;
+  const others = candidatesOf(cluster, pod).filter(isReady);
+  // Only the owner knows that the node no longer writes to the disk.
+  const move =
+    hasDisk(cluster, pod) && others.length > 0
+      ? `. Or make sure that it is off, then: kubectl taint node ${first} ${outOfService}=nodeshutdown:NoExecute (docs/runbooks/lost-nodes.md#move-its-volumes)`
+      : "";
+  const next = `bring ${nodes.join(" or ")} back${move}. If it is lost for good: hybrid replace-node ${first}`;
   return hasDisk(cluster, pod)
     ? { kind: "volume", cause: `its volume is on ${names}, which ${verb} not respond`, next }
     : { kind: "node", cause: `it needs ${names}, which ${verb} not respond`, next };
@@ -115,6 +126,22 @@ export function deviceCause(
   };
 }
 
+/** The scheduler compares the whole size of a claim with the free space, also on a thin datastore. */
+function datastoreCause({ cluster, settings, stack }: StatusContext, pod: Json): Cause {
+  const needs = claimsOf(cluster, pod)
+    .filter((claim) => phaseOf(claim) !== "Bound")
+    .map((claim) => {
+      const name = textAt(claim, "spec", "storageClassName");
+      const datastore = hasVendor(settings, "proxmox") ? datastoreOfClass(settings, name) : name;
+      return `${textAt(claim, "spec", "resources", "requests", "storage")} free on ${datastore ?? name}`;
+    });
+  return {
+    kind: "room",
+    cause: `no room: its new volume needs ${needs.join(", ")}`,
+    next: `make room there (docs/apps.md#a-volume-gets-no-disk). For the free space: hybrid doctor --only space --stack ${stack}`,
+  };
+}
+
 function roomCause(context: StatusContext, pod: Json, detail: string): Cause | undefined {
   const { entry } = context;
   const lower = (key: string): string =>
@@ -128,8 +155,8 @@ function roomCause(context: StatusContext, pod: Json, detail: string): Cause | u
     const cause = `no room: no node has ${Number(requestOf(pod, "cpu").toFixed(3))} cores left for it`;
     return { kind: "room", cause, next: lower("cpuCores") };
   }
-  if (!/Insufficient |Too many pods|max volume count|enough free storage|pressure/.test(detail))
-    return undefined;
+  if (detail.includes("enough free storage")) return datastoreCause(context, pod);
+  if (!/Insufficient |Too many pods|max volume count|pressure/.test(detail)) return undefined;
   const next = `stop another application, or add a node; then ${up(context)}`;
   return { kind: "room", cause: "no room: no node has enough left for it", detail, next };
 }

@@ -327,12 +327,16 @@ function preparationCause(context: StatusContext, pod: Json): Cause {
     .in(namespaceOf(pod), "pods")
     .filter((other) => claimNamesOf(other).some((name) => claimNamesOf(pod).includes(name)))
     .find((other) => isOnLostNode(cluster, other));
-  if (holder !== undefined && detail.includes("Multi-Attach"))
+  if (holder !== undefined && !isPrepared && lastWarning(cluster, pod, ["FailedAttachVolume"]))
     return { ...lostNodeCause(context, holder, [nodeNameOf(holder)]), detail };
   const ofSecret = secretCause(context, pod, detail);
   if (age < (detail === "" ? downloadSeconds : settlingSeconds))
     return startingCause("its pod starts", detail);
   if (ofSecret !== undefined) return ofSecret;
+  if (detail !== "" && textAt(warning, "reason") === "FailedAttachVolume") {
+    const compare = `hybrid doctor --only attachments --stack ${context.stack}`;
+    return { kind: "volume", cause: "a volume cannot be attached", detail, next: compare };
+  }
   return detail === "" || textAt(warning, "reason") === "FailedCreatePodSandBox"
     ? { kind: "unready", cause: "its pod does not start", detail, next }
     : { kind: "volume", cause: "a volume cannot be mounted", detail, next };

@@ -31,6 +31,14 @@ const volumeSchema = z.object({
 
 export type HetznerVolume = z.infer<typeof volumeSchema>;
 
+/** The ID of the server that has a volume. Hetzner removes `server` on 2027-10-27, for `assignee`. */
+export const volumeServer = z.union([
+  z
+    .object({ assignee: z.object({ id: z.number() }).nullable() })
+    .transform(({ assignee }) => ({ server: assignee?.id ?? null })),
+  z.object({ server: z.number().nullable() }),
+]);
+
 const primaryIpSchema = z.object({
   id: z.number(),
   ip: z.string(),

@@ -113,8 +113,11 @@ export class Proxmox {
     return { endpoint, insecure, token: await requireSecret(this.context, "proxmoxApiToken") };
   }
 
-  /** Ctrl-C does not end a deletion. */
-  async #send(path: string, method: "GET" | "DELETE" = "GET"): Promise<[URL, HttpResponse]> {
+  /** Ctrl-C does not end a change. */
+  async #send(
+    path: string,
+    method: "GET" | "PUT" | "DELETE" = "GET",
+  ): Promise<[URL, HttpResponse]> {
     const { endpoint, insecure, token } = await this.login();
     const url = new URL(`api2/json/${path}`, endpoint);
     const signal = method === "GET" ? this.context.interruption : undefined;
@@ -198,6 +201,29 @@ export class Proxmox {
   public async guestVolumes(guest: ClusterResource): Promise<readonly string[]> {
     const texts = await this.#guestSettings(guest, /^(scsi|virtio|sata|ide|mp|unused)\d+$/);
     return texts.map((text) => text.replace(/,.*/, ""));
+  }
+
+  /** The volume in each SCSI slot of a VM, also if its removal is pending. */
+  public async scsiDisks({ node, vmid = 0 }: ClusterResource): Promise<Record<string, string>> {
+    const path = `nodes/${node}/qemu/${vmid}/config`;
+    const options = await this.#list(
+      `${path}?current=1`,
+      textsSchema,
+      `the disks of VM ${vmid}`,
+      `pvesh get /${path}`,
+    );
+    const slots = Object.keys(options).filter((key) => /^scsi\d+$/.test(key));
+    return Object.fromEntries(
+      slots.map((slot) => [slot, String(options[slot]).replace(/,.*/, "")]),
+    );
+  }
+
+  /** Detaches a disk, and keeps it. */
+  public async unlinkDisk({ node, vmid = 0 }: ClusterResource, slot: string): Promise<void> {
+    const path = `nodes/${node}/qemu/${vmid}/unlink?idlist=${slot}`;
+    const [, { status, phrase }] = await this.#send(path, "PUT");
+    if (status !== 200)
+      throw new Error(`Proxmox VE does not detach ${slot}: HTTP ${status} ${phrase}`);
   }
 
   /** The static IPv4 addresses of a container, or those that cloud-init gives a VM. */

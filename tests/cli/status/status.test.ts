@@ -322,6 +322,45 @@ describe("an application", () => {
     ],
     [
       "down",
+      all(creating, warning(wiki, "FailedAttachVolume", "volume is attached")),
+      "volume cannot be attached",
+      "--only attachments",
+      fails,
+    ],
+    [
+      "down",
+      all(
+        volumeOn(home),
+        setting("claims", "wiki/data", {
+          spec: { storageClassName: "proxmox", resources: { requests: { storage: "200Gi" } } },
+          status: { phase: "Pending" },
+        }),
+        unscheduled("1 node(s) did not have enough free storage"),
+      ),
+      "needs 200Gi free on local-zfs",
+      "--only space",
+      fails,
+    ],
+    [
+      "down",
+      all(
+        creating,
+        volumeOn(home),
+        setting("pods", "wiki/old", {
+          spec: {
+            nodeName: "dead",
+            volumes: [{ persistentVolumeClaim: { claimName: "data" } }],
+            tolerations: [{ operator: "Exists" }],
+          },
+        }),
+        warning(wiki, "FailedAttachVolume", "Waiting for detach"),
+      ),
+      "its volume is on dead",
+      "is off, then: kubectl taint node dead",
+      fails,
+    ],
+    [
+      "down",
       all(creating, warning(wiki, "FailedMount", "mount failed")),
       "volume cannot be mounted",
       "describe pod wiki",
@@ -1052,3 +1091,11 @@ it.each([
     expect(of("wiki")?.state).toBe(state);
   },
 );
+
+it("reports a node that is back, and still out of service", async () => {
+  const taints = [{ key: "node.kubernetes.io/out-of-service", effect: "NoExecute" }];
+  const { of } = await judged(setting("nodes", home, { spec: { taints } }));
+  expect(of(home)?.problems[0]?.next).toBe(
+    `kubectl taint node ${home} node.kubernetes.io/out-of-service-`,
+  );
+});

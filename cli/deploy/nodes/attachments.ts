@@ -1,0 +1,153 @@
+import { createHash } from "node:crypto";
+import type { Site } from "../../../config/schema";
+import { siteLabelKey } from "../../../config/siteLabel";
+import { NotYet } from "../../base/wait";
+import {
+  attachmentsPath,
+  type Difference,
+  foreignFix,
+  isForeign,
+} from "../../health/doctor/attachments";
+import { type Cluster, ignoreMissing } from "../../stack/cluster/cluster";
+import {
+  claimNamesOf,
+  isCordoned,
+  isDeleted,
+  labelOf,
+  nameOf,
+  namespaceOf,
+} from "../../stack/cluster/objects";
+import { diskOfHandle, type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
+import type { NodeContext } from "./context";
+import { talosctl } from "./programs";
+
+/* No disk is detached before its node confirms the unmount, or the vendor that the node is off. */
+
+/** Deletes a VolumeAttachment. Without its finalizer, the driver detaches nothing. */
+export async function forgetAttachment(cluster: Cluster, name: string): Promise<void> {
+  const path = `${attachmentsPath}/${name}`;
+  const release = () =>
+    cluster.patch(path, { metadata: { finalizers: null } }).catch(ignoreMissing);
+  await release();
+  await cluster.remove(path);
+  // A driver that is still trying to attach the disk adds it again.
+  if (isDeleted((await cluster.find(path)) ?? {})) await release();
+}
+
+/**
+ * Waits until a node reports its mounts; none if it is off.
+ *
+ * @param ended also waits until no mount has one of these texts
+ */
+export async function mountsOf(
+  context: NodeContext,
+  { node, title, isOff }: Holder,
+  ended: readonly string[] = [],
+): Promise<string> {
+  if (node === undefined) throw new Error(`${title}: is no node of this stack. Fix: ${foreignFix}`);
+  if (isOff) return "";
+  const look = async (): Promise<string | NotYet> => {
+    const mounts = await talosctl(context, node, ["read", "/proc/mounts"]);
+    if (!mounts.includes(" /proc ")) return new NotYet("it has listed no mounts");
+    return ended.some((text) => mounts.includes(text)) ? new NotYet("one is mounted") : mounts;
+  };
+  return context.wait.until(look, {
+    what: `${node.name} to confirm that its volumes are unmounted`,
+    seconds: 600,
+    pollSeconds: 3,
+    tolerates: () => true,
+    fix: `its disks stay attached. Switch ${title} off, and run '${context.command}' again`,
+  });
+}
+
+/** Detaches disks from a node whose pods are stopping. @param marks texts by which its mounts name them */
+export async function detachDisks(
+  context: NodeContext,
+  site: Site,
+  holder: Holder,
+  ids: readonly string[],
+  marks: readonly string[],
+): Promise<void> {
+  const current = async (): Promise<Holder | undefined> =>
+    (await holdersAt(context, site)).find(({ title }) => title === holder.title);
+  // It may have been started since the first look.
+  await mountsOf(context, (await current()) ?? holder, marks);
+  const look = async (): Promise<NotYet | undefined> => {
+    const left = (await current())?.disks.filter(({ id }) => ids.includes(id)) ?? [];
+    for (const disk of left) await disk.detach();
+    return left.length === 0 ? undefined : new NotYet(left.map(({ id }) => id).join(", "));
+  };
+  await context.wait.until(look, {
+    what: `the detachment of the disks of ${holder.title}`,
+    seconds: 300,
+    pollSeconds: 2,
+    // A vendor locks a machine during each action.
+    tolerates: () => true,
+    fix: `run '${context.command}' again`,
+  });
+}
+
+/** The kubelet names the mount of a pod by the volume, and that of the device by the hash of the handle. */
+const marksOf = ({ volume, handle }: Difference): readonly string[] => [
+  `/${volume}/`,
+  createHash("sha256").update(handle).digest("hex"),
+];
+
+/** Tells our cordon from the owner's, also in the run that follows a failure. */
+const cordonLabel = "hybrid.cluster/detaching";
+
+async function cordon(
+  { cluster }: NodeContext,
+  name: string,
+  unschedulable: boolean,
+): Promise<void> {
+  const metadata = { labels: { [cordonLabel]: unschedulable ? "true" : null } };
+  await cluster.patch(`/api/v1/nodes/${name}`, { metadata, spec: { unschedulable } });
+}
+
+/** No successor may start at this site before the detachment: Proxmox would attach its disk to a second VM. */
+async function stopPods(
+  context: NodeContext,
+  site: Site,
+  differences: readonly Difference[],
+): Promise<void> {
+  const { cluster } = context;
+  for (const node of await cluster.list("/api/v1/nodes")) {
+    if (labelOf(node, siteLabelKey) === site && !isCordoned(node))
+      await cordon(context, nameOf(node), true);
+  }
+  // First, or the end of one pod would detach the disk that another one has mounted by mistake.
+  for (const { attachment } of differences)
+    if (attachment) await forgetAttachment(cluster, attachment);
+  const claims = differences.map(({ claim }) => claim);
+  for (const pod of await cluster.list("/api/v1/pods")) {
+    if (claimNamesOf(pod).some((claim) => claims.includes(`${namespaceOf(pod)}/${claim}`)))
+      await cluster.remove(`/api/v1/namespaces/${namespaceOf(pod)}/pods/${nameOf(pod)}`);
+  }
+}
+
+/** Ends the attachments that differ, on both sides. Kubernetes then attaches each disk where a pod needs it. */
+export async function settleAttachments(
+  context: NodeContext,
+  site: Site,
+  differences: readonly Difference[],
+): Promise<void> {
+  const foreign = differences.find(isForeign);
+  if (foreign) throw new Error(`${foreign.claim}: ${foreign.seen}. Fix: ${foreignFix}`);
+  const holders = new Set(differences.flatMap(({ holder }) => holder ?? []));
+  // Without its record, a wrong mount on a silent node would stay unnoticed.
+  for (const holder of holders) await mountsOf(context, holder);
+  if (differences.length > 0) await stopPods(context, site, differences);
+  for (const holder of holders) {
+    const own = differences.filter((one) => one.holder === holder);
+    context.progress.say(
+      `detaching ${own.map(({ claim }) => claim).join(", ")} from ${holder.title}`,
+    );
+    const ids = own.map(({ handle }) => diskOfHandle(handle));
+    await detachDisks(context, site, holder, ids, own.flatMap(marksOf));
+  }
+  for (const node of await context.cluster.list("/api/v1/nodes")) {
+    if (labelOf(node, siteLabelKey) === site && labelOf(node, cordonLabel))
+      await cordon(context, nameOf(node), false);
+  }
+}

@@ -1,0 +1,257 @@
+import { detachAll } from "../../cli/commands/recover/attachments";
+import { hetznerObjects } from "../../cli/commands/destroy/hetzner";
+import { releaseDisks } from "../../cli/commands/restore/nodes";
+import type { NodeContext } from "../../cli/deploy/nodes/context";
+import { attachments, attachmentsPath } from "../../cli/health/doctor/attachments";
+import { claimsWithoutRoom } from "../../cli/health/doctor/space";
+import { reservedGuest } from "../../cli/health/doctor/volumes";
+import { extended } from "../../cli/stack/context";
+import { csiDrivers } from "../../cli/stack/vendors/attachedDisks";
+import { volumeServer } from "../../cli/stack/vendors/hetzner";
+import { reservedVmId } from "../../config/checks/reservedVmId";
+import { tolerateDeployed } from "../../config/checks/tolerance";
+import { type JsonObject, valueAt } from "../../config/json";
+import { resourceType } from "../../config/resourceTypes";
+import type { Site } from "../../config/schema";
+import { onSite } from "../../config/siteLabel";
+import { csiDriver } from "../../simulation/csiDrivers";
+import { imageIdOf } from "../../simulation/hetzner/catalogue";
+import { HetznerCloud } from "../../simulation/hetzner/cloud";
+import { powerOff } from "../../simulation/hetzner/serverActions";
+import { createServer } from "../../simulation/hetzner/servers";
+import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
+import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
+import { ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
+import { startVm, stopVm } from "../../simulation/proxmox/vmPower";
+import { createVm, updateVm } from "../../simulation/proxmox/vms";
+import { changeSetting } from "../../simulation/settings";
+import { Store } from "../../simulation/store";
+import { closeFakes, deployedProject, FakeCluster, fakeProject } from "../support/fakeCluster";
+import { fakeContext, fakeMachine, hetznerAt } from "../support/runHybrid";
+import { settings } from "../support/settings";
+
+/* `make drill NAME=attachments` runs the commands with Kubernetes's attach controller. */
+
+const token = "hybrid@pve!pulumi=0";
+let [world, vendors, api, context] = [] as unknown as [
+  Store,
+  ServedVendors,
+  FakeCluster,
+  NodeContext,
+];
+/** The volumes that a node reports as mounted; undefined if it is silent. */
+let mounted: readonly string[] | undefined;
+let switchOff: () => void;
+
+function addVm(name: string, vmId: number): void {
+  createVm(new ProxmoxCluster(world), { vmId, node: "atlas", settings: { name }, disks: [] });
+  startVm(new ProxmoxCluster(world), vmId);
+}
+
+function inState(type: string, name: Site, id: number): readonly object[] {
+  api.set(`/api/v1/nodes/${name}`, { metadata: { labels: onSite(name) } });
+  return [
+    { type: resourceType.talosNode, urn: name, outputs: { address: "127.0.0.1" } },
+    { type, urn: `urn::hybrid::${type}::${name}`, parent: name, id: `${id}` },
+  ];
+}
+
+beforeEach(async () => {
+  [world, api, mounted] = [new Store(fakeProject({})), await FakeCluster.start(), []];
+  vendors = await serveVendors(world, {
+    hetznerTokens: { [token]: "read and write" },
+    proxmoxTokens: [token],
+  });
+  const cloud = new HetznerCloud(world);
+  const imageId = imageIdOf(cloud, "ubuntu-24.04");
+  const [own = 0] = ["vps", "other"].map(
+    (name) => createServer(cloud, { name, imageId, location: "fsn1", serverType: "cx23" }).id,
+  );
+  addVm("home", 200);
+  addVm("other", 300);
+  switchOff = () => [powerOff(cloud, own), stopVm(new ProxmoxCluster(world), 200)];
+  const talosctl = ([verb]: readonly string[]) => {
+    if (verb === "reboot") mounted &&= [];
+    const lines = mounted?.map((name) => `/dev/sdb /pods/0/kubernetes.io~csi/${name}/mount ext4`);
+    return lines ? { stdout: ["proc /proc proc", ...lines].join("\n") } : { code: 1 };
+  };
+  const base = fakeContext(
+    { directory: deployedProject(api), stack: "main" },
+    fakeMachine({ programs: { talosctl }, pauseSeconds: 200 }),
+  );
+  context = extended(base, {
+    resources: [
+      ...inState(resourceType.server, "vps", own),
+      ...inState(resourceType.homeVm, "home", 200),
+    ],
+    nodes: [],
+    administrator: () => Promise.resolve(context),
+    state: { outputs: () => Promise.resolve({ kubeconfig: "" }) },
+    hetzner: hetznerAt(vendors.hetzner, token),
+    proxmox: base.proxmox.withLogin({ endpoint: vendors.proxmox, insecure: true, token }),
+  }) as unknown as NodeContext;
+});
+
+afterEach(() => {
+  vendors.close();
+  world.close();
+  closeFakes();
+});
+
+/** The volume of an application, whose disk the vendor has attached. */
+function held(site: Site, app: string, node: string = site) {
+  const [name, driver] = [`pvc-${app}`, csiDrivers[site]];
+  const model = csiDriver(world, driver);
+  const volumeHandle = model?.create(name, 10, node, "local-zfs") ?? "";
+  const device = model?.attach(volumeHandle, node) ?? {};
+  const spec = { csi: { driver, volumeHandle }, claimRef: { namespace: app, name: "data" } };
+  api.set(`/api/v1/persistentvolumes/${name}`, { spec });
+  return {
+    volume: { metadata: { name }, spec },
+    device,
+    snapshot: Buffer.from(
+      `${driver}\u0012${String.fromCodePoint(volumeHandle.length)}${volumeHandle}"`,
+    ),
+    isAttached: () => model?.diskAt(node, device) !== undefined,
+    record: (attachmentMetadata: JsonObject = device) => {
+      api.set(`${attachmentsPath}/${app}`, {
+        spec: { nodeName: site, source: { persistentVolumeName: name } },
+        status: { attached: true, attachmentMetadata },
+      });
+    },
+  };
+}
+
+const findings = async (): Promise<readonly string[]> =>
+  (await attachments.run(context)).map(({ outcome, subject }) => `${outcome} ${subject}`);
+
+describe.each(["vps", "home"] as const)("a disk at %s", (site) => {
+  it("is detached after its unmount, and those with a record or without a handle stay", async () => {
+    const disks = [held(site, "a"), held(site, "b"), held(site, "c")] as const;
+    disks[1].record();
+    await releaseDisks(context, [disks[0].volume, disks[1].volume]);
+    expect(disks.map((one) => one.isAttached())).toEqual([false, true, true]);
+  });
+
+  it.each([
+    ["has it mounted", ["pvc-a"]],
+    ["is silent", undefined],
+  ])("stays while its node %s, until that is off", async (_, mounts) => {
+    const { volume, isAttached } = held(site, "a");
+    mounted = mounts;
+    await expect(releaseDisks(context, [volume])).rejects.toThrow("its disks stay attached");
+    expect(isAttached()).toBe(true);
+    switchOff();
+    await releaseDisks(context, [volume]);
+    expect(isAttached()).toBe(false);
+    expect(valueAt(api.objects.get(`/api/v1/nodes/${site}`), "spec", "unschedulable")).toBe(false);
+  });
+
+  it("is never taken from a machine of another cluster", async () => {
+    const { volume, snapshot, isAttached } = held(site, "a", "other");
+    await expect(releaseDisks(context, [volume])).rejects.toThrow("no node of this stack");
+    await expect(detachAll(context, site, snapshot)).rejects.toThrow("no node of this stack");
+    expect(isAttached()).toBe(true);
+  });
+
+  it("is known by its handle in a snapshot, and detached after a reboot", async () => {
+    const [own, other] = [held(site, "a"), held(site, "b", "other")];
+    mounted = ["pvc-a"];
+    await detachAll(context, site, own.snapshot);
+    expect([mounted, own.isAttached(), other.isAttached()]).toEqual([[], false, true]);
+  });
+});
+
+it("stops a restore of etcd at an unknown disk in a slot, and leaves it there", async () => {
+  const [own, unknown] = [held("home", "a"), held("home", "b")];
+  await expect(detachAll(context, "home", own.snapshot)).rejects.toThrow("detach scsi2");
+  expect(unknown.isAttached()).toBe(true);
+});
+
+it("does not take a guest for a node by its ID alone", async () => {
+  const { volume } = held("home", "a");
+  updateVm(new ProxmoxCluster(world), 200, { name: "successor" });
+  await expect(releaseDisks(context, [volume])).rejects.toThrow("no node of this stack");
+});
+
+it("keeps the owner's cordon, and deletes the record before the pod", async () => {
+  const { volume, record } = held("home", "a");
+  record({ lun: "2" });
+  api.set("/api/v1/nodes/home", { spec: { unschedulable: true } });
+  const spec = { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] };
+  for (const name of ["a", "b"]) api.set(`/api/v1/namespaces/${name}/pods/${name}`, { spec });
+  await releaseDisks(context, [volume]);
+  expect(api.changes).toEqual([
+    "PATCH volumeattachments/a",
+    "DELETE volumeattachments/a",
+    "DELETE pods/a",
+  ]);
+});
+
+describe("the doctor", () => {
+  it("reports exchanged slots and a missing record, and only reads", async () => {
+    const [a, b] = [held("home", "a"), held("home", "b")];
+    for (const one of [a, b]) one.record();
+    expect(await findings()).toEqual(["ok home", "ok vps"]);
+    a.record(b.device);
+    b.record(a.device);
+    held("vps", "c");
+    expect(await findings()).toEqual(["problem a/data", "problem b/data", "problem c/data"]);
+    expect([...api.changes, ...vendors.requests.filter(({ method }) => method !== "GET")]).toEqual(
+      [],
+    );
+  });
+
+  it("does not know the attachments with a token that sees no VM", async () => {
+    held("home", "a");
+    changeSetting(world, ownerPrivilegesSetting, []);
+    expect(await findings()).toEqual(["unknown home", "ok vps"]);
+  });
+
+  it("warns of a guest with the ID of the disks", async () => {
+    expect(await reservedGuest.run(context)).toMatchObject([{ outcome: "ok" }]);
+    addVm("template", 9_999);
+    expect(await reservedGuest.run(context)).toMatchObject([{ outcome: "warning" }]);
+  });
+
+  it.each([
+    [4_000, "other", 0],
+    [4_001, "other", 1],
+    [4_001, "photos", 0],
+  ])("warns of %i GiB beside the disk of %s %i times", async (size, namespace, count) => {
+    const apps = [
+      { name: "photos", image: "a:1", site: "home", user: 1_000, volumes: { "/data": size } },
+    ];
+    const found = await claimsWithoutRoom(
+      { proxmox: context.proxmox, settings: settings({ apps }) },
+      () => Promise.resolve([{ metadata: { namespace, name: "data" } }]),
+    );
+    expect(found.map(({ seen }) => seen)).toEqual(
+      Array(count).fill(
+        "a new volume of 4001 GiB gets no disk, because local-zfs has 4000 GiB free",
+      ),
+    );
+  });
+});
+
+it("refuses the ID of the disks for a node, unless it is deployed", () => {
+  const [problem] = reservedVmId({ nodes: [{ site: "home", vmId: 9_999 }] });
+  const isTolerated = (vmId: number): boolean =>
+    tolerateDeployed(() => [{ urn: `${resourceType.homeVm}::a`, inputs: { vmId } }])(
+      problem?.deployedAs ?? [],
+    );
+  expect([9_999, 99_990].map(isTolerated)).toEqual([true, false]);
+});
+
+it("reads the server of a Hetzner volume from either field, and never guesses it", async () => {
+  const answers = [{ server: 7 }, { assignee: { type: "server", id: 7 } }, { assignee: null }, {}];
+  expect(answers.map((one) => volumeServer.safeParse(one).data?.server)).toEqual([
+    7,
+    7,
+    null,
+    undefined,
+  ]);
+  held("vps", "a");
+  const { volumes, servers } = await hetznerObjects(context.hetzner);
+  expect(volumes).toMatchObject([{ name: "pvc-a", server: servers[0]?.id }]);
+});
