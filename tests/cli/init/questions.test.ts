@@ -25,6 +25,7 @@ import {
   ownerPrivilegesWithHa,
 } from "../../../simulation/proxmox/permissions";
 import { changeSetting } from "../../../simulation/settings";
+import { eraseCode } from "../../../components/machines/own/hardware";
 import { packViolations } from "../../features/packViolations";
 import { exampleNames } from "../../support/examples";
 import { recordStack } from "../../support/featureExamples";
@@ -84,6 +85,7 @@ const script = (shape: string, options: AnswerOptions = {}, rest: Run = {}) =>
       defaults: true,
       machine: "127.2.0.10",
       disk: systemDisk().wwid,
+      erase: eraseCode(systemDisk()),
       ...options,
     },
     env: { HCLOUD_TOKEN: tokens.hetzner, PROXMOX_VE_API_TOKEN: tokens.proxmox, ...rest.env },
