@@ -135,7 +135,14 @@ export const restoreDisks: Declaration = {
         const apps = names.map((name) => app(name, { site: "vps", volumes: { "/data": 10 } }));
         await initStack(estate, owner, { shape: "one-vps", sections: { apps } });
         owner.edit((file) => {
-          file.setIn(["config", "hybrid:policy", "budget"], { totalEuros: 200, vpsEuros: 200 });
+          file.setIn(["config", "hybrid:policy", "budget"], {
+            totalEuros: 200,
+            vpsEuros: 200,
+            storageEuros: 3,
+          });
+          const rules = ["config", "hybrid:policy", "rules"];
+          file.setIn([...rules, "hetzner-volumes-are-capped"], { maximumVolumes: 4 });
+          file.setIn([...rules, "claims-per-site-are-bounded"], { vpsVolumes: 4, vpsGib: 40 });
         });
         await deployFirst(estate, owner);
       });

@@ -55,6 +55,7 @@ export class Notes {
     const apps = [app(name, { volumes: { "/data": 1 }, database: { site: "home" } })];
     await initStack(estate, owner, { shape: "one-vm", sections: { apps } });
     owner.edit((file) => {
+      file.setIn(["config", "hybrid:nodes", 0, "memoryMiB"], 16_384);
       file.setIn(["config", "hybrid:backup", "cron"], idleCron);
     });
     await deployFirst(estate, owner);
