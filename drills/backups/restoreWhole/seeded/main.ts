@@ -5,6 +5,7 @@ import { runInside } from "../../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../../grounds/daemons/prerequisites";
 import { keepLogs, runDrills } from "../../../grounds/daemons/run";
 import { DrillContext } from "../../../harness/drill";
+import { postgresPrograms } from "../databases/ground";
 import { Operator } from "../databases/operator";
 import { seed } from "../disturbances";
 import { missingForRestore } from "../drills";
@@ -17,14 +18,9 @@ import { rounds } from "./rounds";
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
-const needs = {
-  commands: { faketime: "faketime" },
-  programs: ["../postgres/server/bin/postgres", "../postgres/barman.zip"],
-};
-
 runInside(
   __filename,
-  () => [...missingForRestore(), ...missingPrerequisites(needs)],
+  () => [...missingForRestore(), ...missingPrerequisites({ programs: postgresPrograms })],
   async () => {
     console.log(`SEED=${seed}`);
     const stage = await Stage.open({ root, directory: "/run/lab" });
