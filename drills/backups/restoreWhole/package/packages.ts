@@ -32,7 +32,10 @@ export async function packAndInstall(directory: string, release: Release): Promi
     "@pulumi/pulumi",
   );
   const own = release === "former" ? [`${ownPackage.name}@${ownPackage.version}`] : [];
-  const install = "install --prefix . --ignore-scripts --prefer-offline --no-audit".split(" ");
+  // Without its URL in the lock file, npm does not find a package in the cache.
+  const install = "install --prefix . --ignore-scripts --no-omit-lockfile-registry-resolved".split(
+    " ",
+  );
   mkdirSync(cwd);
   await outputOf("npm", [...install, `../${tarball.trim()}`, `@pulumi/pulumi@${sdk}`, ...own], {
     cwd,
@@ -49,6 +52,9 @@ export async function useInstalled(
   await outputOf("mount", ["--bind", path.join(directory, release), owner.project]);
   for (const name of globSync("*.tgz", { cwd: directory }))
     cpSync(path.join(directory, name), path.join(owner.project, "..", name));
+  // The former release would download its own version.
+  const helm = path.join(".tools", "bin", "helm");
+  cpSync(path.join(root, helm), path.join(owner.project, helm), { dereference: true });
   for (const key of ["cache", "userconfig"])
     owner.env[`npm_config_${key}`] = (await outputOf("npm", ["config", "get", key])).trim();
   Object.assign(owner.env, { npm_config_offline: "true", npm_config_ignore_scripts: "true" });

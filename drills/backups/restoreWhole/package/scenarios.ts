@@ -16,7 +16,7 @@ import { formerRelease, ownPackage, useInstalled } from "./packages";
 const folder = "immich-db-pg18";
 
 /** The first timeline must stay longer than the second. */
-const abandonedSegments = 16;
+const abandonedSegments = 20;
 
 async function imagesOf({ ground }: Family): Promise<readonly string[]> {
   const pods = JSON.stringify(await ground.node.list("Pod", "immich"));
