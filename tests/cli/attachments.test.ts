@@ -188,6 +188,17 @@ it("keeps the owner's cordon, and deletes the record before the pod", async () =
   ]);
 });
 
+it("leaves no record that Kubernetes has created while the pod ended", async () => {
+  const { volume, record } = held("home", "a");
+  const spec = { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] };
+  api.set("/api/v1/namespaces/a/pods/a", { spec });
+  api.afterChange = (_, path) => {
+    if (path.includes("/pods/")) record();
+  };
+  await releaseDisks(context, [volume]);
+  expect(await findings()).toEqual(["ok home", "ok vps"]);
+});
+
 describe("the doctor", () => {
   it("reports exchanged slots and a missing record, and only reads", async () => {
     const [a, b] = [held("home", "a"), held("home", "b")];

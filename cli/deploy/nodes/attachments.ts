@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { textAt } from "../../../config/json";
 import type { Site } from "../../../config/schema";
 import { siteLabelKey } from "../../../config/siteLabel";
 import { NotYet } from "../../base/wait";
@@ -16,6 +17,7 @@ import {
   labelOf,
   nameOf,
   namespaceOf,
+  nodeNameOf,
 } from "../../stack/cluster/objects";
 import { diskOfHandle, type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
 import type { NodeContext } from "./context";
@@ -145,6 +147,12 @@ export async function settleAttachments(
     );
     const ids = own.map(({ handle }) => diskOfHandle(handle));
     await detachDisks(context, site, holder, ids, own.flatMap(marksOf));
+    // Kubernetes creates the record again for a pod that is slow to end.
+    for (const one of await context.cluster.list(attachmentsPath)) {
+      const name = textAt(one, "spec", "source", "persistentVolumeName");
+      if (nodeNameOf(one) === holder.node?.name && own.some(({ volume }) => volume === name))
+        await forgetAttachment(context.cluster, nameOf(one));
+    }
   }
   for (const node of await context.cluster.list("/api/v1/nodes")) {
     if (labelOf(node, siteLabelKey) === site && labelOf(node, cordonLabel))

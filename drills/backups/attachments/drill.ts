@@ -122,6 +122,9 @@ async function bootstrapAlone(cluster: MarkedCluster): Promise<void> {
   await resetEtcd(cluster);
   const { address } = cluster.machine(vm);
   await cluster.type(`talosctl -e ${address} -n ${address} reboot --wait=false`);
+  await context.eventually("the mounts after its reboot", "proc /proc proc\n", () =>
+    cluster.type(`talosctl -e ${address} -n ${address} read /proc/mounts`),
+  );
   cluster.bootstrap();
   await context.eventually("wiki and notes read each other's markers", ["notes", "wiki"], () =>
     ["wiki", "notes"].map((name) => cluster.reads(name)),
