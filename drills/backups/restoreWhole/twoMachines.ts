@@ -15,7 +15,7 @@ import {
 } from "../../../simulation/own/machines";
 import { recordsOf } from "../../../simulation/talos/records";
 import { deleteMachineRecord } from "../../../simulation/talos/updateRecords";
-import { agree, deployFirst, domain, initStack } from "../../grounds/cluster/estate";
+import { agree, deployFirst, initStack } from "../../grounds/cluster/estate";
 import { app, up } from "../../grounds/cluster/home";
 import { run } from "../../grounds/daemons/command";
 import { idleCron } from "../../grounds/idleCron";
@@ -27,7 +27,7 @@ import type { Ground } from "./home";
 
 /*
  * The control plane has the volume of `wiki` on a dataDisk, the directory `notes` beside it, and the disk `photos`,
- * of which only the directory of Immich has a backup.
+ * of which only the directory of `gallery` has a backup.
  * The worker has the volume of `player`, the directory `scraps` without a backup, and the disk `films`.
  */
 
@@ -38,14 +38,16 @@ const macOf = (index: number): string => `02:00:00:00:00:1${index}`;
 const appsWith = (notes: string, keys: string) => [
   app("wiki", {
     volumes: { "/data": 1 },
-    shared: { "/notes": notes, "/keys": keys, "/photos": "photos:immich" },
+    shared: { "/notes": notes, "/keys": keys, "/photos": "photos:gallery" },
   }),
+  // As with Immich, which would need PostgreSQL, a shared directory replaces one volume, and the other is a cache.
   {
-    use: "immich",
-    hostname: `photos.${domain}`,
-    database: false,
-    env: { DB_URL: "postgres://127.0.0.1/immich" },
-    shared: { "/data": "photos:immich" },
+    use: "jellyfin",
+    name: "gallery",
+    access: "home",
+    ports: [{ port: 8_096, publish: true }],
+    sqlite: [],
+    shared: { "/config": "photos:gallery" },
   },
   app("player", { volumes: { "/data": 1 }, shared: { "/tmp2": "scraps:.", "/films": "films:." } }),
 ];
@@ -189,7 +191,7 @@ class Home {
       await this.#directoryOf("photos"),
       tooLong,
     ]);
-    await this.require("backup immich", 1);
+    await this.require("backup gallery", 1);
   }
 
   /** Replaces both machines by one. `photos` gets `backup`, `notes` another name, and one of its directories a share of its own. */
@@ -269,8 +271,8 @@ class Home {
     }
     if (place !== "photos")
       return this.share(this.#hasMoved && place === "notes" ? "papers" : place);
-    const own = savedClaimName({ name: place, node: "", directory: "immich" });
-    return `${await (this.#hasMoved ? this.share(place) : node.disk("immich", own))}/immich`;
+    const own = savedClaimName({ name: place, node: "", directory: "gallery" });
+    return `${await (this.#hasMoved ? this.share(place) : node.disk("gallery", own))}/gallery`;
   }
 
   /** The directory of a share with `backup`. */
