@@ -44,8 +44,6 @@ const appsWith = (notes: string, keys: string) => [
   {
     use: "jellyfin",
     name: "gallery",
-    access: "home",
-    ports: [{ port: 8_096, publish: true }],
     sqlite: [],
     shared: { "/config": "photos:gallery" },
   },
