@@ -30,9 +30,9 @@ import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
 import { withDataDisks } from "./newDataDisks";
 import { assumptionNotes, erasureNotes } from "./ownMachines";
-import { deployedAppsIn, pendingEditsOf } from "./pendingEdits";
+import { deployedAppsIn, mainImagesIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
-import { refusedEdits, unmetRequirements } from "./requirements";
+import { refusedEdits, roomNotes, unmetRequirements } from "./requirements";
 import { surveyShares, survivalNotes } from "./shares";
 import type { StackEdits } from "./stackEdits";
 import { askVendors } from "./vendors";
@@ -245,12 +245,20 @@ async function propose(
       : [...new Set([...(earlier?.newDataDisks ?? []), ...newDataDisks])],
   };
   return {
-    journal: { recovery, follows, isNewCluster, lostNodes, lostResources: lost.map(fingerprintOf) },
+    journal: {
+      recovery,
+      follows,
+      isNewCluster,
+      lostNodes,
+      lostResources: lost.map(fingerprintOf),
+      images: { ...readJournal(run)?.images, ...mainImagesIn(resources) },
+    },
     edits: { ...edits, changes },
     created,
     notes: [
       ...notesOf(verdict, lost),
       ...harmless,
+      ...(await roomNotes(run, data)),
       ...(isNewCluster ? [] : ofShares),
       ...survivalNotes(data),
       ...newDataDisks.map(

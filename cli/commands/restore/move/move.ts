@@ -14,9 +14,9 @@ import { planRecovery } from "../../../backups/recovery/plan";
 import { formerStorage } from "../../../backups/recovery/storage";
 import { disksOfNewCluster } from "../disks";
 import { erasureNotes } from "../ownMachines";
-import { deployedAppsIn, pendingEditsOf } from "../pendingEdits";
+import { deployedAppsIn, mainImagesIn, pendingEditsOf } from "../pendingEdits";
 import { endedPrices, type Proposal } from "../proposal";
-import { unmetRequirements } from "../requirements";
+import { roomNotes, unmetRequirements } from "../requirements";
 import { surveyShares, survivalNotes } from "../shares";
 import { withPending } from "../stackEdits";
 import { askVendors, type Views } from "../vendors";
@@ -152,12 +152,14 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
       isNewCluster: true,
       lostNodes: [],
       lostResources: [],
+      images: mainImagesIn(resources),
       movedFrom: old.stack,
     },
     edits: { ...edits, changes: [...edits.changes, ...endedPrices(settings, created), ...kept] },
     created,
     pending: pendingEditsOf(settings, resources, recovery),
     notes: [
+      ...(await roomNotes(run)),
       ...erasureNotes(machines, created),
       ...survivalNotes({ shares }),
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
