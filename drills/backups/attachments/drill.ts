@@ -219,17 +219,17 @@ async function lackRoom(cluster: MarkedCluster): Promise<void> {
   owner.edit((file) => {
     file.addIn(["config", "hybrid:apps"], app("photos", { volumes: { "/data": 200 } }));
   });
-  const end = await owner.hybrid(up(true));
-  const texts = [
-    "200 GiB gets no disk, because local-zfs has 150",
-    "needs 200Gi free on local-zfs",
-  ];
-  checkEnd(context, { ...end, output: end.output.replaceAll(/\s+/g, " ") }, 1, ...texts);
-  changeSetting(world, hostsSetting, [atlas]);
-  await context.eventually("with room, photos reads", "photos", async () => {
-    await cluster.mark();
-    return cluster.reads("photos");
-  });
+  const makeRoom = async (): Promise<void> => {
+    await context.eventually("the scheduler refuses", true, async () =>
+      JSON.stringify(await objectsOf(owner, "Pod")).includes("enough free storage"),
+    );
+    checkEnd(context, await owner.hybrid(["status"]), 1, "needs 200Gi free on local-zfs");
+    changeSetting(world, hostsSetting, [atlas]);
+  };
+  const [end] = await Promise.all([owner.hybrid(up(true)), makeRoom()]);
+  checkEnd(context, end, 0, "200 GiB gets no disk, because local-zfs has 150");
+  await cluster.mark();
+  context.check("with room, photos reads", cluster.reads("photos"), "photos");
 }
 
 async function rotateToken(cluster: MarkedCluster): Promise<void> {
