@@ -5,6 +5,7 @@ import { Connection } from "./connection";
 /** A Kubernetes provider through which the hooks of its resources can call the same API server. */
 export class ClusterProvider extends k8s.Provider {
   readonly #kubeconfig: pulumi.Output<string>;
+  readonly #cluster: unknown;
 
   public constructor(
     name: string,
@@ -13,6 +14,13 @@ export class ClusterProvider extends k8s.Provider {
   ) {
     super(name, args, opts);
     this.#kubeconfig = args.kubeconfig;
+    this.#cluster = args.clusterIdentifier;
+  }
+
+  /** The name of the cluster of a resource with these options. */
+  public static clusterOf(opts: pulumi.ComponentResourceOptions): string | undefined {
+    const provider = ClusterProvider.of(opts);
+    return provider && String(provider.#cluster);
   }
 
   /** The provider of a resource with these options; undefined if it is of another class. */

@@ -7,7 +7,7 @@ import { mapInput } from "./inputs";
 import { withUpdateAnnotations } from "./objectAnnotations";
 
 /** Components whose objects the provider registers. Only a transform of the engine reaches those. */
-const providerComponents = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\/v2):/;
+export const providerComponents = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\/v2):/;
 
 const annotateChild: pulumi.ResourceTransform = (child) => {
   const props = withUpdateAnnotations(child);

@@ -1,0 +1,122 @@
+import * as pulumi from "@pulumi/pulumi";
+import { resourceType } from "../../config/resourceTypes";
+import { deployedResources } from "../../config/stackState";
+import { ClusterProvider } from "../kubernetes/clusterProvider";
+import { mapInput } from "../kubernetes/inputs";
+import { providerComponents } from "../kubernetes/transformations";
+import { childUrn, type Declared, keyOf } from "./findings";
+
+/** What the SDK's types omit of a resource. `urn` resolves only after the registration. */
+interface Internals {
+  readonly urn: { readonly promise: () => Promise<string> };
+  readonly __pulumiType: string;
+  readonly __name: string;
+  readonly __aliases?: readonly pulumi.Input<string>[];
+  readonly __childResources?: ReadonlySet<pulumi.Resource>;
+  readonly __transformations: pulumi.ResourceTransformation[];
+}
+
+type Named = Partial<Record<"name" | "namespace", pulumi.Input<string | undefined>>>;
+
+const internalsOf = (resource: pulumi.Resource): Internals => resource as unknown as Internals;
+
+function identify(one: Declared, type: string, props: pulumi.Inputs, cluster: string): void {
+  const named = (type === resourceType.release ? props : props["metadata"]) as pulumi.Input<
+    Named | undefined
+  >;
+  void mapInput(named, (known) =>
+    mapInput(known?.name, (name) =>
+      mapInput(known?.namespace, (namespace = "") => {
+        const key = keyOf(one.urn, name);
+        if (key) one.identity = { key, namespace: namespace || "default", cluster };
+      }),
+    ),
+  );
+}
+
+/**
+ * The resources of the program by URN, from the moment of their construction. It includes those before this call.
+ *
+ * @param mayRegister holds back an object that the provider registers, such as one of a `ConfigGroup`
+ */
+export function watchDeclarations(
+  mayRegister: () => Promise<boolean>,
+): ReadonlyMap<string, Declared> {
+  const declared = new Map<string, Declared>();
+  const urns = new WeakMap<pulumi.Resource, string>();
+  const [project, stack] = [pulumi.getProject(), pulumi.getStack()];
+  const root = `urn:pulumi:${stack}::${project}::${resourceType.stack}::${project}-${stack}`;
+
+  const declare = (
+    resource: pulumi.Resource,
+    type: string,
+    name: string,
+    above?: pulumi.Resource,
+  ): Declared => {
+    const parent = (above && urns.get(above)) ?? root;
+    const urn = childUrn(parent, type, name);
+    const key = keyOf(urn);
+    const one: Declared = { urn, parent, identity: key ? { key } : undefined };
+    urns.set(resource, urn);
+    declared.set(urn, one);
+    const follow = async (): Promise<void> => {
+      const isDeployed = urn in (await deployedResources());
+      const { __aliases: aliases = [], urn: registered } = internalsOf(resource);
+      if (isDeployed || aliases.length === 0) one.aliases = [];
+      else pulumi.all([...aliases]).apply((known) => (one.aliases = known));
+      await registered.promise().finally(() => (one.isRegistered = true));
+    };
+    // The SDK reports a failed registration.
+    follow().catch(() => undefined);
+    return one;
+  };
+
+  const watchChildren =
+    (cluster: string): pulumi.ResourceTransform =>
+    async ({ type, name, props, opts, custom }) => {
+      const parent = opts.parent ? await internalsOf(opts.parent).urn.promise() : root;
+      const urn = childUrn(parent, type, name);
+      if (declared.has(urn)) return undefined;
+      const aliases = (opts.aliases as readonly (string | Record<"type" | "name", string>)[]).map(
+        (alias) =>
+          typeof alias === "string"
+            ? alias
+            : childUrn(parent, alias.type || type, alias.name || name),
+      );
+      const one: Declared = { urn, parent, aliases, isRegistered: true };
+      declared.set(urn, one);
+      if (custom) identify(one, type, props, cluster);
+      if (await mayRegister()) return undefined;
+      throw new Error("the run is refused");
+    };
+
+  const watch: pulumi.ResourceTransformation = ({ resource, type, name, props, opts }) => {
+    // The SDK iterates over this list. Only the last transformation sees the final inputs.
+    const { __transformations: all } = internalsOf(resource);
+    if (all.at(-1) !== watch) return void all.push(watch);
+    if (typeof opts.urn === "string") return void urns.set(resource, opts.urn);
+    const one = declare(resource, type, name, opts.parent);
+    const cluster = type.startsWith("kubernetes:") ? ClusterProvider.clusterOf(opts) : undefined;
+    if (cluster === undefined || opts.id) return undefined;
+    if (providerComponents.test(type))
+      return {
+        props,
+        opts: { ...opts, transforms: [...(opts.transforms ?? []), watchChildren(cluster)] },
+      };
+    identify(one, type, props, cluster);
+    return undefined;
+  };
+
+  const visit = (resource: pulumi.Resource): void => {
+    const { __transformations: all, __childResources: children = [] } = internalsOf(resource);
+    all.push(watch);
+    for (const child of children) {
+      const { __pulumiType: type, __name: name } = internalsOf(child);
+      declare(child, type, name, resource);
+      visit(child);
+    }
+  };
+  const stackResource = pulumi.runtime.getStackResource();
+  if (stackResource !== undefined) visit(stackResource);
+  return declared;
+}

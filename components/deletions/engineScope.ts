@@ -1,0 +1,98 @@
+import { readFileSync } from "node:fs";
+import { parseArgs } from "node:util";
+import * as pulumi from "@pulumi/pulumi";
+import { runSync } from "../../config/processes";
+import { isInline } from "../../config/pulumi/run";
+import type { Deployed, Scope } from "./findings";
+
+/* The engine tells a program neither its command nor its targets. Only its command line has them. */
+
+function processOf(pid: string): readonly string[] {
+  try {
+    const parent = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? "0";
+    return [parent, ...readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0")];
+  } catch {
+    return runSync("ps", ["-ww", "-o", "ppid=", "-o", "args=", "-p", pid])
+      .stdout.trim()
+      .split(/\s+/);
+  }
+}
+
+/** Empty if the engine is not found. It is a child of an inline program, and an ancestor of any other. */
+export function engineArguments(pid = String(process.ppid)): readonly string[] {
+  if (isInline()) {
+    const handles = (
+      Reflect.get(process, "_getActiveHandles") as () => readonly { spawnargs?: string[] }[]
+    )();
+    const engines = handles
+      .map(({ spawnargs = [] }) => spawnargs)
+      .filter((args) => args.some((one) => one.startsWith("--client=")))
+      .filter((args) => args[args.indexOf("--stack") + 1]?.split("/").at(-1) === pulumi.getStack());
+    return engines.length === 1 ? engines.flat() : [];
+  }
+  const [parent, ...args] = processOf(pid);
+  if (args.some((one) => /(^|\/)pulumi-language-/.test(one)))
+    return processOf(parent ?? "0").slice(1);
+  return Number(parent) > 0 ? engineArguments(parent) : [];
+}
+
+const list = { type: "string", multiple: true } as const;
+const options = {
+  target: { ...list, short: "t" },
+  "target-replace": list,
+  exclude: { ...list, short: "x" },
+  stack: { ...list, short: "s" },
+  refresh: { type: "boolean", short: "r" },
+} as const;
+
+function matcherOf(globs: readonly unknown[]): RegExp {
+  const escaped = (part: string): string => ({ "**": ".*", "*": "[^:]*" })[part] ?? `\\${part}`;
+  return new RegExp(
+    `^(${globs.map((one) => String(one).replaceAll(/\*\*|\W/g, escaped)).join("|")})$`,
+  );
+}
+
+/** @param resources in the order of the state, so each follows its dependencies */
+export function scopeOf(
+  given: readonly string[],
+  env: NodeJS.ProcessEnv,
+  resources: readonly Deployed[],
+): Scope {
+  const ofVariables = Object.entries(env).flatMap(([key, value = ""]) => {
+    const option = /^PULUMI_OPTION_(.+)/.exec(key)?.[1]?.toLowerCase().replaceAll("_", "-");
+    return option && value ? value.split(",").map((one) => `--${option}=${one}`) : [];
+  });
+  const { values, positionals } = parseArgs({
+    args: [...ofVariables, ...given],
+    options,
+    strict: false,
+  });
+  const isSet = (option: string): boolean => /^(true|1)$/i.test(String(values[option]));
+  const command = positionals.find((one) =>
+    /^(up|update|pre|preview|destroy|down|dn|refresh)$/.test(one),
+  );
+  const targets = [values.target ?? [], values["target-replace"] ?? []].flat();
+  const [target, exclude] = [matcherOf(targets), matcherOf([values.exclude ?? []].flat())];
+  const needsOf = ({
+    parent = "",
+    dependencies = [],
+    provider = "",
+  }: Deployed): readonly string[] => [parent, provider.replace(/::[^:]*$/, ""), ...dependencies];
+  const [targeted, excluded] = [new Set<string>(), new Set<string>()];
+  for (const one of resources) {
+    const follows = isSet("target-dependents") && needsOf(one).some((urn) => targeted.has(urn));
+    if (targets.length === 0 || target.test(one.urn) || follows) targeted.add(one.urn);
+  }
+  for (const one of resources.toReversed()) {
+    if (exclude.test(one.urn) || excluded.has(one.urn))
+      for (const urn of [one.urn, ...needsOf(one)]) excluded.add(urn);
+  }
+  // With dependents, an exclusion spreads through the stack resource to all others.
+  const isUpdate =
+    /^(up|pre)/.test(command ?? "up") && !(isSet("exclude-dependents") && excluded.size > 0);
+  return {
+    deletes: (urn) => isUpdate && targeted.has(urn) && !excluded.has(urn),
+    // A preview does not save its refresh, which can drop a protected resource.
+    protects: !isSet("ignore-protect") && !(isSet("refresh") && pulumi.runtime.isDryRun()),
+  };
+}

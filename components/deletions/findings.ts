@@ -1,0 +1,269 @@
+import { type JsonObject, textAt } from "../../config/json";
+import type { StateResource } from "../../config/pulumi/state";
+import { resourceType } from "../../config/resourceTypes";
+
+/* Compares what a program has declared with the state, as the engine does before it deletes. */
+
+/** The thing that a resource manages, whatever its URN. */
+export interface Identity {
+  readonly key: string;
+  /** Empty in the state of an object without one. */
+  readonly namespace?: string;
+  readonly cluster?: string;
+}
+
+export interface Declared {
+  readonly urn: string;
+  readonly parent: string;
+  /** Undefined until they are known. */
+  aliases?: readonly string[];
+  identity?: Identity | undefined;
+  isRegistered?: true;
+}
+
+export interface Deployed extends StateResource {
+  readonly dependencies?: readonly string[];
+  readonly external?: boolean;
+}
+
+export interface Scope {
+  /** Whether the run is an update that deletes this resource, if the program lacks it. */
+  readonly deletes: (urn: string) => boolean;
+  /** Whether a protection in the state would fail the run. */
+  readonly protects: boolean;
+}
+
+/** What only the CLI can tell. It is asked once a resource is in doubt. */
+export interface Details extends Scope {
+  readonly resources: ReadonlyMap<string, Deployed>;
+}
+
+const typesOf = (urn: string): string => urn.split("::")[2] ?? "";
+const typeOf = (urn: string): string => typesOf(urn).replace(/.*\$/, "");
+const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");
+const labelOf = (urn: string): string => `${typeOf(urn).replace(/.*:/, "")} '${nameOf(urn)}'`;
+
+export function childUrn(parent: string, type: string, name: string): string {
+  const types = typesOf(parent) === resourceType.stack ? type : `${typesOf(parent)}$${type}`;
+  return [...parent.split("::", 2), types, name].join("::");
+}
+
+export const isKey = (urn: string): boolean => urn.includes(`${resourceType.persistentAuth}$`);
+
+const isMachine = (urn: string): boolean =>
+  [resourceType.server, resourceType.homeVm, resourceType.ownMachine].some((type) =>
+    typesOf(urn).endsWith(`${resourceType.talosNode}$${type}`),
+  );
+
+/** Undefined for a resource of which a program can have two. @param name of a Kubernetes object or a Helm release */
+export function keyOf(urn: string, name = ""): string | undefined {
+  if (isMachine(urn)) return labelOf(urn);
+  if (isKey(urn) && typeOf(urn) === resourceType.machineSecrets) return "keys";
+  const [, group, kind] =
+    /^kubernetes:(?:core\/)?(.*\/)?\w+:(\w+)(?<!Patch)$/.exec(typeOf(urn)) ?? [];
+  return kind && name ? `${group ?? ""}${kind} ${name}` : undefined;
+}
+
+export class Comparison {
+  readonly #holders = new Map<string, { readonly urn: string; readonly namespace: string }[]>();
+
+  /** @param state type and outputs of each resource at the start of the run, by URN */
+  public constructor(
+    /** By URN. Each follows its parent. */
+    private readonly declared: ReadonlyMap<string, Declared>,
+    private readonly state: JsonObject,
+    private readonly details: () => Details,
+  ) {
+    for (const [urn, resource] of Object.entries(state)) {
+      const at = typeOf(urn) === resourceType.release ? ["outputs"] : ["outputs", "metadata"];
+      const key = keyOf(urn, textAt(resource, ...at, "name"));
+      const holder = { urn, namespace: textAt(resource, ...at, "namespace") };
+      if (key) this.#holders.set(key, [...(this.#holders.get(key) ?? []), holder]);
+    }
+    // Among several clusters, new keys belong to a further one.
+    if (this.#holders.get("keys")?.length !== 1) this.#holders.delete("keys");
+  }
+
+  /** The URN of each declaration in the state: empty for a new one, and absent while an alias is unknown. */
+  #formerUrns(): ReadonlyMap<string, string> {
+    const former = new Map<string, string>();
+    for (const { urn, parent, aliases } of this.declared.values()) {
+      const above = this.declared.has(parent) ? former.get(parent) : parent;
+      if (urn in this.state) former.set(urn, urn);
+      else if (aliases !== undefined && above !== undefined) {
+        const [prefix, old] = [nameOf(parent), above || parent];
+        const inherited = (old === parent ? [] : [urn, ...aliases]).flatMap((one) => {
+          const name = nameOf(one);
+          const renamed = name.startsWith(prefix) ? nameOf(old) + name.slice(prefix.length) : name;
+          return [...(one === urn ? [] : [name]), renamed].map((each) =>
+            childUrn(old, typeOf(one), each),
+          );
+        });
+        former.set(urn, [...aliases, ...inherited].find((one) => one in this.state) ?? "");
+      }
+    }
+    return former;
+  }
+
+  #successors(former: ReadonlyMap<string, string>): ReadonlyMap<string, Declared | undefined> {
+    return new Map([...former].map(([urn, old]) => [old, this.declared.get(urn)]));
+  }
+
+  /** A resource of the state and its parents, the outermost first. */
+  #lineage(urn: string): readonly string[] {
+    const isParent = (one: string): boolean =>
+      childUrn(one, typeOf(urn), nameOf(urn)) === urn && nameOf(urn).startsWith(nameOf(one));
+    if (!typesOf(urn).includes("$")) return [urn];
+    const parent =
+      this.details().resources.get(urn)?.parent ?? Object.keys(this.state).find(isParent);
+    return [...(parent ? this.#lineage(parent) : []), urn];
+  }
+
+  #isLost(urn: string, { cluster }: Identity): boolean {
+    const { resources, deletes, protects } = this.details();
+    const { protect = false, retainOnDelete, external, provider = "" } = resources.get(urn) ?? {};
+    if (!deletes(urn) || external) return false;
+    if (cluster === undefined) return protect && protects;
+    const deployedIn = resources.get(provider.replace(/::[^:]*$/, ""))?.outputs?.[
+      "clusterIdentifier"
+    ];
+    return deployedIn === cluster && (!retainOnDelete || (protect && protects));
+  }
+
+  /** Names the outermost resource that needs the alias, because its children inherit it. */
+  #renameError(
+    one: Declared,
+    old: string,
+    former: ReadonlyMap<string, string>,
+  ): readonly [string, string] {
+    const successors = this.#successors(former);
+    if (successors.has(old) || former.get(one.urn)) {
+      const fix = successors.has(old)
+        ? "give each object the resource name that it was deployed with"
+        : `deploy '${nameOf(old)}' once more with 'retainOnDelete: true', or run: pulumi state delete '${old}'`;
+      return [
+        old,
+        `${labelOf(old)}: this run would delete its object, which the program declares as '${nameOf(one.urn)}'. Fix: ${fix}`,
+      ];
+    }
+    const missing = this.#lineage(old).filter((urn) => !successors.has(urn));
+    let [from, to] = [old, one];
+    for (
+      let above = this.declared.get(one.parent);
+      above;
+      above = this.declared.get(above.parent)
+    ) {
+      const type = typeOf(above.urn);
+      const match = missing.find((urn) => typeOf(urn) === type);
+      if (match && !former.get(above.urn)) [from, to] = [match, above];
+    }
+    const alias =
+      typesOf(from) === typesOf(to.urn)
+        ? `{ name: ${JSON.stringify(nameOf(from))} }`
+        : JSON.stringify(from);
+    // The engine ignores the alias of a URN that the state has.
+    const first =
+      to !== one && to.isRegistered
+        ? "unless this was a preview, undo the edit and deploy once. Then "
+        : "";
+    const other =
+      typeOf(from) === resourceType.hybridCluster
+        ? "\n  " + removalSteps(from, [], "")
+        : isKey(old)
+          ? " If a HybridCluster creates it, give that cluster its former name as the alias."
+          : "\n  To remove it instead, first deploy without both: docs/components.md#rename-or-remove";
+    return [
+      from,
+      `${labelOf(from)}: the program declares it under a new URN, as '${nameOf(to.urn)}', so this run would delete it.\n  Fix: ${first}add the option 'aliases: [${alias}]' to '${nameOf(to.urn)}'.${other}`,
+    ];
+  }
+
+  /** The errors for things that the run would delete under one URN, and that the program declares under another. */
+  public renames(hasEnded: boolean): readonly string[] {
+    const former = this.#formerUrns();
+    const successors = this.#successors(former);
+    const errors = new Map<string, string>();
+    for (const one of this.declared.values()) {
+      const { identity } = one;
+      if (identity === undefined || !former.has(one.urn)) continue;
+      const holdersOf = ({ key, namespace }: Identity): readonly string[] =>
+        (this.#holders.get(key) ?? []).flatMap((held) =>
+          ["", namespace].includes(held.namespace) ? held.urn : [],
+        );
+      const holders = holdersOf(identity);
+      // The state has the object twice, so nothing is gained by a refusal before the end.
+      const canWait = !hasEnded && holders.includes(former.get(one.urn) ?? "");
+      for (const old of holders) {
+        const next = successors.get(old);
+        const stays = next ? !next.identity || holdersOf(next.identity).includes(old) : canWait;
+        if (!stays && this.#isLost(old, identity))
+          errors.set(...this.#renameError(one, old, former));
+      }
+    }
+    return withoutDefaultKeys(errors);
+  }
+
+  /** Our components and their children that the run would delete. Valid once the program has ended. */
+  public missing(): readonly Deployed[] {
+    const successors = this.#successors(this.#formerUrns());
+    return Object.keys(this.state)
+      .filter(
+        (urn) =>
+          /(^|\$)hybrid:[^$]+(\$[^$]+)?$/.test(typesOf(urn)) && !successors.get(urn)?.isRegistered,
+      )
+      .flatMap((urn) => this.details().resources.get(urn) ?? [])
+      .filter(({ urn }) => this.details().deletes(urn));
+  }
+
+  /** One error for each missing component with a protected resource. */
+  public removals(stack: string): readonly string[] {
+    const missing = this.missing();
+    const groups = new Map<string, readonly string[]>();
+    for (const { urn } of missing.filter(({ protect }) => protect && this.details().protects)) {
+      const top =
+        this.#lineage(urn).find((above) => missing.some((one) => one.urn === above)) ?? urn;
+      groups.set(top, [...(groups.get(top) ?? []), urn]);
+    }
+    return [...groups].map(
+      ([top, urns]) =>
+        `${labelOf(top)}: is deployed and protected, but the program has not created it.\n` +
+        `  Fix: restore it. If you renamed it, add the option 'aliases: [{ name: ${JSON.stringify(nameOf(top))} }]'.\n` +
+        `  ${removalSteps(top, urns, stack)}`,
+    );
+  }
+
+  public machineWarnings(): readonly string[] {
+    return this.missing()
+      .filter(
+        ({ urn, retainOnDelete, type }) =>
+          isMachine(urn) && !retainOnDelete && type !== resourceType.ownMachine,
+      )
+      .map(
+        ({ urn }) =>
+          `node ${nameOf(urn)}: the program no longer creates it, so its machine is deleted with its disks (${nodeSteps})`,
+      );
+  }
+}
+
+const nodeSteps = "docs/runbooks/replace-nodes.md#remove-a-node";
+
+function removalSteps(top: string, urns: readonly string[], stack: string): string {
+  if (urns.some(isKey))
+    return "Keep its keys, because the backups need them: docs/components.md#rename-or-remove";
+  if (typeOf(top) === resourceType.hybridCluster)
+    return "To remove it, follow docs/components.md#rename-or-remove";
+  if (typesOf(top).includes(resourceType.talosNode)) return `To remove it, follow ${nodeSteps}`;
+  return `To delete it with its data, first run: pulumi state unprotect --stack ${stack} '${urns.join("' '")}'`;
+}
+
+/** The keys that a cluster has created follow its alias. */
+function withoutDefaultKeys(errors: ReadonlyMap<string, string>): readonly string[] {
+  const ofClusters = new Set([...errors.keys()].map(authUrnOf).filter(Boolean));
+  return [...errors].flatMap(([urn, text]) => (ofClusters.has(urn) ? [] : text));
+}
+
+/** The URN of the default `auth` of a cluster; empty for another resource. */
+export const authUrnOf = (urn: string): string =>
+  typeOf(urn) === resourceType.hybridCluster
+    ? `${urn.replace(`${resourceType.hybridCluster}::`, `${resourceType.persistentAuth}::`)}-auth`
+    : "";

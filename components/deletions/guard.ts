@@ -1,0 +1,121 @@
+// @lazyImports
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { type JsonObject, textAt } from "../../config/json";
+import { guarded, refuse } from "../../config/pulumi/refusal";
+import { hasEngine, isInline, ofRun } from "../../config/pulumi/run";
+import { RunError } from "../../config/pulumi/runError";
+import { warn } from "../../config/pulumi/wording";
+import { replacedNode } from "../../config/replaceRun";
+import { deployedResources, exportedResources } from "../../config/stackState";
+import { watchDeclarations } from "./declarations";
+import { engineArguments, scopeOf } from "./engineScope";
+import { Comparison, type Deployed, type Details, isKey } from "./findings";
+
+/*
+ * A rename is refused before the engine registers the new URN: with both in the state, undoing the edit would delete
+ * the object. A removal is known only at the end of the program, which the SDK signals before the engine deletes.
+ * The SDK has a hook for neither moment, so the guard wraps these two calls of the monitor.
+ */
+
+type Reply = (error: { readonly code: number } | null, response?: unknown) => void;
+
+interface Monitor {
+  registerResource: (request: { readonly getType: () => string }, reply: Reply) => void;
+  signalAndWaitForShutdown: (request: unknown, reply: Reply) => void;
+}
+
+const grpcStatus = { cancelled: 1, unavailable: 14 };
+
+/** Without the options of the state, only keys count as protected, and only a single cluster has known objects. */
+function assumedResources(state: JsonObject): readonly Deployed[] {
+  void warn(
+    "'pulumi stack export' fails in the program, so removed components are not checked before the deletions. Fix: set PULUMI_BACKEND_URL in its process (docs/components.md#automation-api)",
+  );
+  const urns = Object.keys(state);
+  const providers = urns.filter(
+    (urn) => textAt(state[urn], "type") === "pulumi:providers:kubernetes",
+  );
+  const provider = providers.length === 1 ? `${providers.join()}::` : "";
+  return urns.map((urn) => ({
+    ...(state[urn] as Pick<Deployed, "type">),
+    urn,
+    protect: isKey(urn),
+    provider,
+  }));
+}
+
+function detailsOf(state: JsonObject): Details {
+  const all = (exportedResources() as readonly Deployed[] | undefined) ?? assumedResources(state);
+  const current = all.filter((one) => !("delete" in one));
+  return {
+    ...scopeOf(engineArguments(), process.env, all),
+    resources: new Map(current.map((one) => [one.urn, one])),
+  };
+}
+
+function startGuard(): void {
+  let [isRefused, hasEngineStopped] = [false, false];
+  let next: Promise<void> | undefined;
+  const declared = watchDeclarations(() => checkRenames().then(() => !isRefused));
+  const compared = deployedResources().then(
+    (state) =>
+      new Comparison(
+        declared,
+        state,
+        ofRun(() => detailsOf(state)),
+      ),
+  );
+  const check = AsyncLocalStorage.bind(
+    async (errorsOf: (comparison: Comparison) => readonly string[]) => {
+      try {
+        const comparison = await compared;
+        // Names and aliases that have just become known reach their declarations.
+        await setImmediate();
+        next = undefined;
+        const errors = isRefused ? [] : errorsOf(comparison);
+        if (errors.length > 0) throw new RunError(errors.join("\n"));
+      } catch (error) {
+        isRefused = true;
+        // A refusal of the settings has priority, because it names the setting.
+        void Promise.resolve(guarded().dependsOn).then(() => refuse(error));
+        // That check may wait for a resource that is held back. The engine deletes after an exit with 0.
+        if (!isInline())
+          process.once("beforeExit", () => pulumi.log.hasErrors() || void refuse(error));
+      }
+    },
+  );
+  const checkRenames = (): Promise<void> => (next ??= check((one) => one.renames(false)));
+
+  const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
+  const [register, signal] = [
+    monitor.registerResource.bind(monitor),
+    monitor.signalAndWaitForShutdown.bind(monitor),
+  ];
+  monitor.registerResource = (request, reply) =>
+    void checkRenames().then(() => {
+      if (!isRefused || request.getType() === "hybrid:run:Refusal") {
+        register(request, (error, response) => {
+          hasEngineStopped ||= Object.values(grpcStatus).includes(error?.code ?? 0);
+          reply(error, response);
+        });
+        // With `parallel: 1`, all runs of the process would wait for the reply.
+      } else if (isInline()) reply({ code: grpcStatus.cancelled });
+    });
+  monitor.signalAndWaitForShutdown = (request, reply) =>
+    void check((one) =>
+      hasEngineStopped ? [] : [...one.renames(true), ...one.removals(pulumi.getStack())],
+    ).then(async () => {
+      if (isRefused) return;
+      if (!hasEngineStopped)
+        for (const text of (await compared).machineWarnings()) await warn(text);
+      signal(request, reply);
+    });
+}
+
+/** Refuses a run that would delete a declared object, or fail at a protected resource of a component. */
+export const guardDeletions: () => object = ofRun(() => {
+  if (hasEngine() && replacedNode() === undefined) startGuard();
+  return {};
+});
