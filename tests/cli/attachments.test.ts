@@ -231,7 +231,13 @@ describe("the doctor", () => {
     [4_001, "photos", 0],
   ])("warns of %i GiB beside the disk of %s %i times", async (size, namespace, count) => {
     const apps = [
-      { name: "photos", image: "a:1", site: "home", user: 1_000, volumes: { "/data": size } },
+      {
+        name: "photos",
+        image: "a:1",
+        site: "home" as const,
+        user: 1_000,
+        volumes: { "/data": size },
+      },
     ];
     const found = await claimsWithoutRoom(
       { proxmox: context.proxmox, settings: settings({ apps }) },
