@@ -33,6 +33,7 @@ export function servePack(features: Features, directory?: string): void {
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
     setCurrentStack({
       statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
+      statedNodes: parseSection(config["hybrid:nodes"]),
       deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }),
     });
     const enabled = declaredFeatures(config, features);

@@ -4,6 +4,8 @@ import type { StateResource } from "../../config/pulumi/state";
 interface CurrentStack {
   /** `hybrid:policy.volumes`. */
   readonly statedVolumes: readonly StatedVolumes[];
+  /** `hybrid:nodes`, as written. */
+  readonly statedNodes?: unknown;
   /** The engine shows a pack no state, so this starts Pulumi. Undefined if that fails. */
   readonly deployed: () => readonly StateResource[] | undefined;
 }

@@ -1,4 +1,4 @@
-import type { ResourceValidationPolicy } from "@pulumi/policy";
+import type { ResourceValidationArgs, ResourceValidationPolicy } from "@pulumi/policy";
 import { machineOf, settingName, type WantedSetting } from "../read/machines";
 import { resourceRule, type RuleTexts, type Settings, type Threshold } from "./rule";
 import { collectUnknowns } from "./unknown";
@@ -7,14 +7,14 @@ import { formatJson } from "../../config/values";
 /** A rule for settings that every machine must have. */
 export function machineRule<T extends Readonly<Record<string, Threshold>>>(
   texts: RuleTexts<T>,
-  wanted: (settings: Settings<T>, name: string) => readonly WantedSetting[],
+  wanted: (settings: Settings<T>, resource: ResourceValidationArgs) => readonly WantedSetting[],
 ): ResourceValidationPolicy {
   return resourceRule(texts, (resource, settings, report) => {
     const machine = machineOf(resource);
     if (machine === undefined) return;
-    const { subject, name } = machine;
+    const { subject } = machine;
     collectUnknowns(
-      wanted(settings, name).map((setting) => () => {
+      wanted(settings, resource).map((setting) => () => {
         const value = machine.setting(setting.kind, ...setting.path);
         if (setting.isRight(value)) return;
         const actual = `${settingName(setting)} is ${formatJson(value)}`;

@@ -65,6 +65,10 @@ const parentInputs = ({ opts }: Resource, type: string): Inputs | undefined =>
 export const appOf = (resource: Resource): Inputs | undefined =>
   parentInputs(resource, resourceType.app);
 
+/** The inputs of the TalosNode that a machine or a machine config belongs to. */
+export const nodeOf = (resource: Resource): Inputs | undefined =>
+  parentInputs(resource, resourceType.talosNode);
+
 /** Whether a resource belongs to a Vault with `vault.csi`. */
 export const isOfVaultWithCsi = (resource: Resource): boolean =>
   parentInputs(resource, "hybrid:secrets:Vault")?.["csi"] === true;

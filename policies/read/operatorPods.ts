@@ -1,6 +1,7 @@
 import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/values";
 import type { KubernetesObject } from "./kubernetesObjects";
 import { dataClaims, replicasIn } from "./operatorClaims";
+import { list, required } from "./placement";
 import type { Workload } from "./workloadTypes";
 
 /** By kind, the path of the map with `nodeSelector`, `affinity` and `tolerations`, or of a list of such maps. */
@@ -15,15 +16,19 @@ const placementPaths: Readonly<Record<string, string>> = {
   "DeploymentRuntimeConfig.pkg.crossplane.io": "spec.deploymentTemplate.spec.template.spec",
 };
 
-function postgresAffinity(placed: unknown): unknown {
+function postgresAffinity(placed: unknown, matchLabels: object): unknown {
   const isApart =
     valueAt(placed, "podAntiAffinityType") === "required" &&
     valueAt(placed, "enablePodAntiAffinity") !== false;
   const topologyKey = valueAt(placed, "topologyKey") ?? "kubernetes.io/hostname";
   return {
     nodeAffinity: valueAt(placed, "nodeAffinity"),
+    podAffinity: valueAt(placed, "additionalPodAffinity"),
     podAntiAffinity: {
-      requiredDuringSchedulingIgnoredDuringExecution: isApart ? [{ topologyKey }] : [],
+      [required]: [
+        ...(isApart ? [{ topologyKey, labelSelector: { matchLabels } }] : []),
+        ...list(valueAt(placed, "additionalPodAntiAffinity", required)),
+      ],
     },
   };
 }
@@ -39,6 +44,10 @@ export function operatorPods(one: KubernetesObject, isOwn: () => boolean): reado
   if (path === undefined || one.isPatch) return [];
   const [spec, found] = [valueAt(object, "spec"), valueAt(object, ...path.split("."))];
   const reads = Array.isArray(found) ? elementReaders(found) : [() => found];
+  const usualLabels: Record<string, string> =
+    kind === "Cluster" ? { "cnpg.io/cluster": one.name } : {};
+  const field = (read: () => unknown, key: string) => () =>
+    valueAt(kind === "Cluster" ? spec : read(), key);
   return reads.map((read) => ({
     kind,
     name: one.name,
@@ -46,11 +55,20 @@ export function operatorPods(one: KubernetesObject, isOwn: () => boolean): reado
     namespace: () => one.namespace,
     ...(isOwn() && { placement: "any" as const }),
     isPlaceable: true,
-    keyOf: (field) => `${path}.${field}`.replace("affinity.affinity", "affinity.nodeAffinity"),
+    keyOf: (key) =>
+      `${path}.${key}`
+        .replace("affinity.affinity.pod", "affinity.additionalPod")
+        .replace("affinity.affinity", "affinity.nodeAffinity")
+        .replace(/affinity\.(?=scheduler|topology)/, ""),
+    usualLabels,
     podSpec: lazyRecord({
       nodeSelector: () => valueAt(read(), "nodeSelector"),
       tolerations: () => valueAt(read(), "tolerations"),
-      affinity: () => (kind === "Cluster" ? postgresAffinity(read()) : valueAt(read(), "affinity")),
+      resources: field(read, "resources"),
+      schedulerName: field(read, "schedulerName"),
+      topologySpreadConstraints: field(read, "topologySpreadConstraints"),
+      affinity: () =>
+        kind === "Cluster" ? postgresAffinity(read(), usualLabels) : valueAt(read(), "affinity"),
     }),
     podMetadata: undefined,
     spec,

@@ -2,7 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { elementReaders } from "../../config/values";
 import { isNodeMachine } from "./ancestry";
 
-/** The PCI devices of a VM. A node without a GPU ignores that input, which then has only what was added by hand. */
+/** The PCI devices of a VM. A node without a GPU ignores that input. */
 export const declaredPciDevices = (
   vm: ResourceValidationArgs,
 ): ReturnType<typeof elementReaders> =>

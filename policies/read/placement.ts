@@ -1,5 +1,6 @@
 // @lazyImports
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { allocatable } from "./capacity";
 import { machineDocuments, ofKind, settingAt } from "./machineDocuments";
 import { resourceType } from "../../config/resourceTypes";
 import { elementReaders, isRecord, textOrEmpty, valueAt } from "../../config/values";
@@ -17,17 +18,22 @@ export interface ProgramNode {
   readonly labels: Readonly<Record<string, string>>;
   /** Taints that keep pods away. */
   readonly taints?: readonly Taint[];
+  /** What it has of a resource for pods; NaN if that is unknown. */
+  readonly allocatable?: (resource: string) => number;
 }
 
 const siteLabel = "hybrid.cluster/site";
+export const hostLabel = "kubernetes.io/hostname";
 const gpuLabel = "nvidia.com/gpu";
 const controlPlaneLabel = "node-role.kubernetes.io/control-plane";
 
 const standardLabels = (name: string, site: string): Record<string, string> => ({
   [siteLabel]: site,
-  "kubernetes.io/hostname": name,
+  [hostLabel]: name,
   "kubernetes.io/os": "linux",
   "kubernetes.io/arch": "amd64",
+  "beta.kubernetes.io/os": "linux",
+  "beta.kubernetes.io/arch": "amd64",
 });
 
 /** Nodes for a program that creates none: one of each site, and one with a GPU. */
@@ -42,10 +48,13 @@ const anyNodes: readonly ProgramNode[] = [
 ];
 
 function labelsInPatches(configuration: ResourceValidationArgs): Record<string, string> {
-  const labels = ofKind(machineDocuments(configuration).documents, undefined).map((document) =>
-    valueAt(document, "machine", "nodeLabels"),
-  );
-  const entries = labels.filter(isRecord).flatMap((record) => Object.entries(record));
+  const documents = ofKind(machineDocuments(configuration).documents, undefined);
+  const labels = documents.map((document) => valueAt(document, "machine", "nodeLabels"));
+  const flag = textOrEmpty(settingAt(documents, "machine", "kubelet", "extraArgs", "node-labels"));
+  const entries = [
+    ...[...flag.matchAll(/([^,=]+)=([^,]*)/g)].map(([, key = "", value]) => [key, value] as const),
+    ...labels.filter(isRecord).flatMap((record) => Object.entries(record)),
+  ];
   return Object.fromEntries(entries.map(([key, value]) => [key, String(value)]));
 }
 
@@ -91,7 +100,8 @@ function readNodes(resources: readonly ResourceValidationArgs[]): readonly Progr
   );
   const nodes = resources
     .filter(({ type }) => type === resourceType.talosNode)
-    .map(({ name, props }) => {
+    .map((node): ProgramNode => {
+      const { name, props } = node;
       const hostname = String(props["hostname"] ?? name);
       const site = String(props["site"]);
       const role: unknown = props["role"];
@@ -102,12 +112,16 @@ function readNodes(resources: readonly ResourceValidationArgs[]): readonly Progr
         ...(configuration && labelsInPatches(configuration)),
       };
       const taints = configuration === undefined ? [] : taintsInPatches(configuration, role);
-      return { name: hostname, site, labels, taints };
+      const documents = configuration ? machineDocuments(configuration).documents : [];
+      const kubelet = (key: string): unknown =>
+        settingAt(ofKind(documents, undefined), "machine", "kubelet", "extraConfig", key);
+      const size = (resource: string): number => allocatable(resource, node, resources, kubelet);
+      return { name: hostname, site, labels, taints, allocatable: size };
     });
   return nodes.length > 0 ? nodes : anyNodes;
 }
 
-function list(value: unknown): readonly unknown[] {
+export function list(value: unknown): readonly unknown[] {
   return elementReaders(value).map((read) => read());
 }
 
@@ -126,9 +140,9 @@ export function meets(labels: Readonly<Record<string, string>>, requirement: unk
     case "DoesNotExist":
       return own === undefined;
     case "Gt":
-      return own !== undefined && Number(own) > Number(values[0]);
+      return /^\d+$/.test(own ?? "") && Number(own) > Number(values[0]);
     case "Lt":
-      return own !== undefined && Number(own) < Number(values[0]);
+      return /^\d+$/.test(own ?? "") && Number(own) < Number(values[0]);
     default:
       return false;
   }
@@ -145,7 +159,7 @@ function matchesTerm({ name, labels }: ProgramNode, term: unknown): boolean {
   );
 }
 
-const required = "requiredDuringSchedulingIgnoredDuringExecution";
+export const required = "requiredDuringSchedulingIgnoredDuringExecution";
 const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
 
 /** The nodes that match a pod's node name, selector and required affinity, whatever their taints. */
@@ -160,7 +174,7 @@ export function eligibleNodes(
   const terms = list(valueAt(affinity, "nodeSelectorTerms"));
   return nodes.filter(
     (node) =>
-      (typeof nodeName !== "string" || nodeName === node.name) &&
+      (!nodeName || nodeName === node.name) &&
       wanted.every((key) => node.labels[key] === String(valueAt(selector, key))) &&
       (affinity === undefined || terms.some((term) => matchesTerm(node, term))),
   );
@@ -170,16 +184,17 @@ function tolerates(toleration: unknown, { key, value, effect }: Taint): boolean 
   const at = (field: string): unknown => valueAt(toleration, field);
   const isEffect = at("effect") === undefined || at("effect") === "" || at("effect") === effect;
   if (!isEffect) return false;
-  if (at("operator") === "Exists") return at("key") === undefined || at("key") === key;
+  if (at("operator") === "Exists") return !at("key") || at("key") === key;
   return at("key") === key && (at("value") ?? "") === value;
 }
 
-/** Those of the nodes whose taints a pod tolerates. */
+/** Those of the nodes whose taints a pod tolerates. `nodeName` bypasses the scheduler, and so `NoSchedule`. */
 export function toleratedNodes(
   podSpec: unknown,
   nodes: readonly ProgramNode[],
 ): readonly ProgramNode[] {
-  const tolerations = list(valueAt(podSpec, "tolerations"));
+  const bypass = valueAt(podSpec, "nodeName") ? [{ operator: "Exists", effect: "NoSchedule" }] : [];
+  const tolerations = [...list(valueAt(podSpec, "tolerations")), ...bypass];
   return nodes.filter(({ taints = [] }) =>
     taints.every((taint) => tolerations.some((one) => tolerates(one, taint))),
   );
@@ -191,13 +206,6 @@ export function prefersSite(podSpec: unknown): boolean {
     list(valueAt(entry, "preference", "matchExpressions")).some(
       (requirement) => valueAt(requirement, "key") === siteLabel,
     ),
-  );
-}
-
-/** Whether pods of a workload never share a node. */
-export function isKeptApart(podSpec: unknown): boolean {
-  return list(valueAt(podSpec, "affinity", "podAntiAffinity", required)).some(
-    (term) => valueAt(term, "topologyKey") === "kubernetes.io/hostname",
   );
 }
 

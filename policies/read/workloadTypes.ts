@@ -19,6 +19,8 @@ export interface Workload {
   /** The Kubernetes PodSpec, without what a chart sets by itself. */
   readonly podSpec: unknown;
   readonly podMetadata: unknown;
+  /** Some of the labels that a chart or an operator gives the pods; undefined for a manifest. */
+  readonly usualLabels?: Readonly<Record<string, string>>;
   /** Spec of the controller, without what a chart sets by itself. */
   readonly spec: unknown;
   /** Number of pods. */

@@ -141,6 +141,7 @@ function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
   const podSpec = lazyRecord({
     nodeSelector: placed("nodeSelector"),
     affinity: placed("affinity"),
+    schedulerName: placed("schedulerName"),
     tolerations: placed("tolerations"),
     topologySpreadConstraints: placed("topologySpreadConstraints"),
     containers: () => [
@@ -188,6 +189,13 @@ function ofChart(release: Release, workload: VisibleWorkload): Workload[] {
         return ["values", at, field].filter(Boolean).join(".");
       },
       podMetadata: undefined,
+      usualLabels: {
+        ...(!workload.hasOnlyOwnLabels && {
+          "app.kubernetes.io/name": release.chartName,
+          "app.kubernetes.io/instance": release.name,
+        }),
+        ...workload.labels,
+      },
       spec: lazyRecord({
         strategy: () =>
           workload.strategy === undefined ? undefined : release.value(workload.strategy),
@@ -242,6 +250,7 @@ function ofMariaDb(manifest: KubernetesObject): Workload[] {
     ...common,
     subject,
     replicas,
+    usualLabels: { "app.kubernetes.io/name": "mariadb", "app.kubernetes.io/instance": name },
     claims: () => dataClaims(manifest),
     isPlaceable: true,
     ...(isGalera && { placement: "members" as const }),

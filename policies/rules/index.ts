@@ -59,6 +59,7 @@ import { losingOneVpsKeepsServices } from "./placement/losingOneVpsKeepsServices
 import { nodesAreLabelledWithTheirSite } from "./placement/nodesAreLabelledWithTheirSite";
 import { placementIsChecked } from "./placement/placementIsChecked";
 import { podsCanBeScheduled } from "./placement/podsCanBeScheduled";
+import { podsFitTheirNodes } from "./placement/podsFitTheirNodes";
 import { quorumMembersAreKeptApart } from "./placement/quorumMembersAreKeptApart";
 import { quorumMembersAreOdd } from "./placement/quorumMembersAreOdd";
 import { quorumMembersAreSplitOverSites } from "./placement/quorumMembersAreSplitOverSites";
@@ -105,6 +106,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   heavyServicesStayAtHome,
   sitesAreRequiredNotPreferred,
   podsCanBeScheduled,
+  podsFitTheirNodes,
   placementIsChecked,
   nodesAreLabelledWithTheirSite,
   quorumMembersAreOdd,

@@ -1,3 +1,4 @@
+import { currentStack, setCurrentStack } from "../../policies/engine/currentStack";
 import { rules } from "../../policies/rules";
 import { claimsNameTheirClass } from "../../policies/rules/storage/claimsNameTheirClass";
 import { containersHaveMemoryLimits } from "../../policies/rules/pods/containersHaveMemoryLimits";
@@ -49,6 +50,11 @@ const base: readonly Subject[] = [
     "gateway",
   ),
 ];
+
+setCurrentStack({
+  ...currentStack(),
+  statedNodes: compliantCluster.map(({ name }) => ({ name, cores: 4, memoryMiB: 8_192 })),
+});
 
 const limits = { resources: { limits: { memory: "64Mi" } } };
 const container = { name: "c", image: "ghcr.io/me/app:1.2.3", ...limits };

@@ -65,6 +65,7 @@ describe("the pack's rules", () => {
       "node-leftovers-are-absent",
       "nodes-reach-host-ports",
       "placement-is-checked",
+      "pods-fit-their-nodes",
       "rejected-networks-are-absent",
       "rejected-storage-is-absent",
       "sites-are-required-not-preferred",

@@ -162,6 +162,15 @@ export const requiring = (...matchExpressions: readonly unknown[]) => ({
   },
 });
 
+/** A required anti-affinity by host name. By default it selects all pods of the namespace. */
+export const avoiding = (term: object) => ({
+  podAntiAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      { topologyKey: "kubernetes.io/hostname", labelSelector: {}, ...term },
+    ],
+  },
+});
+
 /** A requirement of a node affinity. */
 export const inList = (key: string, ...values: readonly string[]) => ({
   key,

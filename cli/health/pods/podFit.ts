@@ -1,6 +1,7 @@
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
 import { sum } from "../../../config/planning/sum";
 import { parseQuantity } from "../../../config/quantity";
+import { podRequest } from "../../../policies/read/capacity";
 import {
   eligibleNodes,
   meets,
@@ -75,17 +76,8 @@ export function mayRunOn(
 }
 
 /** The effective request of a pod for one resource. */
-export function requestOf(pod: Json, resource: string): number {
-  if (resource === "pods") return 1;
-  const request = (container: Json): number =>
-    parseQuantity(textAt(container, "resources", "requests", resource)) ?? 0;
-  const initContainers = objectsAt(pod, "spec", "initContainers");
-  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === "Always");
-  return Math.max(
-    sum([...objectsAt(pod, "spec", "containers"), ...sidecars].map(request)),
-    ...initContainers.map(request),
-  );
-}
+export const requestOf = (pod: Json, resource: string): number =>
+  podRequest(valueAt(pod, "spec"), resource);
 
 /** The resources for which a pod's request exceeds the free capacity of a node. */
 export const shortages = (pod: Json, node: Json, neighbors: readonly Json[]): readonly string[] =>

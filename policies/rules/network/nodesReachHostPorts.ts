@@ -67,7 +67,8 @@ function checkResolvers(program: Program, report: Report): void {
       if (node !== undefined && others.length === 0) hosts.add(node.name);
     });
   });
-  for (const host of clusterNodes(program.resources).filter(({ name }) => hosts.has(name))) {
+  for (const host of clusterNodes(program.resources)) {
+    if (!hosts.has(nodeText(host, "hostname"))) continue;
     const address = known(() => nodeText(host, "address"))?.value;
     if (address === undefined) continue;
     for (const machine of program.inputs.flatMap((one) => machineOf(one) ?? [])) {

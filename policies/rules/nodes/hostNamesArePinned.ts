@@ -1,4 +1,6 @@
 import { machineRule } from "../../engine/machineRule";
+import { nodeOf } from "../../read/ancestry";
+import { toText } from "../../../config/values";
 
 /** Without a fixed name, a node can register again under another name after an upgrade. */
 export const hostNamesArePinned = machineRule(
@@ -10,18 +12,21 @@ export const hostNamesArePinned = machineRule(
       'add the document `kind: HostnameConfig` with `auto: "off"` and the node\'s name as `hostname`.',
     thresholds: {},
   },
-  (_settings, name) => [
-    {
-      kind: "HostnameConfig",
-      path: ["auto"],
-      expected: "off",
-      isRight: (value) => value === "off",
-    },
-    {
-      kind: "HostnameConfig",
-      path: ["hostname"],
-      expected: name,
-      isRight: (value) => value === name,
-    },
-  ],
+  (_settings, resource) => {
+    const name = toText(nodeOf(resource)?.["hostname"] ?? resource.name);
+    return [
+      {
+        kind: "HostnameConfig",
+        path: ["auto"],
+        expected: "off",
+        isRight: (value) => value === "off",
+      },
+      {
+        kind: "HostnameConfig",
+        path: ["hostname"],
+        expected: name,
+        isRight: (value) => value === name,
+      },
+    ];
+  },
 );

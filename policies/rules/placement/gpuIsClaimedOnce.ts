@@ -1,14 +1,17 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
+import { currentStack } from "../../engine/currentStack";
+import { nodeOf } from "../../read/ancestry";
 import { declaredPciDevices } from "../../read/pciDevices";
 import { programRule } from "../../engine/rule";
 import { resourceType } from "../../../config/resourceTypes";
-import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, toText, valueAt } from "../../../config/values";
+import { collectUnknowns, unchecked } from "../../engine/unknown";
+import { elementReaders, textOrEmpty, toText, valueAt } from "../../../config/values";
 
-/** A PCI device of a VM, with all its names. */
+/** A PCI device of a VM. */
 interface Device {
   readonly shown: string;
-  readonly names: readonly string[];
+  /** The cards of which Proxmox takes a free one; none for a mediated device, which shares its card. */
+  readonly cards: readonly string[];
 }
 
 /** `01:00`, `0000:01:00` and `0000:01:00.0` are one card. */
@@ -32,33 +35,43 @@ function devicesOf(
   mappings: readonly ResourceValidationArgs[],
 ): readonly Device[] {
   const { props } = vm;
-  return declaredPciDevices(vm).map((read) => {
-    const device = read();
+  return elementReaders(props["hostpcis"]).map((read) => {
+    const [device, host] = [read(), toText(props["nodeName"])];
     const [mapping, id] = [valueAt(device, "mapping"), valueAt(device, "id")];
-    if (mapping === undefined) {
-      return { shown: toText(id), names: [addressOf(props["nodeName"], id)] };
-    }
-    const name = toText(mapping);
-    const places = mappings.filter((one) => one.props["name"] === mapping).flatMap(placesOf);
-    return { shown: name, names: [`mapping ${name}`, ...places] };
+    const shown = textOrEmpty(mapping) || toText(id);
+    if (valueAt(device, "mdev")) return { shown, cards: [] };
+    if (!mapping) return { shown, cards: [addressOf(host, id)] };
+    const cards = mappings
+      .filter((one) => one.props["name"] === mapping)
+      .flatMap(placesOf)
+      .filter((place) => place.startsWith(`${host} `));
+    return { shown, cards: cards.length > 0 ? cards : [`${host} mapping ${shown}`] };
   });
+}
+
+/** `ignoreChanges` has no effect on a new VM. In a deployed one, it keeps what was added by hand. */
+function isAddedByHand(...vms: readonly ResourceValidationArgs[]): boolean {
+  if (vms.every((vm) => declaredPciDevices(vm).length > 0)) return false;
+  const deployed = currentStack().deployed();
+  if (!deployed) throw unchecked(["which VMs with a shared PCI device are new can't be known"]);
+  return vms.every((vm) => deployed.some(({ urn }) => urn === vm.urn));
 }
 
 /** Only one running VM can use a GPU. A crash of the GPU can reset its VM, so it runs no etcd member. */
 export const gpuIsClaimedOnce = programRule(
   {
     name: "gpu-is-claimed-once",
-    description: "A GPU belongs to one VM, which is a worker with the NVIDIA container toolkit.",
+    description:
+      "A PCI device belongs to one VM. A node with a GPU is a worker with the NVIDIA container toolkit.",
     severity: "high",
     remediationSteps:
       "set `gpu` on one node with the role worker. Its image contains `siderolabs/nvidia-container-toolkit-*`.",
     thresholds: {},
   },
   ({ inputs }, _settings, report) => {
-    const owners = new Map<string, string>();
+    const owners = new Map<string, ResourceValidationArgs>();
     const mapped = new Map<string, string>();
     const ofType = (type: string) => inputs.filter((resource) => resource.type === type);
-    const nodes = new Map(ofType(resourceType.talosNode).map((node) => [node.name, node]));
     const hasToolkit = (): boolean =>
       ofType(resourceType.schematic).some(({ props }) =>
         String(props["schematic"]).includes("nvidia-container-toolkit"),
@@ -67,15 +80,19 @@ export const gpuIsClaimedOnce = programRule(
       ...ofType(resourceType.homeVm).map((vm) => () => {
         const { name, urn } = vm;
         const subject = `VM '${name}'`;
-        for (const { shown: device, names } of devicesOf(vm, ofType(resourceType.pciMapping))) {
-          const owner = names.map((one) => owners.get(one)).find((one) => one !== undefined);
-          for (const one of names) owners.set(one, owner ?? name);
-          if (owner !== undefined && owner !== name) {
-            const actual = `uses device ${device}, as '${owner}' does`;
-            report({ subject, actual, expected: "a device of its own", urn });
+        for (const { shown: device, cards } of devicesOf(vm, ofType(resourceType.pciMapping))) {
+          const card = cards.find((one) => !owners.has(one)) ?? cards[0];
+          const owner = owners.get(card ?? "") ?? vm;
+          if (card !== undefined) owners.set(card, owner);
+          if (owner !== vm && !isAddedByHand(owner, vm)) {
+            const actual = `uses device ${device}, as '${owner.name}' does`;
+            const fix = "remove it from `gpu` or `hostpcis` of one of the two VMs.";
+            report({ subject, actual, expected: "a device of its own", fix, urn });
           }
-          const role: unknown = nodes.get(name)?.props["role"];
-          if (role !== undefined && role !== "worker") {
+          const role = nodeOf(vm)?.["role"];
+          // The device of another VM, or of a node without `gpu`, need not be a GPU.
+          if (role === undefined || declaredPciDevices(vm).length === 0) continue;
+          if (role !== "worker") {
             const actual = `uses device ${device} as ${toText(role)}`;
             report({ subject, actual, expected: "role worker", urn });
           }

@@ -15,7 +15,7 @@ function changeBy(one: KubernetesObject): string | undefined {
   const { kind, group, object, isPatch } = one;
   if (kind === "Node") return "it changes the labels or taints of a node";
   const isMutating =
-    /^(Mutating(WebhookConfiguration|AdmissionPolicy)|Binding)$/.test(kind) ||
+    /^(Mutating(WebhookConfiguration|AdmissionPolicy)|Binding|LimitRange)$/.test(kind) ||
     group === "mutations.gatekeeper.sh" ||
     (kind === "RuntimeClass" && valueAt(object, "scheduling") !== undefined);
   if (isMutating) return "it can change the pods of other resources";
@@ -44,11 +44,15 @@ function changeOfMachine(resource: ResourceValidationArgs): string | undefined {
   if (!isConfig && !/^(hcloud:index\/server:|proxmoxve:(index|cloned)\/vm)/.test(type))
     return undefined;
   if (isNodeMachine(resource)) {
-    const ofKubelet = ["node-labels", "register-with-taints"].map(
-      (key) => `machine.kubelet.extraArgs.${key}`,
-    );
+    const ofKubelet = "machine.kubelet.extraArgs.register-with-taints";
     const path = isConfig
-      ? patchedPath(resource, "machine.pods", "machine.nodeTaints", ...ofKubelet)
+      ? patchedPath(
+          resource,
+          "machine.pods",
+          "machine.nodeTaints",
+          "cluster.scheduler.config",
+          ofKubelet,
+        )
       : undefined;
     return path && `no rule reads its ${path}`;
   }

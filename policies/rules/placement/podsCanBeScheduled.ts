@@ -1,4 +1,6 @@
-import { isKeptApart, eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
+import { eligibleNodes, nodeList } from "../../read/placement";
+import { hasOtherScheduler, usableNodes } from "../../read/podGroups";
+import { isKeptApart } from "../../read/podSelectors";
 import { mountedClaims } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { type Program, programRule, type Report } from "../../engine/rule";
@@ -13,7 +15,7 @@ function placementOf({ podSpec, keyOf }: Workload): {
 } {
   for (const field of ["nodeName", "nodeSelector"]) {
     const value = valueAt(podSpec, field);
-    const isSet = isRecord(value) ? Object.keys(value).length > 0 : value !== undefined;
+    const isSet = isRecord(value) ? Object.keys(value).length > 0 : Boolean(value);
     if (isSet) return { key: keyOf(field), text: `${keyOf(field)} ${formatJson(value)}` };
   }
   const key = keyOf("affinity");
@@ -58,17 +60,21 @@ export const podsCanBeScheduled = programRule(
       if (kind === "DaemonSet") return;
       const matching = eligibleNodes(podSpec, nodes);
       const { key, text } = placementOf(workload);
+      const required = (): string =>
+        formatJson([
+          valueAt(podSpec, "nodeSelector"),
+          valueAt(podSpec, "affinity", "nodeAffinity"),
+        ]);
+      if (patchedLabels.some((label) => required().includes(JSON.stringify(label)))) return;
       if (matching.length === 0) {
-        const required = formatJson(
-          ["nodeSelector", "affinity"].map((one) => valueAt(podSpec, one)),
-        );
-        if (patchedLabels.some((label) => required.includes(JSON.stringify(label)))) return;
         const fix = `change ${key}; the nodes are ${nodeList(nodes)}.`;
         report({ subject, actual: `${text} matches no node`, expected: "a node", fix, urn });
         return;
       }
       checkNodeName(workload, program, urn, report);
-      const usable = toleratedNodes(podSpec, matching);
+      // The kubelet checks the selectors again, but only the default scheduler is known to check the rest.
+      if (hasOtherScheduler(workload)) return;
+      const usable = usableNodes(workload, program.inputs);
       if (usable.length === 0) {
         const actual = `matches only ${nodeList(matching)}, which accept no ordinary pods`;
         const fix = `choose other nodes in ${key}, or add ${keyOf("tolerations")}.`;
@@ -76,7 +82,7 @@ export const podsCanBeScheduled = programRule(
         return;
       }
       // A separate rule checks databases that need a quorum.
-      if (workload.placement === "members" || !isKeptApart(podSpec)) return;
+      if (workload.placement === "members" || !isKeptApart(workload)) return;
       const replicas = workload.replicas();
       if (replicas <= usable.length) return;
       const actual = `has ${replicas} replicas that never share a node, and ${usable.length} nodes`;

@@ -1,5 +1,6 @@
 import { eachMemberGroup } from "../../read/members";
-import { isKeptApart } from "../../read/placement";
+import { hostLabel } from "../../read/placement";
+import { antiAffinityTerms } from "../../read/podSelectors";
 import { programRule } from "../../engine/rule";
 import { valueAt } from "../../../config/values";
 
@@ -14,10 +15,12 @@ export const quorumMembersAreKeptApart = programRule(
     thresholds: {},
   },
   (program, _settings, report) => {
-    eachMemberGroup(program, ({ subject, chart, podSpec }, _nodes, urn) => {
+    eachMemberGroup(program, (members, _nodes, urn) => {
+      const { subject, chart, podSpec } = members;
       // The charts have this anti-affinity, unless the values replace it.
       const isCharts = chart !== undefined && valueAt(podSpec, "affinity") === undefined;
-      if (isCharts || isKeptApart(podSpec)) return;
+      // `pods-fit-their-nodes` names a term that may select other pods than the members.
+      if (isCharts || antiAffinityTerms(members, hostLabel).length > 0) return;
       const actual = "members may share a node";
       report({ subject, actual, expected: "required anti-affinity by host name", urn });
     });

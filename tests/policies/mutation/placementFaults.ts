@@ -73,6 +73,10 @@ export const placementFaults: Readonly<Record<string, Mutation>> = {
     added(deployment("apps", { nodeSelector: { "kubernetes.io/hostname": "talos-pve-cp-0" } })),
     added(deployment("apps", { nodeSelector: { "nvidia.com/gpu": "true" } })),
   ),
+  "pods-fit-their-nodes": all(
+    added(deployment("large", {}, { resources: { limits: { memory: "1Ti" } } })),
+    property(modelServer, [...podSpec, "schedulingGates"], [{ name: "later" }]),
+  ),
   "nodes-are-labelled-with-their-site": all(
     machineSetting(undefined, [...labels, "hybrid.cluster/site"], "cloud"),
     ...["hybrid.cluster/site", "topology.kubernetes.io/region", "topology.kubernetes.io/zone"].map(

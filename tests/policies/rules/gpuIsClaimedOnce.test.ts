@@ -1,5 +1,6 @@
+import { currentStack, setCurrentStack } from "../../../policies/engine/currentStack";
 import { gpuIsClaimedOnce } from "../../../policies/rules/placement/gpuIsClaimedOnce";
-import { type Subject, unknown } from "../../support/violationsOf";
+import { type Subject, unknown, urnOf, violationsOf } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import { node, nodeOf } from "../subjects";
 
@@ -20,18 +21,71 @@ const mapping = (name: string, path: string): Subject => ({
   inputs: { name, maps: [{ node: "atlas", path }] },
 });
 
+const ofNode = (role: string, name = "a"): readonly Subject[] => [
+  node(name, { site: "home", role }),
+  { ...vm("a", gpu), parent: nodeOf(name) },
+];
+
+it.each([
+  { deployed: [], violations: 1, unchecked: 0 },
+  { deployed: ["a"], violations: 1, unchecked: 0 },
+  { deployed: ["a", "b"], violations: 0, unchecked: 0 },
+  { deployed: undefined, violations: 0, unchecked: 1 },
+])(
+  "has $violations violations for one device in nodes without `gpu`, with $deployed deployed",
+  async ({ deployed, violations, unchecked }) => {
+    const stack = currentStack();
+    const state = deployed?.map((name) => ({ urn: urnOf(vm(name)), type: vm(name).type }));
+    setCurrentStack({ ...stack, deployed: () => state });
+    const vms = ["a", "b"].map((name) => ({
+      ...vm(name, gpu),
+      parent: nodeOf(name),
+      ignoreChanges: ["hostpcis"],
+    }));
+    const verdict = await violationsOf(gpuIsClaimedOnce, vms);
+    setCurrentStack(stack);
+    expect([verdict.violations.length, verdict.unchecked.length]).toEqual([violations, unchecked]);
+  },
+);
+
 describeRule(gpuIsClaimedOnce, {
   accepts: [
     { of: "VMs without devices", resources: [vm("a"), vm("b")] },
     {
       of: "a card for one worker",
-      resources: [node("a", { site: "home", role: "worker" }), schematic, vm("a", gpu), vm("b")],
+      resources: [...ofNode("worker"), schematic, vm("b")],
     },
     {
       of: "a card that was added by hand to a control plane",
       resources: [
         node("a", { site: "home", role: "controlplane" }),
         { ...vm("a", gpu), parent: nodeOf("a"), ignoreChanges: ["hostpcis"] },
+      ],
+    },
+    {
+      of: "a disk controller of a VM that is no node",
+      resources: [vm("nas", { mapping: "sata" })],
+    },
+    {
+      of: "mediated devices of one card",
+      resources: ["a", "b"].map((name) => vm(name, { ...gpu, mdev: "nvidia-63" })),
+    },
+    {
+      of: "one mapping on two hosts",
+      resources: [vm("a", gpu), { ...vm("b"), inputs: { nodeName: "borg", hostpcis: [gpu] } }],
+    },
+    {
+      of: "a mapping with a card for each VM",
+      resources: [
+        {
+          ...mapping("gpu", ""),
+          inputs: {
+            name: "gpu",
+            maps: ["01:00", "02:00"].map((path) => ({ node: "atlas", path })),
+          },
+        },
+        vm("a", gpu),
+        vm("b", gpu),
       ],
     },
     { of: "two cards", resources: [schematic, vm("a", gpu), vm("b", { id: "0000:02:00" })] },
@@ -72,12 +126,12 @@ describeRule(gpuIsClaimedOnce, {
     },
     {
       of: "a control plane with a card",
-      resources: [node("a", { site: "home" }), schematic, vm("a", gpu)],
+      resources: [...ofNode("controlplane", "other-name"), schematic],
       findings: ["VM 'a': uses device gpu as controlplane, expected role worker"],
     },
     {
       of: "a card without the container toolkit",
-      resources: [vm("a", gpu)],
+      resources: ofNode("worker"),
       findings: [
         "VM 'a': uses device gpu, and no schematic has the container toolkit, expected siderolabs/nvidia-container-toolkit-*",
       ],

@@ -16,6 +16,13 @@ describeRule(hostNamesArePinned, {
   accepts: [
     { of: "the node's own name", resources: [patched(hostname('auto: "off", hostname: a'))] },
     {
+      of: "a host name that differs from the name of the resource",
+      resources: [
+        node("a", { hostname: "b" }),
+        { ...patched(hostname('auto: "off", hostname: b')), parent: node("a") },
+      ],
+    },
+    {
       of: "a name over two patches",
       resources: [patched(hostname('auto: "off"'), hostname("hostname: a"))],
     },

@@ -2,6 +2,7 @@ import { podsCanBeScheduled } from "../../../policies/rules/placement/podsCanBeS
 import { type Subject, unknown } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
 import {
+  avoiding,
   claim,
   claimSpec,
   compliantCluster,
@@ -26,11 +27,7 @@ const tainted: readonly Subject[] = [
   ]),
 ];
 const gpu = { key: "nvidia.com/gpu", operator: "Exists" };
-const apart = {
-  podAntiAffinity: {
-    requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: "kubernetes.io/hostname" }],
-  },
-};
+const apart = avoiding({});
 const web = (actual: string, expected: string): string =>
   `Deployment 'apps/web': ${actual}, expected ${expected}`;
 
@@ -65,6 +62,38 @@ describeRule(podsCanBeScheduled, {
     {
       of: "a replica for each node",
       resources: [...tainted, deployment("web", { affinity: apart }, { replicas: 3 })],
+    },
+    ...[
+      { labelSelector: { matchLabels: { app: "db" } } },
+      { labelSelector: undefined },
+      { namespaces: ["other"] },
+      { matchLabelKeys: ["apps.kubernetes.io/pod-index"] },
+    ].map((term) => ({
+      of: `many replicas that avoid only other pods by ${JSON.stringify(term)}`,
+      resources: [...tainted, deployment("web", { affinity: avoiding(term) }, { replicas: 9 })],
+    })),
+    ...[
+      { nodeName: "" },
+      { nodeName: "gpu-0", affinity: apart },
+      { nodeSelector: { "beta.kubernetes.io/os": "linux" } },
+      { ...on("gpu-0"), tolerations: [{ key: "", operator: "Exists" }] },
+      { ...on("gpu-0"), schedulerName: "other" },
+      { ...on("gpu-0"), runtimeClassName: "own" },
+    ].map((spec) => ({
+      of: JSON.stringify(spec),
+      resources: [
+        ...tainted,
+        manifest("node.k8s.io/v1:RuntimeClass", "own", { scheduling: { tolerations: [gpu] } }),
+        deployment("web", spec, { replicas: 2 }),
+      ],
+    })),
+    {
+      of: "a label in the arguments of the kubelet",
+      resources: [
+        ...tainted,
+        configuration("worker-0", ["machine: {kubelet: {extraArgs: {node-labels: 'a=b,c=d'}}}"]),
+        deployment("web", { nodeSelector: { c: "d" } }),
+      ],
     },
     { of: "a program without nodes", resources: [deployment("web", on("anything"))] },
   ],

@@ -1,0 +1,118 @@
+import { sum } from "../../config/planning/sum";
+import { binarySuffixes } from "../../config/quantity";
+import { textOrEmpty, valueAt } from "../../config/values";
+import { podRequest } from "./capacity";
+import { list, type ProgramNode } from "./placement";
+import { containersOf, type PodGroup } from "./podGroups";
+import { antiAffinityTerms, isKeptApart, termSelects } from "./podSelectors";
+import type { Workload } from "./workloadTypes";
+
+/** A reason for which pods that were placed earlier can close a node to a pod. */
+interface Constraint {
+  readonly name: string;
+  /** The load that closes a node: at most 0 if the node is too small, and NaN if its size is unknown. */
+  readonly limit: (node: ProgramNode) => number;
+  /** The load of one pod. */
+  readonly load: (other: Workload) => number;
+  /** With it, a pod loads all nodes that share this label with its own. */
+  readonly topologyKey?: string;
+}
+
+function requests({ podSpec }: Workload): readonly Constraint[] {
+  const names = [podSpec, ...containersOf(podSpec)].flatMap((one) =>
+    ["requests", "limits"].flatMap((kind) => Object.keys(valueAt(one, "resources", kind) ?? {})),
+  );
+  return [...new Set([...names, "pods"])].flatMap((resource): Constraint[] => {
+    const own = podRequest(podSpec, resource);
+    const isBytes = /^(memory|ephemeral-storage|hugepages-.*)$/.test(resource);
+    const amount = isBytes ? `${Math.ceil(own / binarySuffixes.Mi)}Mi` : Number(own.toFixed(3));
+    const name =
+      resource === "pods" ? "the kubelet's maxPods" : `its request of ${amount} ${resource}`;
+    const limit = (node: ProgramNode): number => (node.allocatable?.(resource) ?? NaN) - own + 1e-4;
+    return own === 0 ? [] : [{ name, limit, load: (other) => podRequest(other.podSpec, resource) }];
+  });
+}
+
+const hostPorts = ({ podSpec }: Workload): readonly { port: string; address: string }[] =>
+  containersOf(podSpec)
+    .flatMap((one) => list(valueAt(one, "ports")))
+    .flatMap((one) => {
+      const number = Number(
+        valueAt(one, valueAt(podSpec, "hostNetwork") ? "containerPort" : "hostPort"),
+      );
+      const port = `${number}/${textOrEmpty(valueAt(one, "protocol")) || "TCP"}`;
+      return number ? [{ port, address: textOrEmpty(valueAt(one, "hostIP")) || "0.0.0.0" }] : [];
+    });
+
+function conflicts(own: Workload, all: readonly PodGroup[]): readonly Constraint[] {
+  const ports = hostPorts(own);
+  const isTaken = ({ port, address }: (typeof ports)[number]): boolean =>
+    ports.some(
+      (one) =>
+        one.port === port &&
+        (one.address === address || [one.address, address].includes("0.0.0.0")),
+    );
+  const avoids = (one: Workload, other: Workload, key: string): boolean =>
+    antiAffinityTerms(one, key).some((term) => termSelects(term, one, other) !== false);
+  const keys = all
+    .flatMap(({ workload }) => antiAffinityTerms(workload))
+    .map((term) => String(valueAt(term, "topologyKey")));
+  return [
+    {
+      name: `its host port ${ports.map(({ port }) => port).join(", ")}`,
+      limit: () => 1,
+      load: (other) => Number(ports.length > 0 && hostPorts(other).some(isTaken)),
+    },
+    ...[...new Set(keys)].map((key): Constraint => ({
+      name: `a podAntiAffinity by ${key}`,
+      topologyKey: key,
+      limit: () => 1,
+      load: (other) => Number(avoids(own, other, key) || avoids(other, own, key)),
+    })),
+  ];
+}
+
+/**
+ * What can close all of some nodes to the last pod of a group. The result is empty only if that pod finds a node
+ * wherever the scheduler has placed the others.
+ *
+ * @param unknownLimit counts for a node of unknown size
+ */
+export function blockingConstraints(
+  own: PodGroup,
+  nodes: readonly ProgramNode[],
+  all: readonly PodGroup[],
+  unknownLimit: number,
+): readonly string[] {
+  const found = [...requests(own.workload), ...conflicts(own.workload, all)].map((constraint) => {
+    const { name, limit, load, topologyKey: key } = constraint;
+    const limitOf = (node: ProgramNode): number =>
+      Number.isNaN(limit(node)) ? unknownLimit : limit(node);
+    const domainOf = (node: ProgramNode) => (key === undefined ? node.name : node.labels[key]);
+    const mostOn = (some: readonly ProgramNode[]): number =>
+      sum(
+        all.map(({ workload, count, nodes: usable }) => {
+          const reach = usable.map(
+            (at) =>
+              some.filter((one) => domainOf(at) !== undefined && domainOf(one) === domainOf(at))
+                .length,
+          );
+          const [isOwn, isDaemon] = [workload === own.workload, workload.kind === "DaemonSet"];
+          const most = (count - Number(isOwn)) * Math.max(0, ...reach);
+          if (most <= 0) return 0;
+          const oneEach = sum(reach) - Number(isOwn && isDaemon);
+          return (
+            load(workload) * (isDaemon || isKeptApart(workload) ? Math.min(most, oneEach) : most)
+          );
+        }),
+      );
+    const closable = nodes.filter((node) => limitOf(node) <= mostOn([node]));
+    let left = mostOn(closable);
+    const limits = closable.map((node) => Math.max(0, limitOf(node))).toSorted((a, b) => a - b);
+    return { name, closable, atOnce: limits.filter((one) => (left -= one) >= 0).length };
+  });
+  const canCloseAll =
+    sum(found.map(({ atOnce }) => atOnce)) >= nodes.length &&
+    nodes.every((node) => found.some(({ closable }) => closable.includes(node)));
+  return canCloseAll ? found.filter(({ atOnce }) => atOnce > 0).map(({ name }) => name) : [];
+}
