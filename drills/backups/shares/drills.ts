@@ -160,7 +160,7 @@ const likeVolume: Drill<RealNodeStage> = {
     context.check(
       "the deleted file",
       await onNode(context, `stat -c %s ${filesOf(oldDisk)}/large`),
-      "18874368",
+      "18874368\n",
     );
     await resize(undefined, "50%");
     await allWrite(context);
