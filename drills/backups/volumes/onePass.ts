@@ -135,7 +135,7 @@ export const afterLoss: Drill<VolumeStage> = {
     for (const fault of ["rm", "truncate -s 1"]) {
       const script = restoreScript.replace(
         /^download\(\) \{.*;/m,
-        `$& find /volumes -name 'photo 1' -exec ${fault} {} +;`,
+        `$& find /volumes -name lost+found -prune -o -name 'photo 1' -exec ${fault} {} +;`,
       );
       const end = await startScript(context, variables, {}, {}, script).ended;
       context.check(
