@@ -33,6 +33,11 @@ class ProgramInputs {
     return isNew;
   }
 
+  /** The resources as the SDK has passed them, by URN. */
+  public get byUrn(): ReadonlyMap<string, ResourceValidationArgs> {
+    return this.#resources;
+  }
+
   /** The resources of this run so far, in the order in which they registered. */
   public get resources(): readonly ResourceValidationArgs[] {
     this.#list ??= [...this.#resources.values()].map((resource) => named({ ...resource }));

@@ -26,10 +26,13 @@ function secretPaths(value: unknown, path = ""): readonly string[] {
   );
 }
 
+/** The properties of a resource with the marks of their secrets. */
+export const markedProperties = (properties: object): unknown =>
+  sentProperties.get(properties)?.toJavaScript();
+
 /** Whether the program marks the value at a path of a resource as secret. The SDK removes the marks. */
 export function isSecretAt(properties: object, path: string): boolean {
-  const sent = sentProperties.get(properties);
-  return secretPaths(sent?.toJavaScript()).some(
+  return secretPaths(markedProperties(properties)).some(
     (secret) => path === secret || path.startsWith(`${secret}.`) || path.startsWith(`${secret}[`),
   );
 }

@@ -22,6 +22,7 @@ import { programInputs } from "./program";
 import { RunNotes } from "./runNotes";
 import { offerLine, stackFileLine } from "./stackFileLine";
 import { notingUnchecked } from "./uncheckedValues";
+import { withoutSecrets } from "./secretValues";
 
 /** A violation: the resource, its value, and the expected value. */
 export interface Finding {
@@ -109,10 +110,11 @@ function reporter(
   const { name, remediationSteps, thresholds } = texts;
   noteExpired(name, configured);
   noteUnknownSettings(name, configured, Object.keys(thresholds));
-  return ({ fix = remediationSteps, earlierVolumes = [], ...finding }) => {
-    const { subject, formerSubject, actual, expected, urn, allowedBy } = finding;
-    const subjects = [subject, formerSubject ?? subject];
+  return ({ earlierVolumes = [], ...finding }) => {
+    const subjects = [finding.subject, finding.formerSubject ?? finding.subject];
     if (subjects.some((one) => isExempt(configured.exemptions ?? [], one))) return;
+    const shown = withoutSecrets(finding, finding.urn ?? ownUrn);
+    const { subject, actual, expected, urn, allowedBy, fix = remediationSteps } = shown;
     if (earlierVolumes.length > 0) {
       toleratedFindings.note({
         limit: ownUrn === "" ? subject : name,

@@ -5,7 +5,7 @@ const sections = {
   apps: [
     {
       name: "wiki",
-      env: { NAME: "wiki", PORT: "25/tcp", KEY: "of-env" },
+      env: { NAME: "wiki", PORT: "25/tcp", KEY: "of-env", MODE: "memory" },
       files: { "/a": "one\nof-file\n" },
     },
   ],
@@ -24,6 +24,7 @@ const summary = (events: Partial<PreviewEvents>, more: Partial<Verdict> = {}): s
     isLive: true,
     isAccepted: true,
     sections,
+    hasEncrypted: false,
     events: { ...readEvents(""), unchangedCount: 1, ...events },
     ...more,
   });
@@ -52,12 +53,42 @@ describe("the summary of a preview", () => {
   });
 
   it.each([
-    { findings: [finding('x: has of-env, of-file, x:of-helm and {"key":"of-code"}')] },
+    { findings: [finding('x: has of-env, of-file, x:of-helm and {"key":"of-env"}')] },
+    { warnings: ['a provider rejects {"key":"of-code"}'] },
     { warnings: ["hybrid:apps[0].env.KEY: expected a secret, got of-e…"] },
     { errors: ["  hybrid:apps[0].env.KEY: is wrong\nError: of-code"] },
   ])("shows no value of %j", (events) => {
     expect(summary(events)).not.toContain("of-");
     expect(summary(events)).toMatch(/"key":|hybrid:apps\[0\]\.env\.KEY/);
+  });
+
+  it("keeps a misspelt site, and our own words", () => {
+    const text = 'web: site "hmoe" has no memory, expected "home". Fix: check its memory limits';
+    expect(summary({ findings: [finding(text)] })).toContain(text);
+    expect(summary({ warnings: [text] })).toContain(text);
+  });
+
+  it("hides a word of env where it is a value, and in another program's text", () => {
+    const events = { findings: [finding('MODE is "memory"')], warnings: ["bad mode memory"] };
+    expect(summary(events)).not.toContain("memory");
+  });
+
+  it("hides each quoted value if a setting is encrypted", () => {
+    const events = { findings: [finding('x: has tag "decrypted"')] };
+    expect(summary(events, { hasEncrypted: true })).toContain("x: has tag [hidden]");
+  });
+
+  it("lists the owner's resources by type and name", () => {
+    const log = [
+      ["create", "hcloud:index/server:Server", "mail"],
+      ["update", "kubernetes:apps/v1:Deployment", "web"],
+    ].map(([op, type, name]) => {
+      const metadata = { op, type, urn: `urn:pulumi:main::hybrid::${type}::${name}` };
+      return JSON.stringify({ resourcePreEvent: { metadata } });
+    });
+    expect(summary(readEvents(log.join("\n")))).toContain(
+      "the plan\n      +  hcloud:index/server:Server  mail\n      ~  kubernetes:apps/v1:Deployment  web\n",
+    );
   });
 
   it("reports no plan after a failure without a message", () => {

@@ -120,6 +120,49 @@ describe("the running pack", () => {
     expect(await refusing(grafana("typed"))).toEqual(["credentials-are-not-literals"]);
   });
 
+  describe("with secret inputs", () => {
+    const secret = (value: unknown) => ({ [specialSigKey]: specialSecretSig, value });
+    const pod = (spec: unknown): Subject => ({
+      type: "kubernetes:core/v1:Pod",
+      name: "web",
+      inputs: { apiVersion: "v1", kind: "Pod", metadata: { name: "web" }, spec },
+    });
+    const specOf = (wrap: (value: unknown) => unknown) => ({
+      nodeSelector: wrap({ "quiet/key": "quiet" }),
+      containers: [
+        { name: "web", image: wrap("quiet/app:latest"), env: [{ name: "A", value: wrap("node") }] },
+      ],
+    });
+    async function messagesOf(subject: Subject): Promise<string> {
+      const all = [stackResource, ...compliantCluster, subject];
+      const found = [];
+      for (const one of all) found.push(...(await analyze(one)));
+      return [...found, ...(await analyzeStack(all))].map(({ message }) => message).join("\n");
+    }
+
+    it.each([
+      ["single values", specOf(secret)],
+      ["a whole spec", secret(specOf((value) => value))],
+    ])("hides %s, and none of its own words", async (_, spec) => {
+      const text = await messagesOf(pod(spec));
+      expect(text).not.toContain("quiet");
+      expect(text).toContain(`container 'web': runs "[secret]", expected a tag`);
+      expect(text).toContain("matches no node, expected a node");
+    });
+
+    it("quotes the same values if they are no secrets", async () => {
+      const text = await messagesOf(pod(specOf((value) => value)));
+      expect(text).toMatch(/runs "quiet\/app:latest"[^]*quiet\/key/);
+    });
+
+    it("offers no setting that contains a secret", async () => {
+      const rule = { ...opening("", "tcp"), port: secret("4711") };
+      const text = await messagesOf(firewall("own", [rule]));
+      expect(text).toContain("[secret]");
+      expect(text).not.toContain("4711");
+    });
+  });
+
   it("accepts a compliant stack", async () => {
     expect(await analyze(stackResource)).toEqual([]);
     expect(await analyzeStack(compliantCluster)).toEqual([]);

@@ -1,13 +1,23 @@
 import { isRecord } from "../../../config/values";
+import { isAmbiguous, masked, piecesOf } from "../../../config/messages/masking";
 
 const hiddenKey = /^(env|files|(hybrid:)?helmValues)$/;
 const mask = "[hidden]";
 
-/** Without quotes, a shorter value cannot be told from a count or a word of the message. */
-const leastLength = 4;
+/** The value in a problem of such a key. It can be truncated. */
+const foundValue =
+  /(?<=\b(?:env|files|helmValues)\b.*, got )(?:.*…|"(?:\\.|[^"\\])*"|[[{].*[\]}]|\d+)/;
 
-/** Returns a function that removes the values of `env`, `files` and `helmValues` from a message, and each quoted value. */
-export function valueHider(sections: unknown): (message: string) => string {
+/**
+ * Returns a function that removes the values of `env`, `files` and `helmValues` from a message, which the engine
+ * passes on only as text. Of another program's message, it also removes each quoted value.
+ *
+ * @param hasEncrypted whether a setting is encrypted. Any quoted value can then be that one
+ */
+export function valueHider(
+  sections: unknown,
+  hasEncrypted: boolean,
+): (message: string, isForeign?: boolean) => string {
   const [hidden, others] = [new Set<string>(), new Set<string>()];
   const collect = (value: unknown, to: Set<string>): void => {
     if (Array.isArray(value) || isRecord(value)) {
@@ -19,20 +29,23 @@ export function valueHider(sections: unknown): (message: string) => string {
   };
   collect(sections, others);
   // The name of an application stays, although a variable repeats it.
-  const values = [...hidden]
-    .filter((one) => one.length >= leastLength && !others.has(one))
-    .toSorted((one, other) => other.length - one.length)
-    .map((one) => one.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&"))
-    .map((one) => new RegExp(`(?<![a-zA-Z0-9])${one}(?![a-zA-Z0-9])`, "g"));
-  const hideQuoted = (finding: string): string =>
-    finding
-      .replaceAll(/"(?:\\.|[^"\\])*"(:(?! ))?/g, (text, ofKey?: string) => (ofKey ? text : mask))
-      .replace(/(?<=\b(?:env|files|helmValues)\b.*, got ).*/, mask);
-  const hideValues = (line: string): string =>
-    values.reduce((text, value) => text.replaceAll(value, mask), line);
-  // The offered settings stay ready to paste.
-  return (message) =>
-    message
-      .replaceAll(/^.*?(?=hybrid:policy: \{|$)/gm, hideValues)
-      .replaceAll(/^.*?(?=\. Fix: |To allow it, |$)/gm, hideQuoted);
+  const values = [...hidden].filter((one) => !others.has(one));
+  const quoted = [...values, ...values.flatMap(piecesOf).filter((one) => !others.has(one))];
+  return (message, isForeign = false) => {
+    const anywhere = values.filter((one) => (isForeign ? one.length > 3 : !isAmbiguous(one)));
+    const hidesQuoted =
+      isForeign || hasEncrypted || /^\S*[.:](env|files|helmValues)\b/.test(message);
+    const hideFound = (finding: string): string =>
+      masked(finding.replace(foundValue, mask), mask, { anywhere, quoted }).replaceAll(
+        /"(?:\\.|[^"\\])*"(:(?! ))?/g,
+        (text, ofKey?: string) => (!ofKey && hidesQuoted ? mask : text),
+      );
+    // The offered settings stay ready to paste.
+    return message.replaceAll(
+      /^(.*?)((?:\b[Ff]ix: |To allow it, ).*?|)(?=hybrid:policy: \{|$)/gm,
+      (_line, finding: string, fix: string) =>
+        hideFound(finding) +
+        (hidesQuoted && fix.startsWith("fix") ? hideFound(fix) : masked(fix, mask, { anywhere })),
+    );
+  };
 }

@@ -3,7 +3,7 @@ import path from "node:path";
 import { unknownStateVariable } from "../../../config/checks/tolerance";
 import { formatProblem } from "../../../config/configError";
 import { notesWithoutState } from "../../../config/deployedDatabases";
-import { decryptSettings } from "../../../config/encryptedSettings";
+import { encryptedPaths, decryptSettings } from "../../../config/encryptedSettings";
 import { checkWithEngine } from "../../../config/engineParser";
 import { type Json, objectAt } from "../../../config/json";
 import { refuseMisreadValues } from "../../../config/rewriteGuard";
@@ -75,7 +75,8 @@ async function runPreview(
   if (options.some((option) => outputOptions.includes(option))) {
     return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
   }
-  const { config, problems } = parseStackFile(readStackFile(root, path.basename(stack)));
+  const text = readStackFile(root, path.basename(stack));
+  const { config, problems } = parseStackFile(text);
   const policy = parseSection(config[policyKey]) as Json | undefined;
   // Standard output has only the result.
   const display = new Progress({ screen: terminal.streams.stderr });
@@ -121,9 +122,10 @@ async function runPreview(
     // A section can be JSON text, and the settings have the values of encrypted ones.
     const written = Object.entries(config).map(([key, value]) => ({ [key]: parseSection(value) }));
     const sections = [written, settings?.apps, { helmValues: settings?.helmValues }];
+    const hasEncrypted = encryptedPaths(parseStackFile(text, features)).length > 0;
     writeFileSync(
       summaryFile,
-      summaryOf({ stack, isLive, isAccepted, events, settings, sections, guarded }),
+      summaryOf({ stack, isLive, isAccepted, events, settings, sections, hasEncrypted, guarded }),
     );
     return isAccepted ? 0 : code || 1;
   });

@@ -16,10 +16,15 @@ export interface Verdict {
   readonly settings?: Settings | undefined;
   /** Of the stack file. */
   readonly sections: unknown;
+  /** Whether a setting of the stack file is encrypted. */
+  readonly hasEncrypted: boolean;
   /** Of a live preview that has passed. */
   readonly guarded?:
     ({ readonly plan: Plan; readonly today: string } & Pick<GuardResult, "text">) | undefined;
 }
+
+/** Providers and the owner's code warn too. Our warnings begin with a setting or an application, or have a fix. */
+const ownWarning = /^(hybrid:|[Aa]pplication '|App\()|\sFix: |\n +fix: /;
 
 /** GitHub refuses a comment of more than 65,536 characters. */
 const mostCharacters = 60_000;
@@ -53,9 +58,10 @@ export function summaryOf({
   events,
   settings,
   sections,
+  hasEncrypted,
   guarded,
 }: Verdict): string {
-  const hide = valueHider(sections);
+  const hide = valueHider(sections, hasEncrypted);
   const messages = (isShown: (policy: string, isMandatory: boolean) => boolean) =>
     events.findings
       .filter(({ policy, isMandatory }) => isShown(policy, isMandatory))
@@ -70,7 +76,8 @@ export function summaryOf({
     ...messages((policy) => policy === costPolicy).map(({ text }) => text),
   ];
   const hasFailed = events.errors.length > 0 || (!isAccepted && !guarded && !isRejected(events));
-  const plain = { ...events, findings: [], errors: [], warnings: events.warnings.map(hide) };
+  const warnings = events.warnings.map((one) => hide(one, !ownWarning.test(one)));
+  const plain = { ...events, findings: [], errors: [], warnings };
   const text = [
     heading(stack, isAccepted ? "accepted" : "refused"),
     isLive
@@ -78,7 +85,10 @@ export function summaryOf({
       : "\nThis offline preview compares with an empty stack, and the plan guard has not run.\n",
     block("Errors", hasFailed ? errorText(events.errors) : ""),
     block("Violations", findings(true)),
-    block("Plan guard", (guarded?.text ?? "").replace(/^[^]*?(?=\nFix: undo|$)/, hide)),
+    block(
+      "Plan guard",
+      (guarded?.text ?? "").replace(/^[^]*?(?=\nFix: undo|$)/, (one) => hide(one)),
+    ),
     block("Cost", cost.join("\n")),
     block("Advisories", findings(false)),
     block("Plan", hasFailed ? "" : previewReport(stack, plain, {}, settings?.features, settings)),

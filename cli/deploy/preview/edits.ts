@@ -15,7 +15,14 @@ import { toStrings } from "../../../config/values";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
 import { needsReboot, restartsBy } from "../guard/restarts";
-import { type KeyEdit, type PreviewedChange, type PreviewEvents, type Subject } from "./events";
+import {
+  type KeyEdit,
+  otherResources,
+  type PreviewedChange,
+  type PreviewEvents,
+  signs,
+  type Subject,
+} from "./events";
 
 /* A plan in the words of the stack file: applications, nodes and features. */
 
@@ -143,11 +150,15 @@ const keyLines = (edits: readonly KeyEdit[]): readonly string[] =>
     ...(note === undefined ? [] : [`         ${note}`]),
   ]);
 
-/** One line for each application, node, section or feature that changes, and below it its edited keys. */
+/** A provider is no object of the cluster or of a vendor. */
+const isOwners = ({ group, type }: PreviewedChange): boolean =>
+  group === otherResources && !type.startsWith("pulumi:providers:");
+
+/** One line for each application, node, section or feature that changes, and below it its edited keys. Then the owner's resources. */
 export function editLines(all: PreviewEvents, settings?: Settings): readonly string[] {
   const edits = typeof all.edits === "object" ? all.edits : [];
   const edited = new Map(groupBy(edits, ({ kind, name }) => `${kind} ${name}`));
-  const rows = bySubject(all.changes).map(([subject, own]) => {
+  const rows = bySubject(all.changes.filter((one) => !isOwners(one))).map(([subject, own]) => {
     const { name, kind, operation } = subject;
     const keys: readonly KeyEdit[] = edited.get(`${kind} ${name}`) ?? [];
     edited.delete(`${kind} ${name}`);
@@ -181,6 +192,10 @@ export function editLines(all: PreviewEvents, settings?: Settings): readonly str
     ...followers
       .filter(({ own }) => own.length > 0)
       .map(({ noun, own }) => `  ~  the ${noun} of ${own.map(({ cells }) => cells[1]).join(", ")}`),
+    ...all.changes
+      .filter(isOwners)
+      .map(({ operation, type, name }) => `  ${signs[operation].padEnd(2)} ${type}  ${name}`)
+      .toSorted(),
     ...(all.edits === "unknown"
       ? [
           "  The edited keys are unknown: 'pulumi stack history' fails, or has no complete deployment.",

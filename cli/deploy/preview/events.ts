@@ -24,6 +24,9 @@ const titles: Readonly<Record<string, string>> = {
   VaultLogin: "Vault",
 };
 
+/** The group of the resources outside of our components: the owner's, and providers. */
+export const otherResources = "Other resources";
+
 export const signs = { create: "+", update: "~", replace: "+-", delete: "-" } as const;
 type Operation = keyof typeof signs;
 
@@ -108,7 +111,7 @@ function groupOf(
     return `Nodes, ${site}`;
   }
   if (kind === "App") return "Applications";
-  return featureTitles.get(component) ?? titles[kind] ?? (kind || "Other resources");
+  return featureTitles.get(component) ?? titles[kind] ?? (kind || otherResources);
 }
 
 const ownerKinds = new Map<string, Subject["kind"]>([

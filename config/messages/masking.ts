@@ -1,0 +1,27 @@
+/** A word can also be one of the message's own, and a short text one of its counts. */
+export const isAmbiguous = (value: string): boolean => /^(.{0,3}|[A-Za-z][a-z]{0,13})$/.test(value);
+
+/** What a message can quote of a value: the tag of an image, or a field of a document. */
+export const piecesOf = (value: string): readonly string[] =>
+  value.split(/[\s"',{}[\]]+/).flatMap((word) => [word, ...word.split(/[:@=]/)]);
+
+interface Hidden {
+  readonly anywhere: readonly string[];
+  /** Hidden only in the place of a value: in quotes, or in `key=value`. */
+  readonly quoted?: readonly string[];
+}
+
+/** Puts a mask in the place of known values. */
+export function masked(text: string, mask: string, { anywhere, quoted = [] }: Hidden): string {
+  const anyOf = (values: readonly string[]): string => {
+    const patterns = values
+      .flatMap((one) => [one, JSON.stringify(one).slice(1, -1)])
+      .filter((one) => /[\p{L}\d]/u.test(one) && text.includes(one))
+      .toSorted((one, other) => other.length - one.length)
+      .map((one) => one.replaceAll(/\W/g, "\\$&"));
+    return `(?<![a-zA-Z0-9])(?:${patterns.join("|") || "(?!)"})(?![a-zA-Z0-9])`;
+  };
+  const value = anyOf(quoted);
+  const pattern = `${anyOf(anywhere)}|(?<=["':])${value}(?=["'])|(?<==)${value}|${value}(?==)`;
+  return text.replaceAll(new RegExp(pattern, "g"), mask);
+}

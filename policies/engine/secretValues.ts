@@ -1,0 +1,75 @@
+import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
+import { isAmbiguous, masked, piecesOf } from "../../config/messages/masking";
+import { valueAt } from "../../config/values";
+import { oncePerResource } from "./oncePerResource";
+import { programInputs } from "./program";
+import { markedProperties } from "./readOnce";
+
+/* The SDK gives secrets to the rules in clear, and the engine prints a violation as it is. */
+
+/** Keys with arbitrary content, which a rule prints only in quotes. */
+const contentKeys = new Set(["env", "args", "command", "data", "stringData", "annotations"]);
+
+/** `fields` are those of the `secrets` that a rule can print without quotes. `keys` are those of secret maps. */
+type Texts = Record<"clear" | "secrets" | "fields" | "keys", string[]>;
+
+const textsOf = oncePerResource(({ props, name }: { props: object; name: string }): Texts => {
+  const texts: Texts = { clear: [name], secrets: [], fields: [], keys: [] };
+  const visit = (value: unknown, isSecret: boolean, isContent: boolean): void => {
+    if (typeof value === "string" || typeof value === "number") {
+      texts[isSecret ? "secrets" : "clear"].push(String(value));
+      if (isSecret && !isContent) texts.fields.push(String(value));
+    } else if (valueAt(value, specialSigKey) === specialSecretSig) {
+      visit(valueAt(value, "value"), true, isContent);
+    } else {
+      for (const [key, child] of Object.entries(value ?? {})) {
+        if (isSecret) texts.keys.push(key);
+        // Talos generates it from the settings. No rule prints its keys, which make it a secret.
+        if (key === "machineConfigurationInput") continue;
+        visit(child, isSecret, isContent || contentKeys.has(key));
+      }
+    }
+  };
+  visit(markedProperties(props), false, false);
+  return texts;
+});
+
+interface Parts extends Readonly<Record<"subject" | "actual" | "expected", string>> {
+  readonly fix?: string | undefined;
+  readonly allowedBy?: object | undefined;
+}
+
+/** The parts of a finding without the secrets of the program, and without pieces of those of its resource. */
+export function withoutSecrets<Finding extends Parts>(finding: Finding, urn: string): Finding {
+  const resource = programInputs.byUrn.get(urn);
+  const { clear = [], secrets = [], fields = [], keys = [] } = resource ? textsOf(resource) : {};
+  const all = [...programInputs.byUrn.values()].map(textsOf);
+  const json = JSON.stringify(finding);
+  // The name of a Service stays, although a Secret repeats it.
+  const ofOthers = all
+    .flatMap((one) => one.secrets)
+    .filter((one) => one.length > 3 && json.includes(JSON.stringify(one).slice(1, -1)))
+    .filter((one) => !all.some((other) => other.clear.some((text) => text.includes(one))));
+  const whole = [...secrets, ...ofOthers];
+  const hide = (text: string, values: readonly string[], bare: readonly string[] = []): string =>
+    masked(text, "[secret]", {
+      anywhere: [...values.filter((one) => !isAmbiguous(one) && !keys.includes(one)), ...bare],
+      quoted: values,
+    });
+  const { subject, actual, expected, fix, allowedBy } = finding;
+  const shown = hide(actual, [...whole, ...secrets.flatMap(piecesOf), ...keys], fields);
+  const unpublished = whole.filter((one) => !clear.includes(one));
+  const offer = JSON.stringify(allowedBy ?? {});
+  return {
+    ...finding,
+    subject: hide(
+      subject,
+      unpublished,
+      fields.filter((one) => !clear.includes(one)),
+    ),
+    actual: shown,
+    expected: hide(expected, unpublished),
+    fix: fix && hide(fix, unpublished),
+    allowedBy: shown === actual && hide(offer, whole, fields) === offer ? allowedBy : undefined,
+  };
+}
