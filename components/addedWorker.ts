@@ -8,9 +8,10 @@ import { nodeSchema } from "../config/nodeSchema";
 import { belowNode, deployedNodes } from "../config/planning/deployedNodes";
 import { nodeChanges } from "../config/planning/nodeChanges";
 import { hasVendor, vendorOf } from "../config/planning/topology";
-import type { Problem } from "../config/problem";
+import { fixInCode } from "../config/printedFix";
+import { type Problem, remedyOf } from "../config/problem";
 import { guardRun } from "../config/pulumi/refusal";
-import { forCode, warn } from "../config/pulumi/wording";
+import { keyName, warn } from "../config/pulumi/wording";
 import { replacedNode } from "../config/replaceRun";
 import { resourceType } from "../config/resourceTypes";
 import type { NodeSettings, Settings } from "../config/schema";
@@ -31,19 +32,18 @@ export interface Worker<Args> {
 }
 
 /** The problems of the entry at an index, with the paths of the argument. */
-const ofEntry = (problems: readonly Problem[], index: number): readonly Problem[] =>
-  problems
-    .filter(({ path, isWarning }) => path.startsWith(`nodes[${index}]`) && !isWarning)
-    .map(({ path, message, fix }) => {
-      const named = (text: string): string =>
-        text.replaceAll(new RegExp(`(hybrid:)?nodes\\[${index}\\]`, "g"), "node");
-      return {
-        path,
-        label: named(path),
-        message: named(message),
-        ...textFix(named(forCode(fix)).replaceAll("settings.node", "node")),
-      };
+function ofEntry(problems: readonly Problem[], index: number): readonly Problem[] {
+  const entry = `nodes[${index}]`;
+  const nameOf = (path: string): string =>
+    path.startsWith(entry) ? `node${path.slice(entry.length)}` : keyName(path);
+  return problems
+    .filter(({ path, isWarning }) => path.startsWith(entry) && !isWarning)
+    .map(({ path, message, ...others }) => {
+      const fix = fixInCode(remedyOf(others), nameOf);
+      const note = (message + fix).includes(entry) ? ` (${entry} is the argument 'node')` : "";
+      return { path, label: nameOf(path), message, ...textFix(fix + note) };
     });
+}
 
 /** Checks a worker as an entry of `nodes`, and against the state. @returns the arguments of its TalosNode */
 export function checkedWorkerArgs<Args>(
@@ -59,7 +59,7 @@ export function checkedWorkerArgs<Args>(
   if (node.role !== "worker" || !hasVendor(settings, vendorOf(node))) {
     const message = `expected a worker of a vendor that the cluster has, got ${node.name}`;
     throwProblems([
-      { path: "nodes", label: "node", message, ...textFix("move it to hybrid:nodes") },
+      { path: "nodes", label: "node", message, ...textFix(`move it to ${keyName("nodes")}`) },
     ]);
   }
   claimNames("node", [node.name]);

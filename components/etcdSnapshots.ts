@@ -1,6 +1,5 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { worded } from "../config/pulumi/wording";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import type { Settings } from "../config/schema";
 import type { BackupSecretKey } from "../config/secrets";
@@ -118,7 +117,7 @@ export class EtcdSnapshots extends pulumi.ComponentResource {
       );
     }
     const controlPlanes = settings.nodes?.filter(({ role }) => role === "controlplane");
-    this.backups = worded(snapshotStatement(etcd.snapshots, controlPlanes?.length));
+    this.backups = snapshotStatement(etcd.snapshots, controlPlanes?.length);
     this.registerOutputs({ backups: this.backups });
   }
 }

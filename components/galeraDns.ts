@@ -1,7 +1,6 @@
 import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { worded } from "../config/pulumi/wording";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import type { Settings } from "../config/schema";
 import type { DnsCredentials } from "./dns/credentials";
@@ -148,7 +147,7 @@ export class GaleraDns extends pulumi.ComponentResource {
     this.dsCommands = Object.fromEntries(
       plans.filter(({ dnssec }) => dnssec).map((plan) => [plan.name, dsCommand(plan.name)]),
     );
-    this.backups = worded(backupSummary(dns));
+    this.backups = backupSummary(dns);
     this.registerOutputs({
       nameServers: this.nameServers,
       dsCommands: this.dsCommands,

@@ -9,6 +9,7 @@ import { componentOptions } from "./clusterDefaults";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import { guardSection } from "./gate/changeGuard";
 import type { HybridCluster } from "./hybridCluster";
+import { copyProblems } from "../config/pulumi/copiedSettings";
 
 /** The arguments of a component that takes everything from its cluster. */
 export interface InCluster extends Dependencies {
@@ -96,6 +97,7 @@ export const joinCluster = <
     }
     const judged = section?.(args) ?? {};
     throwProblems(lateValues(judged, ["settings"]));
+    throwProblems(copyProblems(args.settings, false));
     guardSection({ type, name }, args.settings, judged);
     return [args, own];
   });

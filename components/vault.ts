@@ -1,7 +1,6 @@
 import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { worded } from "../config/pulumi/wording";
 import { type Dependencies, dependenciesOf } from "./dependencies";
 import { coreLoginOf } from "../config/features/coreLogin";
 import type { Settings } from "../config/schema";
@@ -239,7 +238,7 @@ export class Vault extends pulumi.ComponentResource {
     this.setup = setup && pulumi.unsecret(setup);
     this.backups = external
       ? `left to the owner of ${external.url}`
-      : worded(snapshotSummary(settings.vault, topologyOf(settings).quorum.length));
+      : snapshotSummary(settings.vault, topologyOf(settings).quorum.length);
     this.registerOutputs({ backups: this.backups });
   }
 }

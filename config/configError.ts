@@ -3,10 +3,11 @@ import { printedFix, printsCommand } from "./printedFix";
 import { type Problem, remedyOf } from "./problem";
 import { withRenamedKeys } from "./renamedKeys";
 import type { ParsedStackFile } from "./stackText";
+import { isInCode, keyName } from "./pulumi/wording";
 
 /** Formats a problem with its fix. */
 export const formatProblem = (problem: Problem, stack?: string, file?: ParsedStackFile): string =>
-  `${problem.label ?? `hybrid:${problem.path}`}: ${problem.message}\n    fix: ${printedFix(problem, stack, file)}`;
+  `${problem.label ?? keyName(problem.path)}: ${problem.message}\n    fix: ${printedFix(problem, stack, file)}`;
 
 const editFirst =
   "Edit the file before you run a command of Pulumi: it writes all values again as it has read them.";
@@ -22,12 +23,13 @@ export class ConfigError extends RunError {
    */
   public constructor(problems: readonly Problem[], stack?: string, file?: ParsedStackFile) {
     const name = stack === undefined ? "The stack file" : `Pulumi.${stack}.yaml`;
+    const subject = isInCode() ? "The settings have" : `${name} has`;
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
     const lines = problems.map((problem) => `  ${formatProblem(problem, stack, file)}`);
     const isAtRisk =
       problems.some(({ isMisread }) => isMisread) &&
       problems.some((one) => printsCommand(remedyOf(one), file));
-    super([`${name} has ${count}:`, ...lines, ...(isAtRisk ? [editFirst] : [])].join("\n"));
+    super([`${subject} ${count}:`, ...lines, ...(isAtRisk ? [editFirst] : [])].join("\n"));
     this.name = "ConfigError";
     this.problems = problems;
   }

@@ -34,7 +34,7 @@ function refuse(problems: readonly Problem[]): void {
   const stack = pulumi.getStack();
   const named = problems.map((one) => ({
     ...one,
-    message: one.message.replaceAll("<stack>", stack),
+    message: one.message.replaceAll("--stack <stack>", `--stack ${stack}`),
   }));
   throw new ConfigError(named, stack);
 }

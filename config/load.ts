@@ -45,6 +45,7 @@ import { namespace, type ParsedStackFile, parseSection } from "./stackText";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgradeRun";
 import { coreSections, validate } from "./validate";
 import { validParts } from "./validParts";
+import { rememberValid } from "./pulumi/copiedSettings";
 
 // An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
 Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);
@@ -216,7 +217,7 @@ function readConfig(
     (key) => /^apps:(.+)/.exec(key)?.[1] ?? [],
   );
   return {
-    settings,
+    settings: rememberValid(settings),
     upgrade: parseHeldVersions(process.env[upgradeVariable]),
     secrets: withTokens(
       {

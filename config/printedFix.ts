@@ -1,8 +1,9 @@
 import { isCollection, isScalar, isSeq } from "yaml";
-import { type Change, type Remedy, remedyText } from "./fix";
+import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
 import { parsePath, type Problem, remedyOf } from "./problem";
 import { isEncrypted } from "./secrets";
 import type { ParsedStackFile } from "./stackText";
+import { isInCode, keyName } from "./pulumi/wording";
 
 export { withStack } from "./untypedFix";
 
@@ -38,11 +39,29 @@ export const printsCommand = (remedy: Remedy, file?: ParsedStackFile): boolean =
     ? file === undefined || remedy.changes.every((change) => commandWorks(change, file))
     : remedy.kind === "secret";
 
-/** A change as an edit in words. */
-export const editFor = ({ path, value, isPlaceholder }: Change): string =>
+const editOf = (key: string, { value, isPlaceholder }: Change): string =>
   value === undefined
-    ? `remove hybrid:${path}`
-    : `set hybrid:${path} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
+    ? `remove ${key}`
+    : `set ${key} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
+
+/** A change as an edit in words. */
+export const editFor = (change: Change): string => editOf(`hybrid:${change.path}`, change);
+
+/** A change as a command, or as an edit of settings in code. */
+export const printedChange = (change: Change, stack?: string): string =>
+  isInCode() ? editOf(keyName(change.path), change) : changeCommand(change, stack);
+
+/** A remedy for settings in code. @param nameOf gives the argument that has a path */
+export function fixInCode(remedy: Remedy, nameOf: (path: string) => string = keyName): string {
+  if (remedy.kind === "edit") return `in the settings, ${remedy.edit}`;
+  if (remedy.kind === "changes") {
+    const edits = remedy.changes.map((one) => editOf(nameOf(one.path), one)).join("; ");
+    return remedy.alternative === undefined ? edits : `${remedy.alternative}, or ${edits}`;
+  }
+  if (remedy.kind === "text" || remedy.isGenerated) return remedyText(remedy);
+  const { before, key, from } = remedy;
+  return `${before ? `${before}: ` : ""}pulumi config set --secret ${key}${from ? ` < ${from}` : ""}`;
+}
 
 /** The fix of a problem as an edit that names file and line; undefined if it changes no setting. */
 export function printedEdit(
@@ -67,6 +86,7 @@ export function printedEdit(
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
 export function printedFix(problem: Problem, stack?: string, file?: ParsedStackFile): string {
   const remedy = remedyOf(problem, stack);
+  if (file === undefined && isInCode()) return fixInCode(remedy);
   const edit = printsCommand(remedy, file) ? undefined : printedEdit(problem, stack, file);
   return edit ?? remedyText(remedy, stack);
 }

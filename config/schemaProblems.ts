@@ -17,6 +17,7 @@ import { knownKeys, schemaAt } from "./schemaTree";
 import { holdsAppSecrets } from "./secrets";
 import { booleans } from "./spellings";
 import { isRecord, valueAt, valueAtPath } from "./values";
+import { keyName } from "./pulumi/wording";
 
 type Issue = z.core.$ZodIssue;
 type Path = readonly PropertyKey[];
@@ -54,9 +55,9 @@ export function unknownKey(
     return { path, message: "unknown key; it is one of Compose", cause, ...editFix(ofCompose) };
   if (suggestion === undefined) {
     const message = `unknown key; known keys: ${known.join(", ")}`;
-    return { path, message, cause, ...editFix(`rename or remove hybrid:${path}`) };
+    return { path, message, cause, ...editFix(`rename or remove ${keyName(path)}`) };
   }
-  const name = parent.length === 0 ? `hybrid:${suggestion}` : suggestion;
+  const name = parent.length === 0 ? keyName(suggestion) : suggestion;
   return {
     path,
     cause,
@@ -65,7 +66,7 @@ export function unknownKey(
     message: `unknown key; did you mean "${suggestion}"?`,
     ...(present.includes(suggestion)
       ? editFix(`move what you need to ${name}, then remove this key`)
-      : editFix(`rename hybrid:${path} to ${name}`)),
+      : editFix(`rename ${keyName(path)} to ${name}`)),
   };
 }
 
@@ -96,7 +97,7 @@ function invalidKey(issue: z.core.$ZodIssueInvalidKey, { root, input }: Subject)
   return {
     path,
     message,
-    ...editFix(`rename hybrid:${path}${isFree ? ` to ${guess}` : ""}`),
+    ...editFix(`rename ${keyName(path)}${isFree ? ` to ${guess}` : ""}`),
   };
 }
 
@@ -112,7 +113,7 @@ function exactFix(issue: Issue, { root, input }: Subject, path: string): Fix | u
   if (typeof guess === "number" && typeof found === "number") return settingFix(path, guess);
   const json = JSON.stringify(guess);
   // A shortened value would be wrong.
-  return json.length > 200 ? undefined : editFix(`set hybrid:${path} to ${json}`);
+  return json.length > 200 ? undefined : editFix(`set ${keyName(path)} to ${json}`);
 }
 
 /** A feature is on if it has a section, which may be empty. */
@@ -122,7 +123,7 @@ function switchFix(issue: Issue, { input, features = {} }: Subject, path: string
   const isOn = found === null || (typeof found === "boolean" ? found : booleans.read(found));
   if (feature === undefined || isOn === undefined) return undefined;
   if (isOn === false) return removalFix(path);
-  return feature.schema.safeParse({}).success ? editFix(`set hybrid:${path} to {}`) : undefined;
+  return feature.schema.safeParse({}).success ? editFix(`set ${keyName(path)} to {}`) : undefined;
 }
 
 /** The valid number that is nearest to one that is too small or too large. */
@@ -150,19 +151,19 @@ function fixFor(issue: Issue, subject: Subject, path: string): Fix {
   if (exact !== undefined) return exact;
   const found = valueAtPath(input, issue.path);
   const keys = knownKeys(root, input, issue.path);
-  if (keys.length > 0) return editFix(`make hybrid:${path} a map of ${keys.join(", ")}`);
+  if (keys.length > 0) return editFix(`make ${keyName(path)} a map of ${keys.join(", ")}`);
   if ("origin" in issue && issue.origin === "array") {
-    return editFix(`give hybrid:${path} ${issue.message}`);
+    return editFix(`give ${keyName(path)} ${issue.message}`);
   }
   if (issue.code === "invalid_type") {
     if (/^(array|object|record)$/.test(issue.expected)) {
-      return editFix(`make hybrid:${path} ${issue.message}`);
+      return editFix(`make ${keyName(path)} ${issue.message}`);
     }
     if (issue.expected === "string" && ["number", "boolean"].includes(typeof found)) {
       const schema = schemaAt(root, input, issue.path)?.schema;
       const expected = expectedText(schema, String(found));
       return expected === undefined
-        ? editFix(`write the value of hybrid:${path} in quotes`)
+        ? editFix(`write the value of ${keyName(path)} in quotes`)
         : settingFix(path, placeholder(expected.replaceAll("'", "")));
     }
   }
@@ -170,7 +171,7 @@ function fixFor(issue: Issue, subject: Subject, path: string): Fix {
   const needsNoText = issue.code === "invalid_type" && issue.expected !== "string";
   const hasVariants = issue.code === "invalid_union" && holdsAppSecrets(issue.path);
   if ((isText && needsNoText) || hasVariants || typeof found === "object") {
-    return editFix(`make hybrid:${path} ${issue.message}`);
+    return editFix(`make ${keyName(path)} ${issue.message}`);
   }
   const suggestion = isText ? nearest(found, allowedValues(issue)) : undefined;
   return settingFix(

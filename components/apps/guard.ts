@@ -20,7 +20,7 @@ import { covers, tenantListenersOf } from "../../config/planning/gatewayListener
 import { homeHostnames } from "../../config/planning/homeAccess";
 import { formatValue, type Problem, remedyOf } from "../../config/problem";
 import { guardRun, refuse } from "../../config/pulumi/refusal";
-import { warn } from "../../config/pulumi/wording";
+import { keyName, warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import type { Settings } from "../../config/schema";
 import { deployedResources, exportedResources } from "../../config/stackState";
@@ -82,16 +82,21 @@ function withCodeNames(
   inCode: readonly AppSettings[],
 ): Problem {
   const named = (text: string): string =>
-    text.replaceAll(/hybrid:apps\[(\d+)\]/g, (path, index: string) => {
+    // A quoted value has no index, and stays.
+    text.replaceAll(/"(?:\\.|[^"\\])*"|hybrid:apps\[(\d+)\]/g, (path, index?: string) => {
       const app = inCode[Number(index) - firstIndex];
       return app === undefined ? path : `App("${app.name}")`;
     });
   const label = named(`hybrid:${problem.path}`);
   const remedy = remedyOf(problem);
-  const shown = { ...problem, label, message: named(problem.message) };
+  const isInCode = label !== `hybrid:${problem.path}`;
+  const shown = {
+    ...problem,
+    label: isInCode ? label : keyName(problem.path),
+    message: named(problem.message),
+  };
   if (remedy.kind !== "edit") return shown;
   const edit = named(remedy.edit);
-  const isInCode = label !== `hybrid:${problem.path}`;
   return { ...shown, ...(isInCode ? textFix(`in your TypeScript code, ${edit}`) : editFix(edit)) };
 }
 

@@ -3,7 +3,7 @@ import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
-import { changeCommand } from "../../config/fix";
+import { printedChange } from "../../config/printedFix";
 import { messageOf } from "../../config/messageOf";
 import { imageSuffix } from "../../config/planning/proxmoxHosts";
 import { hasSite, hostOf } from "../../config/planning/topology";
@@ -21,6 +21,7 @@ import {
 import type { HetznerMachineArgs } from "./hetznerMachine";
 import { awaitImageBuild } from "./imageBuild";
 import { snapshotCommands } from "./snapshotCommands";
+import { keyName } from "../../config/pulumi/wording";
 
 /** Boot images of new machines. */
 export interface BootImages {
@@ -53,7 +54,7 @@ async function snapshotId(settings: Settings, opts: pulumi.InvokeOptions): Promi
     return image.id === undefined ? (pulumi.unknown as string) : String(image.id);
   } catch (error) {
     const missing =
-      `hybrid:sites.vps.image: Hetzner has no Talos snapshot with these labels, got "${withSelector}". Fix: run these ` +
+      `${keyName("sites.vps.image")}: Hetzner has no Talos snapshot with these labels, got "${withSelector}". Fix: run these ` +
       `commands, with the project's token in HCLOUD_TOKEN (docs/production.md#the-talos-snapshot):\n${snapshotCommands(settings)}`;
     const cause = messageOf(error);
     return refuse(new RunError(cause.includes("Resource (image) was not found") ? missing : cause));
@@ -67,8 +68,8 @@ function hetznerImage(
   const { image } = settings.sites.vps;
   if (image.source === "iso" && image.attached) {
     void pulumi.log.warn(
-      `hybrid:${isoSetting}: the ISO ${image.name} is attached to new VPS. An installed node that boots ` +
-        `the ISO halts. Fix: after the nodes have joined, ${changeCommand({ path: isoSetting, value: false })}, then 'hybrid up'.`,
+      `${keyName(isoSetting)}: the ISO ${image.name} is attached to new VPS. An installed node that boots ` +
+        `the ISO halts. Fix: after the nodes have joined, ${printedChange({ path: isoSetting, value: false })}, then 'hybrid up'.`,
       opts.parent,
     );
     return { image: placeholderImage, iso: image.name };
@@ -77,8 +78,8 @@ function hetznerImage(
     return {
       image: placeholderImage,
       creationError:
-        `hybrid:${isoSetting}: a new VPS needs the ISO, got false. Fix: ` +
-        `${changeCommand({ path: isoSetting, value: true })}, then 'hybrid up' again. Existing VPS do not change.`,
+        `${keyName(isoSetting)}: a new VPS needs the ISO, got false. Fix: ` +
+        `${printedChange({ path: isoSetting, value: true })}, then 'hybrid up' again. Existing VPS do not change.`,
     };
   }
   if (image.id !== undefined) return { image: String(image.id) };

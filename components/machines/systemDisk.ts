@@ -1,6 +1,7 @@
-import { changeCommand } from "../../config/fix";
+import { printedChange } from "../../config/printedFix";
 import { formatValue } from "../../config/problem";
 import type { HomeNodeSettings } from "../../config/schema";
+import { keyName } from "../../config/pulumi/wording";
 
 export const systemDiskInterface = "scsi0";
 
@@ -25,14 +26,14 @@ export function systemDiskError(
     disks.find((disk) => disk.interface === systemDiskInterface) ?? {};
   if (size !== systemDiskGiB) {
     return (
-      `hybrid:nodes: ${name}: the existing VM keeps its systemDiskGiB of ${size}, got ${systemDiskGiB}. ` +
+      `${keyName("nodes")}: ${name}: the existing VM keeps its systemDiskGiB of ${size}, got ${systemDiskGiB}. ` +
       `Fix: in the stack file, set systemDiskGiB of ${name} to ${size}, or replace the node (docs/runbooks/replace-nodes.md)`
     );
   }
   if (datastoreId === datastore) return undefined;
   const path = "sites.home.proxmox.diskDatastore";
   return (
-    `hybrid:${path}: the disk of ${name} stays on ${formatValue(datastoreId)} until you move it in Proxmox and refresh the stack, ` +
-    `got ${formatValue(datastore)}. Fix: ${changeCommand({ path, value: datastoreId }, stack)}`
+    `${keyName(path)}: the disk of ${name} stays on ${formatValue(datastoreId)} until you move it in Proxmox and refresh the stack, ` +
+    `got ${formatValue(datastore)}. Fix: ${printedChange({ path, value: datastoreId }, stack)}`
   );
 }

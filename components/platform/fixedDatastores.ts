@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { changeCommand } from "../../config/fix";
+import { printedChange } from "../../config/printedFix";
 import { formatValue } from "../../config/problem";
 import { proxmoxStorageClass } from "../../config/planning/volumeClasses";
 import { resourceHook } from "../hooks";
+import { keyName } from "../../config/pulumi/wording";
 
 /** Datastores by StorageClass, from the inputs of the Proxmox CSI driver's release. */
 function datastoresIn(inputs: unknown): ReadonlyMap<string, string> {
@@ -33,8 +34,8 @@ export function datastoreChangeError(
     const path = isFirst ? `${proxmox}.volumeDatastore` : `${proxmox}.moreVolumeDatastores.${key}`;
     const more = `${proxmox}.moreVolumeDatastores.${wanted.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`;
     return (
-      `hybrid:${path}: the StorageClass '${name}' exists and keeps the datastore ${formatValue(datastore)}, got ${formatValue(wanted)}. ` +
-      `Fix: ${changeCommand({ path, value: datastore }, stack)}, and for a further StorageClass ${changeCommand({ path: more, value: wanted }, stack)}`
+      `${keyName(path)}: the StorageClass '${name}' exists and keeps the datastore ${formatValue(datastore)}, got ${formatValue(wanted)}. ` +
+      `Fix: ${printedChange({ path, value: datastore }, stack)}, and for a further StorageClass ${printedChange({ path: more, value: wanted }, stack)}`
     );
   }
   return undefined;

@@ -1,11 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseAllDocuments } from "yaml";
-import { changeCommand } from "../../config/fix";
+import { printedChange } from "../../config/printedFix";
 import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/json";
 import { encryptionChange } from "../../config/planning/diskEncryption";
 import { formatValue } from "../../config/problem";
 import { resourceHook } from "../hooks";
 import { versionChange } from "./versions";
+import { keyName } from "../../config/pulumi/wording";
 
 const firstOf = (list: Json | undefined): string => (isList(list) ? templateText(list[0]) : "");
 
@@ -66,17 +67,17 @@ export function fixedSettingChange(
     if (!old || !wanted || old === wanted) continue;
     if (isVolume) {
       return (
-        `hybrid:nodes: ${nodeName}: localPathGiB of a running node cannot change, got ${wanted} for ${old}. ` +
+        `${keyName("nodes")}: ${nodeName}: localPathGiB of a running node cannot change, got ${wanted} for ${old}. ` +
         `Fix: in the stack file, set it to ${old}, or replace the node (docs/runbooks/README.md)`
       );
     }
-    return `hybrid:${key}: a running cluster cannot change it, got ${formatValue(wanted)} for ${formatValue(old)}. Fix: ${changeCommand({ path: key, value: old }, stack)}`;
+    return `${keyName(key)}: a running cluster cannot change it, got ${formatValue(wanted)} for ${formatValue(old)}. Fix: ${printedChange({ path: key, value: old }, stack)}`;
   }
   const documents = [documentsOf(oldInputs), documentsOf(newInputs)] as const;
   const encryption = encryptionChange(...documents);
   // Unknown patches may contain the encryption.
   if (encryption !== undefined && valueAt(newInputs as Json, "configPatches") !== undefined) {
-    return `hybrid:nodes: ${nodeName} ${encryption}. Fix: restore its encryption, or replace the node (docs/talos.md#encrypt-a-running-cluster)`;
+    return `${keyName("nodes")}: ${nodeName} ${encryption}. Fix: restore its encryption, or replace the node (docs/talos.md#encrypt-a-running-cluster)`;
   }
   if (isUpgrade) return undefined;
   return versionChange(...documents, pulumi.getStack());

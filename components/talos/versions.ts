@@ -1,10 +1,11 @@
 import { kubernetesImages } from "../../catalog/images";
-import { changeCommand } from "../../config/fix";
+import { printedChange } from "../../config/printedFix";
 import { type Json, textAt } from "../../config/json";
 import { formatValue } from "../../config/problem";
 import type { Role } from "../../config/schema";
 import { type HeldVersions, type KubernetesPart, kubernetesParts } from "../../config/upgradeRun";
 import { minorDistance, tagOf, versionObstacle } from "../../config/versions";
+import { keyName } from "../../config/pulumi/wording";
 
 /** Where a machine config has the images of each part of Kubernetes. */
 export const imageFields = {
@@ -59,8 +60,8 @@ export function versionChange(
     const obstacle = versionObstacle(old, wanted);
     if (isUpgrade && obstacle === undefined) continue;
     return obstacle === undefined
-      ? `hybrid:${key}: 'hybrid up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
-      : `hybrid:${key}: ${obstacle}, ${got}. Fix: ${changeCommand({ path: key, value: old }, stack)}, or set the next minor version and run '${upgrade}'`;
+      ? `${keyName(key)}: 'hybrid up' does not upgrade running nodes, ${got}. Fix: ${upgrade}`
+      : `${keyName(key)}: ${obstacle}, ${got}. Fix: ${printedChange({ path: key, value: old }, stack)}, or set the next minor version and run '${upgrade}'`;
   }
   return undefined;
 }

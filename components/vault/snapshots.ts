@@ -11,6 +11,7 @@ import { type Flavor, imageOf, vaultServerCount } from "./flavors";
 import { accountTokenFile, caVolume, clientUser, clientVariables } from "./initializationJob";
 import { accounts, vaultClientLabel } from "./names";
 import { directories } from "./serverConfiguration";
+import { keyName } from "../../config/pulumi/wording";
 
 type SnapshotSettings = NonNullable<Settings["vault"]["snapshots"]>;
 
@@ -89,7 +90,7 @@ export function snapshotSummary(
   if (snapshots === undefined) {
     const loss =
       serverCount === 1 ? "its only volume is lost" : "two of its three volumes are lost";
-    return `secrets: NONE. All secrets in Vault are lost if ${loss}. Fix: set hybrid:backup`;
+    return `secrets: NONE. All secrets in Vault are lost if ${loss}. Fix: set ${keyName("backup")}`;
   }
   const { bucket, prefix, cron, retentionDays } = snapshots;
   return `secrets: to ${bucket}/${prefix} at '${cron}' UTC, kept ${String(retentionDays)} days. A restore needs the unseal key of that time`;

@@ -13,6 +13,7 @@ import type { Settings, settingsSchema } from "../schema";
 import { exportedResources } from "../stackState";
 import { validate } from "../validate";
 import { valueAt, valueAtPath } from "../values";
+import { copyProblems, rememberValid } from "./copiedSettings";
 
 type Written = z.input<typeof settingsSchema>;
 type Sites = NonNullable<Written["sites"]>;
@@ -93,7 +94,7 @@ function misplaced(key: string): readonly Problem[] {
 }
 
 /**
- * Completes and checks settings as those of a stack file. Validated ones stay as they are.
+ * Completes and checks settings as those of a stack file. Validated ones stay as they are, and are checked again if changed.
  *
  * @throws ConfigError with all problems
  */
@@ -101,7 +102,8 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   if (isValidated(given)) {
     // Helm takes Outputs, and the plans of features are no settings.
     throwProblems(lateValues({ ...given, helmValues: {}, features: [] }, ["settings"]));
-    return given;
+    throwProblems(copyProblems(given, true));
+    return rememberValid(given);
   }
   wordForCode();
   throwProblems([...lateValues(given, ["settings"]), ...Object.keys(given).flatMap(misplaced)]);
@@ -118,5 +120,5 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);
   const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);
-  return settings;
+  return rememberValid(settings);
 }

@@ -163,7 +163,8 @@ describe("HybridCluster", () => {
   });
 
   it("gates the server of a worker, which a new type powers off", async () => {
-    const nodes = [...Object.values(prodNodes), vpsNode({ name: "vps-worker", role: "worker" })];
+    const worker = vpsNode({ name: "vps-worker", role: "worker", localPathGiB: 0 });
+    const nodes = [...Object.values(prodNodes), worker];
     const servers = ofType(await build(settings({ nodes })), "hcloud:index/server:Server");
     const hooks = servers.find(({ name }) => name === "vps-worker")?.opts.hooks ?? {};
     expect(Object.keys(hooks).sort()).toEqual(["afterUpdate", "beforeUpdate", "onError"]);

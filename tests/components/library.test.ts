@@ -11,13 +11,14 @@ import {
   Vault,
 } from "../../api";
 import { publicRoute } from "../../components/publicRoute";
-import { changeRules } from "../../config/changeRules";
-import { changeCommand } from "../../config/fix";
-import { forCode } from "../../config/pulumi/wording";
+import { removalFix, secretFix, settingFix } from "../../config/fix";
+import { worded, wordForCode } from "../../config/pulumi/wording";
 import { allSecretKeys } from "../../config/secrets";
 import { exampleInput } from "../support/examples";
 import { recordRequests } from "../support/recordProgram";
 import { prodNodes, settingsInput } from "../support/settings";
+import { printedFix } from "../../config/printedFix";
+import { validatedSettings } from "../../config/pulumi/settingsInCode";
 
 const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, `clear ${key}`]));
 const oneVps = exampleInput("one-vps") as ClusterSettings;
@@ -218,27 +219,70 @@ it.each<[string, () => unknown, RegExp]>([
 });
 
 describe("a message for settings in code", () => {
+  it.each(["ghcr.io/me/hybrid:latest!", "hybrid up", "in the stack file", "hybrid:nodes[0]"])(
+    "quotes the value %s as it is written",
+    async (value) => {
+      await resourcesOf(() => {
+        expect(() => clusterOf({ apps: [{ name: "a", image: value }] })).toThrow(`got "${value}"`);
+        const args = { cluster: clusterOf(), node: { ...worker, name: value } };
+        expect(() => new TalosNode("extra", args)).toThrow(`got "${value}"`);
+      });
+    },
+  );
+
   it.each([
-    [
-      changeCommand({ path: "nodes[0].cores", value: 1.5 }, "prod"),
-      "set settings.nodes[0].cores to 1.5",
-    ],
-    [
-      `${changeCommand({ path: "vault.external" })}, then 'hybrid up'`,
-      "remove settings.vault.external, then 'pulumi up'",
-    ],
-    ["Fix: hybrid upgrade --stack prod", "Fix: the steps of docs/components.md#upgrade"],
-    ["hybrid secret set apps:key", "pulumi config set --secret apps:key"],
-    [
-      "urn:pulumi:a::b::hybrid:cluster:TalosNode::c",
-      "urn:pulumi:a::b::hybrid:cluster:TalosNode::c",
-    ],
-  ])("words %s", (text, expected) => {
-    expect(forCode(text)).toBe(expected);
+    [settingFix("apps[0].image", "me/hybrid:v1"), 'set settings.apps[0].image to "me/hybrid:v1"'],
+    [removalFix("vault.external"), "remove settings.vault.external"],
+    [secretFix("apps:key", { from: "file" }), "pulumi config set --secret apps:key < file"],
+  ])("prints the remedy %j", async (fix, expected) => {
+    await setMocks();
+    wordForCode();
+    expect(printedFix({ path: "", message: "", ...fix })).toBe(expected);
   });
 
-  it("names no command of hybrid in any rule of a change", () => {
-    const worded = forCode(JSON.stringify(Object.values(changeRules), undefined, 1));
-    expect(worded.match(/\bhybrid (?!cluster)[a-z].{0,30}/g)).toBeNull();
+  it.each([
+    ["Fix: hybrid upgrade --stack prod", "for 'hybrid upgrade', see docs/components.md#upgrade"],
+    [
+      "the whole value that 'hybrid node add' prints",
+      "for 'hybrid node', see docs/components.md#without-the-command",
+    ],
+    ["add it to hybrid:nodes, not to hybrid:policy", "hybrid:nodes is settings.nodes"],
+  ])("keeps the text %s, and adds one note", async (text, note) => {
+    await setMocks();
+    expect(worded(text)).toBe(text);
+    wordForCode();
+    expect(worded(worded(text))).toBe(`${text}\nWith settings in code: ${note}`);
+  });
+});
+
+describe("a changed copy of validated settings", () => {
+  const withAdmin = (cidr: string, isInPlace = false): HybridCluster => {
+    const valid = validatedSettings(oneVps);
+    const network = { ...valid.network, adminCidrs: [cidr] };
+    const settings = Object.assign(isInPlace ? valid : { ...valid }, { network });
+    return new HybridCluster("one-vps", { settings, secrets });
+  };
+
+  it.each([
+    ["0.0.0.0/0", false],
+    ["0.0.0.0/0", true],
+    ["no network", false],
+  ])("is refused with %s; changed in place: %s", async (cidr, isInPlace) => {
+    await setMocks();
+    expect(() => withAdmin(cidr, isInPlace)).toThrow("settings.network.adminCidrs[0]: expected");
+  });
+
+  it("is deployed if it is valid", async () => {
+    const resources = await resourcesOf(() => withAdmin("203.0.113.99/32"));
+    expect(JSON.stringify(resources)).toContain("203.0.113.99/32");
+  });
+
+  it("is refused by a component that takes only some sections", async () => {
+    await resourcesOf(() => {
+      const { settings: all, auth } = clusterOf();
+      const vault = { ...all.vault, storage: { ...all.vault.storage, sizeGiB: -1 } };
+      const args = { settings: { nodes: all.nodes, vault }, auth, secrets: {} };
+      expect(() => new Vault("vault", args)).toThrow("settings.vault.storage.sizeGiB: expected");
+    });
   });
 });

@@ -126,7 +126,7 @@ async function upgradeKubernetes(context: DrillContext, project: Project): Promi
   await stepTo({ kubelet: old }, [next, next, old]);
   // Only a hook sees the held kubelet. Outside of its run, it would word its message for a stack file.
   const early = await project.inline(argsOf(context));
-  checkRejection(context, early, "before hook", "settings.cluster.kubernetesVersion: 'pulumi up'");
+  checkRejection(context, early, "before hook", "settings.cluster.kubernetesVersion: 'hybrid up'");
   await stepTo({}, [next, next, next]);
 }
 
