@@ -37,8 +37,9 @@ export async function checkRequirements(
   interruption: AbortSignal,
 ): Promise<readonly CheckResult[]> {
   interruption.throwIfAborted();
+  const omitted = [...covered, ...unrelated, ...skipped];
   const checks = checksFor(doctor.settings).filter(
-    ({ name }) => ![...covered, ...unrelated, ...skipped].includes(name),
+    ({ name }) => !omitted.includes(name === "guest-id" ? "proxmox" : name),
   );
   const results = await Promise.race([runChecks(doctor, checks), interrupted(interruption)]).catch(
     (error: unknown) => {
