@@ -1,7 +1,25 @@
+import { subscribe } from "node:diagnostics_channel";
+import type { Socket } from "node:net";
 import { constants } from "node:os";
 import { messageOf } from "../../../config/messageOf";
 import { interruptSignals } from "../../../config/processes";
 import { printableLines } from "../terminal/printable";
+
+/**
+ * gRPC leaves the socket of a timed-out call open. If the host drops packets, it holds the process for two minutes.
+ *
+ * @returns a function that ends the attempts to connect
+ */
+function watchSockets(): () => void {
+  const open = new Set<Socket>();
+  subscribe("net.client.socket", (message) => {
+    const { socket } = message as { readonly socket: Socket };
+    open.add(socket.once("close", () => open.delete(socket)));
+  });
+  return () => {
+    for (const socket of open) if (socket.connecting) socket.destroy();
+  };
+}
 
 /**
  * Runs a command that must clean up after a signal. A signal aborts `interruption`, and the process ends
@@ -31,6 +49,7 @@ export function command(
     isAtOnce = true;
     for (const name of interruptSignals) process.off(name, interrupt);
   };
+  const endAttempts = watchSockets();
   runMain(async () => {
     try {
       const code = await work(interruption.signal, stopAtOnce);
@@ -40,6 +59,8 @@ export function command(
       const isBare = (error as Partial<Error> | undefined)?.name === "AbortError";
       process.stderr.write(`${isBare ? "interrupted" : printableLines(messageOf(error))}\n`);
       return signalCode;
+    } finally {
+      endAttempts();
     }
   }, errorCode);
 }

@@ -42,7 +42,10 @@ async function startTalosApi(context: Context, peers: MachineOperations["peers"]
     const credentials = { ca, cert: server.certificatePem, key: server.privateKeyPem };
     await serveMachineApi(drillAddress, credentials, () => [], 8_010 + index, {
       boot: () => ({ id: "1", version: defaultVersions.talos }),
-      peers: (caller) => peers({ ...caller, endpoint: address }),
+      peers: (caller) => {
+        const node = caller.node === caller.endpoint ? address : caller.node;
+        return peers({ ...caller, endpoint: address, node });
+      },
     });
     await relay(context, `talos-${name}`, [`${talosPort}`], 8_010 + index, {
       nodeName: name,

@@ -1,0 +1,14 @@
+import { spawnSync } from "node:child_process";
+import { root } from "../../../config/root";
+
+it("ends a command while a connection is still being opened", () => {
+  const script = `
+    require("./tools/typescript.js");
+    require("./cli/base/command/runMain.ts").command(async () => {
+      const socket = require("node:net").connect({ host: "silent.test", port: 1, lookup() {} });
+      socket.on("close", () => console.log("closed"));
+      return 3;
+    });`;
+  const end = spawnSync(process.execPath, ["-e", script], { cwd: root, encoding: "utf8" });
+  expect([end.status, end.stdout]).toEqual([3, "closed\n"]);
+});
