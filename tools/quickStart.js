@@ -5,7 +5,6 @@ const { isTestedSdk } = require("./testedSdk.js");
 
 /** Large modules that the SDK rarely uses, by the directory that requires them. They load on their first use. */
 const deferred = new Map([
-  ["@npmcli/arborist", "/pulumi/runtime/closure"],
   ["../../typescript-shim", "/pulumi/runtime/closure"],
   ["./automation", "/@pulumi/pulumi"],
 ]);

@@ -5,7 +5,8 @@ import { plugins } from "../../catalog/plugins";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { generatorContract, pluginLibrary } from "../../config/planning/talosLibrary";
-import { talosctlFor } from "../../config/versions";
+import { oldestEngine, oldestSafeEngine } from "../../config/pulumi/engineVersion";
+import { isOlder, talosctlFor } from "../../config/versions";
 import { knativeOperator } from "../../features/serverless/chart";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 import { settings } from "../support/settings";
@@ -17,12 +18,22 @@ const required = (tool: string, module: string): string | undefined =>
 const dependency = (file: string, name: string): string | undefined =>
   (JSON.parse(text(file)) as { devDependencies: Record<string, string> }).devDependencies[name];
 
+it("pins a safe Pulumi CLI, develops with an SDK that is as new, and accepts the oldest of both", () => {
+  const cli = required("pulumi", "github.com/pulumi/pulumi/pkg/v3") ?? "0";
+  expect(isOlder(cli, oldestSafeEngine)).toBe(false);
+  expect(isOlder(dependency("package.json", "@pulumi/pulumi") ?? "0", cli)).toBe(false);
+  expect(text("package.json")).toContain(`"@pulumi/pulumi": "^${oldestEngine}"`);
+});
+
 describe("a version that is pinned in two places is the same", () => {
-  it("for the Pulumi CLI and the program's SDK", () => {
-    const cli = required("pulumi", "github.com/pulumi/pulumi/pkg/v3");
-    expect(cli).toMatch(/^3\./);
-    expect(dependency("package.json", "@pulumi/pulumi")).toBe(cli);
-  });
+  it.each(["kubernetes", "etcd", "talos-config"])(
+    "for the libraries that %s shares with Pulumi",
+    (tool) => {
+      for (const module of ["google.golang.org/grpc", "golang.org/x/sys", "golang.org/x/net"]) {
+        expect(required(tool, module)).toBe(required("pulumi", module));
+      }
+    },
+  );
 
   it("for BuildKit in the template of tenants, and in its drill", () => {
     const version = required("buildkit", "github.com/moby/buildkit");

@@ -26,20 +26,17 @@ test("loads the Automation API on its first use", () => {
   expect(JSON.parse(output(script))).toEqual([false, "function", true]);
 });
 
-test("loads the TypeScript compiler and npm when the SDK first needs them", () => {
+test("loads the TypeScript compiler when the SDK first needs it", () => {
   const script = `
     require("./tools/typescript.js");
     const { runtime } = require("@pulumi/pulumi");
-    const loaded = () => ["typescript", "@npmcli/arborist"].filter((name) =>
-      Object.keys(require.cache).some((file) => file.includes("/node_modules/" + name + "/")));
+    const loaded = () => Object.keys(require.cache).some((file) => file.includes("/node_modules/typescript/"));
     (async () => {
       const before = loaded();
       const { text } = await runtime.serializeFunction(() => 6 * 7);
-      process.chdir("sdks/talos");
-      await runtime.computeCodePaths();
       console.log(JSON.stringify([before, text.includes("6 * 7"), loaded()]));
     })();`;
-  expect(JSON.parse(output(script))).toEqual([[], true, ["typescript", "@npmcli/arborist"]]);
+  expect(JSON.parse(output(script))).toEqual([false, true, true]);
 });
 
 test.each([

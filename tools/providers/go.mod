@@ -2,7 +2,7 @@ module hybrid.cluster/tools/providers
 
 go 1.26.4
 
-// Shared libraries have the versions of tools/pulumi, unless a provider needs a newer one. Use `go mod tidy -e`:
+// Shared libraries are newer than those of the bridge. Use `go mod tidy -e`:
 // packages of the bridge that no plugin needs do not resolve with them.
 require (
 	github.com/bpg/terraform-provider-proxmox v0.111.1

@@ -1,4 +1,4 @@
-# Sourced by goBuild.sh. Lets the bridge compile with the newer libraries of tools/pulumi. Both places are used only
+# Sourced by goBuild.sh. Lets the bridge compile with the newer libraries of go.mod. Both places are used only
 # to generate a schema.
 
 bridge=github.com/pulumi/pulumi-terraform-bridge/v3

@@ -8,11 +8,12 @@ import {
   symlinkSync,
 } from "node:fs";
 import path from "node:path";
+import { messageOf } from "../../../config/messageOf";
 import { entriesOf, isFromWheel, isInEntry } from "./cache";
 import { copyChart, hasChart } from "./chart";
 import type { Installation } from "./installation";
 import { compatibleProgram } from "./ownPrograms";
-import { isChart, programsOf, type Tool } from "./recipes";
+import { isChart, type OwnProgram, programsOf, type Tool } from "./recipes";
 
 const isPlainFile = (file: string): boolean =>
   lstatSync(file, { throwIfNoEntry: false })?.isFile() === true;
@@ -64,17 +65,27 @@ export async function install(
   // A drill in this clone may have linked a third party's copy.
   if (!tool.wheel && isFromWheel(targetOf(inBin(tool.name)))) rmSync(inBin(tool.name));
 
-  const own = tool.own && (await compatibleProgram(tool.own, installation));
-  if (own !== undefined) {
-    if (tool.own?.isLinked === true) link(own, inBin(tool.name));
+  const usesOwn = async (own: OwnProgram | undefined): Promise<boolean> => {
+    const file = own && (await compatibleProgram(own, installation));
+    if (file === undefined) return false;
+    if (own?.isLinked === true) link(file, inBin(tool.name));
     // An older version would hide the user's program.
     else for (const program of programs) rmSync(inBin(program), { force: true });
+    return true;
+  };
+  const { own } = tool;
+  if (await usesOwn(own)) return;
+
+  let entry = candidates.find(existsSync);
+  try {
+    entry ??= await (await import("./obtain")).obtain(tool, entries, installation);
+  } catch (error) {
+    interruption.throwIfAborted();
+    if (!own?.fallback || !(await usesOwn({ ...own, ...own.fallback }))) throw error;
+    installation.progress.say(`warning: ${messageOf(error)}`);
+    installation.progress.say(`warning: using your own ${own.name}: ${own.fallback.warning}`);
     return;
   }
-
-  const entry =
-    candidates.find(existsSync) ??
-    (await (await import("./obtain")).obtain(tool, entries, installation));
   if (isChart(tool)) copyChart(tool, entry, directory);
   for (const program of programs) link(inEntry(entry, program), inBin(program));
 }

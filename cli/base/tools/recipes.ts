@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { images, vaultImages } from "../../../catalog/images";
 import { hcloudCliVersion, imageUploaderVersion } from "../../../catalog/tools";
+import { engineAdvisory, oldestEngine } from "../../../config/pulumi/engineVersion";
 import { packageDirectory } from "../../../config/root";
 import { isOlder, minorOf, tagOf } from "../../../config/versions";
 import { type Platform, type GoTarget, goTargetOf } from "./platform";
@@ -31,6 +32,8 @@ export interface OwnProgram {
   readonly name: string;
   readonly versionArguments: readonly string[];
   readonly isCompatible: (version: string) => boolean;
+  /** Older versions that serve with a warning if ours cannot be installed. */
+  readonly fallback?: Pick<OwnProgram, "isCompatible"> & { readonly warning: string };
   /** A program that must be in the same directory. */
   readonly companion?: string;
   /** The lab looks for it in `.tools/bin`, and not on PATH. */
@@ -103,6 +106,10 @@ function pulumi(name: string, { os, arch }: GoTarget): Recipe {
       versionArguments: ["version"],
       // Newer versions support older SDKs.
       isCompatible: (found) => !isOlder(found, version),
+      fallback: {
+        isCompatible: (found) => !isOlder(found, oldestEngine),
+        warning: `${engineAdvisory.seen}. Fix: ${engineAdvisory.fix}`,
+      },
       companion: host,
     },
   };

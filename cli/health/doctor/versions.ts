@@ -1,8 +1,11 @@
-import path from "node:path";
 import { changeCommand } from "../../../config/fix";
-import { textAt } from "../../../config/json";
 import { topologyOf } from "../../../config/planning/topology";
-import { packageDirectory, projectDirectory } from "../../../config/root";
+import {
+  engineAdvisory,
+  oldestEngine,
+  oldestSafeEngine,
+} from "../../../config/pulumi/engineVersion";
+import { projectDirectory } from "../../../config/root";
 import {
   isOlder,
   minorDistance,
@@ -10,7 +13,6 @@ import {
   talosctlFor,
   versionIn,
 } from "../../../config/versions";
-import { tryReadJson } from "../../base/files/tryRead";
 import { pathCommand } from "../../base/tools/ensureTools";
 import { nodeAdvisory } from "../../base/tools/nodeAdvisory";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
@@ -56,7 +58,6 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
     isSupported: atLeast,
     fix: installTools,
   });
-  const manifest = tryReadJson(path.join(packageDirectory, "package.json"));
   return [
     {
       name: "node",
@@ -66,7 +67,13 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
       advisoryOf: nodeAdvisory,
       fix: `install the newest Node.js 24, or: ${onPath}`,
     },
-    fromVersion("pulumi", textAt(manifest, "devDependencies", "@pulumi/pulumi"), "version"),
+    {
+      ...fromVersion("pulumi", oldestEngine, "version"),
+      advisoryOf: (installed) =>
+        isOlder(installed, oldestSafeEngine)
+          ? { seen: `${installed}: ${engineAdvisory.seen}`, fix: installTools }
+          : undefined,
+    },
     {
       name: "talosctl",
       args: ["version", "--client"],

@@ -341,6 +341,14 @@ describe("the check of the tools", () => {
   });
 
   it.each([
+    ["v3.258.0", "problem"],
+    ["v3.259.0", "warning"],
+    ["v3.277.0", "ok"],
+  ])("warns of a Pulumi that can hang: %s", async (output, outcome) => {
+    expect((await check("versions", printing(output)))[1]?.outcome).toBe(outcome);
+  });
+
+  it.each([
     ["v22.20.0", "problem"],
     ["v22.21.0", "warning"],
     ["v22.23.4", "warning"],

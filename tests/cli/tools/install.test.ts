@@ -751,6 +751,13 @@ describe("the user's own program", () => {
     await expect(ensure(name)).resolves.toBeUndefined();
   });
 
+  it("the pulumi of 0.6.0 is used with a warning if the pinned one cannot be installed", async () => {
+    script("pulumi", "echo v3.259.0");
+    script("pulumi-language-nodejs", "");
+    await ensure("pulumi");
+    expect(printed).toMatch(/HTTP status 404[^]*warning: using your own pulumi: .* can hang/);
+  });
+
   it("pulumi is used if it is new enough and has its language host", async () => {
     script("pulumi", "echo v3.999.0");
     await expect(ensure("pulumi")).rejects.toThrow("HTTP status 404");
