@@ -3,14 +3,22 @@ import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { backupLabel } from "../../../components/backup/names";
 import { recordName } from "../../../config/backups/restoreRun";
 import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/json";
+import { parseQuantity } from "../../../config/quantity";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, patch } from "../loss/manifest";
 import { type LostClaim, type Recovery, RestoreRecord, steps, type Waiting } from "../loss/record";
 import { Application } from "../../stack/cluster/application";
-import { claimNamesOf, controllerOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import {
+  claimNamesOf,
+  controllerOf,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+} from "../../stack/cluster/objects";
 import { waitUntil } from "../../stack/cluster/waits";
 import { endEarlierJobs } from "../../stack/cluster/writingJobs";
+import { claimSettings } from "./claimSettings";
 import { fitted, offerDisk } from "./offeredDisks";
 import { enforce, waitsAsWhole } from "./policy";
 import { isSharedClaim } from "./sharedExport";
@@ -75,7 +83,13 @@ export async function createClaim(
         metadata: { annotations: { ...(isPinned && hasNode && { [nodeAnnotation]: claim.node }) } },
       }
     : { spec: { storageClassName: null } };
-  await createIfMissing(context, { ...claim, object: objectAt(mergeJson(claim.object, changes)) });
+  // The program cannot raise the size of a claim that is not bound yet.
+  const { value = 0 } =
+    claimSettings(context.settings).find((one) => one.claim === qualifiedName(claim.object)) ?? {};
+  const former = parseQuantity(textAt(claim.object, "spec", "resources", "requests", "storage"));
+  const raised = { spec: { resources: { requests: { storage: `${value}Gi` } } } };
+  const sized = mergeJson(claim.object, Number(value) * 2 ** 30 > (former ?? 0) ? raised : {});
+  await createIfMissing(context, { ...claim, object: objectAt(mergeJson(sized, changes)) });
 }
 
 async function replaceClaims(context: DataContext, recovery: Recovery, log: Log): Promise<void> {

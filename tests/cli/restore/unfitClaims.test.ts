@@ -1,9 +1,15 @@
 import { manifestOf } from "../../../cli/backups/loss/manifest";
+import { createClaim } from "../../../cli/backups/recovery/hold";
 import { fitted } from "../../../cli/backups/recovery/offeredDisks";
 import { unfitClaims } from "../../../cli/commands/restore/unfitClaims";
+import { extended } from "../../../cli/stack/context";
 import { featureType, fixedFeatureProblems } from "../../../config/features/deployedFeatures";
 import type { JsonObject } from "../../../config/json";
+import { closeFakes } from "../../support/fakeCluster";
+import { BackupCluster } from "../backups/cluster";
 import { claim, settingsWith, wiki } from "../restoreData/fixtures";
+
+afterEach(closeFakes);
 
 const settings = settingsWith([{ ...wiki, volumes: { "/data": 20, "/cache": 1 } }]);
 
@@ -27,6 +33,25 @@ it("accepts an equal disk, a larger one, and one without a claim", () => {
     disk("old/data", "1Gi"),
   ];
   expect(unfitClaims(settings, volumes)).toEqual([]);
+});
+
+it("creates a lost claim with the raised size of the stack file", async () => {
+  const cluster = await BackupCluster.start({});
+  const former = {
+    ...claim("wiki/data"),
+    spec: { storageClassName: "proxmox", resources: { requests: { storage: "1Gi" } } },
+  };
+  const lost = {
+    ...manifestOf(former, "persistentvolumeclaims"),
+    volume: "",
+    node: "",
+    isReplica: false,
+  };
+  await createClaim(extended(cluster.context(), { identity: undefined, settings }), lost, false);
+  expect(cluster.api.objects.get(lost.path)).toHaveProperty(
+    "spec.resources.requests.storage",
+    "20Gi",
+  );
 });
 
 it("lets the size of a feature fall only once its cluster is lost", () => {

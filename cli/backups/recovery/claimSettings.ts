@@ -1,0 +1,33 @@
+import { inferenceNamespace, modelsClaim } from "../../../components/inference/names";
+import { appsIn } from "../../../config/apps/resolved";
+import { volumeName } from "../../../config/planning/appNames";
+import { hcloudStorageClass, homeClassOfVolume } from "../../../config/planning/volumeClasses";
+import type { Settings } from "../../../config/schema";
+
+interface ClaimSetting {
+  readonly claim?: string;
+  readonly path: string;
+  /** In GiB. */
+  readonly value: string | number;
+  readonly storageClass?: string;
+}
+
+/** The settings that give claims their sizes. */
+export const claimSettings = (settings: Settings): readonly ClaimSetting[] => [
+  ...appsIn(settings).flatMap((app, index) =>
+    Object.entries(app.volumes).map(([mount, value]) => ({
+      claim: `${app.name}/${volumeName(mount)}`,
+      path: `apps[${index}].volumes.${mount}`,
+      value,
+      storageClass: app.site === "vps" ? hcloudStorageClass : homeClassOfVolume(app, mount),
+    })),
+  ),
+  ...(settings.features ?? []).flatMap(({ key, plan }) =>
+    (plan.fixedSettings ?? []).map((one) => ({ ...one, path: `${key}.${one.path}` })),
+  ),
+  {
+    claim: `${inferenceNamespace}/${modelsClaim}`,
+    path: "inference.volumeGiB",
+    value: settings.inference.hostname === undefined ? 0 : settings.inference.volumeGiB,
+  },
+];
