@@ -2,7 +2,7 @@ import path from "node:path";
 import { runningVersion } from "../../../../cli/backups/state/hybridSource";
 import { tryReadJson } from "../../../../cli/base/files/tryRead";
 import { textAt } from "../../../../config/json";
-import { deployFirst, domain, initStack } from "../../../grounds/cluster/estate";
+import { deployFirst, initStack } from "../../../grounds/cluster/estate";
 import { withRelease } from "../../../grounds/cluster/release";
 import type { Fault } from "../../../grounds/daemons/volumes/faultyProxy";
 import { idleCron } from "../../../grounds/idleCron";
@@ -28,7 +28,7 @@ async function fromFormerRelease(family: Family, packages: string): Promise<void
   const disk = (): Promise<string> => ground.node.disk("immich", "data");
   await useInstalled(owner, packages, "former");
   await withRelease(context.stage, releaseCommits[formerRelease], async () => {
-    const sections = { apps: [{ use: "immich", hostname: `photos.${domain}` }] };
+    const sections = { apps: [{ use: "immich", hostname: "photos.example.org" }] };
     await initStack(ground, owner, { shape: "one-vm", sections, endpoint: ground.endpoint });
     owner.edit((file) => {
       file.setIn(["config", "hybrid:nodes", 0, "memoryMiB"], 16_384);
