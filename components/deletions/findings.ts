@@ -38,6 +38,9 @@ export interface Details extends Scope {
   readonly resources: ReadonlyMap<string, Deployed>;
 }
 
+const page = "docs/components.md#rename-or-remove";
+const nodeSteps = "docs/runbooks/replace-nodes.md#remove-a-node";
+
 const typesOf = (urn: string): string => urn.split("::")[2] ?? "";
 const typeOf = (urn: string): string => typesOf(urn).replace(/.*\$/, "");
 const nameOf = (urn: string): string => urn.split("::").slice(3).join("::");
@@ -119,7 +122,7 @@ export class Comparison {
     return [...(parent ? this.#lineage(parent) : []), urn];
   }
 
-  #isLost(urn: string, { cluster }: Identity): boolean {
+  #isLost(urn: string, { cluster }: Identity, isNew: boolean): boolean {
     const { resources, deletes, protects } = this.details();
     const { protect = false, retainOnDelete, external, provider = "" } = resources.get(urn) ?? {};
     if (!deletes(urn) || external) return false;
@@ -127,7 +130,10 @@ export class Comparison {
     const deployedIn = resources.get(provider.replace(/::[^:]*$/, ""))?.outputs?.[
       "clusterIdentifier"
     ];
-    return deployedIn === cluster && (!retainOnDelete || (protect && protects));
+    // Without its provider, an object that the state has twice can be in two clusters.
+    return (
+      (provider ? deployedIn === cluster : isNew) && (!retainOnDelete || (protect && protects))
+    );
   }
 
   /** Names the outermost resource that needs the alias, because its children inherit it. */
@@ -135,12 +141,14 @@ export class Comparison {
     one: Declared,
     old: string,
     former: ReadonlyMap<string, string>,
+    isNew: boolean,
   ): readonly [string, string] {
     const successors = this.#successors(former);
     if (successors.has(old) || former.get(one.urn)) {
-      const fix = successors.has(old)
-        ? "give each object the resource name that it was deployed with"
-        : `deploy '${nameOf(old)}' once more with 'retainOnDelete: true', or run: pulumi state delete '${old}'`;
+      const fix =
+        successors.has(old) || isNew
+          ? "give each object the resource name that it was deployed with"
+          : `deploy '${nameOf(old)}' once more with 'retainOnDelete: true', or run: pulumi state delete '${old}'`;
       return [
         old,
         `${labelOf(old)}: this run would delete its object, which the program declares as '${nameOf(one.urn)}'. Fix: ${fix}`,
@@ -166,15 +174,12 @@ export class Comparison {
       to !== one && to.isRegistered
         ? "unless this was a preview, undo the edit and deploy once. Then "
         : "";
-    const other =
-      typeOf(from) === resourceType.hybridCluster
-        ? "\n  " + removalSteps(from, [], "")
-        : isKey(old)
-          ? " If a HybridCluster creates it, give that cluster its former name as the alias."
-          : "\n  To remove it instead, first deploy without both: docs/components.md#rename-or-remove";
+    const other = isKey(old)
+      ? "If a HybridCluster creates it, give that cluster its former name as the alias instead"
+      : `To remove it instead, see ${page}`;
     return [
       from,
-      `${labelOf(from)}: the program declares it under a new URN, as '${nameOf(to.urn)}', so this run would delete it.\n  Fix: ${first}add the option 'aliases: [${alias}]' to '${nameOf(to.urn)}'.${other}`,
+      `${labelOf(from)}: the program declares it under a new URN, as '${nameOf(to.urn)}', so this run would delete it.\n  Fix: ${first}add the option 'aliases: [${alias}]' to '${nameOf(to.urn)}'.\n  ${other}`,
     ];
   }
 
@@ -191,13 +196,14 @@ export class Comparison {
           ["", namespace].includes(held.namespace) ? held.urn : [],
         );
       const holders = holdersOf(identity);
-      // The state has the object twice, so nothing is gained by a refusal before the end.
-      const canWait = !hasEnded && holders.includes(former.get(one.urn) ?? "");
+      const isNew = !holders.includes(former.get(one.urn) ?? "");
+      // If the state already has both URNs, nothing is gained by a refusal before the end.
+      const canWait = !hasEnded && !isNew;
       for (const old of holders) {
         const next = successors.get(old);
         const stays = next ? !next.identity || holdersOf(next.identity).includes(old) : canWait;
-        if (!stays && this.#isLost(old, identity))
-          errors.set(...this.#renameError(one, old, former));
+        if (!stays && this.#isLost(old, identity, isNew))
+          errors.set(...this.#renameError(one, old, former, isNew));
       }
     }
     return withoutDefaultKeys(errors);
@@ -245,13 +251,9 @@ export class Comparison {
   }
 }
 
-const nodeSteps = "docs/runbooks/replace-nodes.md#remove-a-node";
-
 function removalSteps(top: string, urns: readonly string[], stack: string): string {
-  if (urns.some(isKey))
-    return "Keep its keys, because the backups need them: docs/components.md#rename-or-remove";
-  if (typeOf(top) === resourceType.hybridCluster)
-    return "To remove it, follow docs/components.md#rename-or-remove";
+  if (urns.some(isKey)) return `Keep its keys, because the backups need them: ${page}`;
+  if (typeOf(top) === resourceType.hybridCluster) return `To remove it, see ${page}`;
   if (typesOf(top).includes(resourceType.talosNode)) return `To remove it, follow ${nodeSteps}`;
   return `To delete it with its data, first run: pulumi state unprotect --stack ${stack} '${urns.join("' '")}'`;
 }

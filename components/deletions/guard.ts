@@ -28,21 +28,15 @@ interface Monitor {
 
 const grpcStatus = { cancelled: 1, unavailable: 14 };
 
-/** Without the options of the state, only keys count as protected, and only a single cluster has known objects. */
+/** Without the options of the state, only keys count as protected. */
 function assumedResources(state: JsonObject): readonly Deployed[] {
   void warn(
     "'pulumi stack export' fails in the program, so removed components are not checked before the deletions. Fix: set PULUMI_BACKEND_URL in its process (docs/components.md#automation-api)",
   );
-  const urns = Object.keys(state);
-  const providers = urns.filter(
-    (urn) => textAt(state[urn], "type") === "pulumi:providers:kubernetes",
-  );
-  const provider = providers.length === 1 ? `${providers.join()}::` : "";
-  return urns.map((urn) => ({
-    ...(state[urn] as Pick<Deployed, "type">),
+  return Object.keys(state).map((urn) => ({
     urn,
+    type: textAt(state[urn], "type"),
     protect: isKey(urn),
-    provider,
   }));
 }
 
