@@ -89,21 +89,26 @@ export function blockingConstraints(
     const limitOf = (node: ProgramNode): number =>
       Number.isNaN(limit(node)) ? unknownLimit : limit(node);
     const domainOf = (node: ProgramNode) => (key === undefined ? node.name : node.labels[key]);
+    const sizes = new Map(nodes.map((node) => [node, limit(node) + load(own.workload)]));
+    const tooLarge = (each: number, node: ProgramNode): boolean => each > (sizes.get(node) ?? NaN);
+    const loads = all
+      .map((group) => ({ ...group, each: load(group.workload) }))
+      .filter(({ each }) => each > 0)
+      .map((one) => ({
+        ...one,
+        isApart: isKeptApart(one.workload),
+        domains: one.nodes
+          .filter((at) => !tooLarge(one.each, at))
+          .flatMap((at) => domainOf(at) ?? []),
+      }));
     const mostOn = (some: readonly ProgramNode[]): number =>
       sum(
-        all.map(({ workload, count, nodes: usable }) => {
-          const reach = usable.map(
-            (at) =>
-              some.filter((one) => domainOf(at) !== undefined && domainOf(one) === domainOf(at))
-                .length,
-          );
+        loads.map(({ workload, count, each, isApart, domains }) => {
+          const reach = domains.map((at) => some.filter((one) => domainOf(one) === at).length);
           const [isOwn, isDaemon] = [workload === own.workload, workload.kind === "DaemonSet"];
           const most = (count - Number(isOwn)) * Math.max(0, ...reach);
-          if (most <= 0) return 0;
-          const oneEach = sum(reach) - Number(isOwn && isDaemon);
-          return (
-            load(workload) * (isDaemon || isKeptApart(workload) ? Math.min(most, oneEach) : most)
-          );
+          const oneEach = Math.max(0, sum(reach) - Number(isOwn && isDaemon));
+          return each * (isDaemon || isApart ? Math.min(most, oneEach) : most);
         }),
       );
     const closable = nodes.filter((node) => limitOf(node) <= mostOn([node]));

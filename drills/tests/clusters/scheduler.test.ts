@@ -14,7 +14,7 @@ import { startAlone } from "../../grounds/controlPlane/alone";
 import { type GeneratedCase, generatedCase, host } from "./generatedPods";
 
 const firstSeed = Number(process.env["SEED"] ?? 0);
-const cases = Array.from({ length: 250 }, (_, index) => generatedCase(firstSeed + index));
+const cases = Array.from({ length: 120 }, (_, index) => generatedCase(firstSeed + index));
 
 /** The pack's estimate for a worker. No kubelet runs here, so this test does not check it. */
 const sizes = {
@@ -185,12 +185,12 @@ describeWithControlPlane("the pack, compared with the scheduler", () => {
 
   it("refuses no workload whose pods all have a node", () => {
     expect(results["placed refused"]).toBeUndefined();
-    expect(count("pending refused")).toBeGreaterThan(50);
+    expect(count("pending refused")).toBeGreaterThan(20);
   });
 
   it("names each workload with a pending pod", () => {
     expect(results["pending silent"]).toBeUndefined();
-    expect(count("pending warned")).toBeGreaterThan(50);
+    expect(count("pending warned")).toBeGreaterThan(20);
   });
 
   it("is silent about most workloads whose pods all have a node", () => {

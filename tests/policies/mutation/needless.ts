@@ -49,7 +49,7 @@ const needless: readonly NeedlessRead[] = [
   },
   {
     rule: /^nodes-reach-host-ports$/,
-    kind: /^kubernetes:|^hybrid:cluster:TalosNode outputs address$/,
+    kind: /^kubernetes:|^hybrid:cluster:TalosNode outputs (address|hostname)$/,
     why: "host-access-is-allowlisted lists unknown ports, and no resolver names an address before it exists",
   },
   {

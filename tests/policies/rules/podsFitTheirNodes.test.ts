@@ -72,8 +72,8 @@ describeRule(podsFitTheirNodes, {
   ],
   reports: [
     example(
-      "a pod that is larger than its nodes",
-      [pods("web", needing("12Gi"))],
+      "a pod that is larger than its nodes, and takes no room from others",
+      [pods("web", needing("12Gi")), pods("db", needing("64Mi"))],
       pending(memory(12)),
     ),
     example(
