@@ -8,7 +8,7 @@ import { hasAccountAt, hasSite } from "../config/planning/topology";
 import { parsePath } from "../config/problem";
 import { guarded, guardRun } from "../config/pulumi/refusal";
 import { hasEngine, isInline, ofRun } from "../config/pulumi/run";
-import { warn } from "../config/pulumi/wording";
+import { keyName, warn } from "../config/pulumi/wording";
 import type { Settings } from "../config/schema";
 import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../config/secrets";
 import {
@@ -22,7 +22,9 @@ import { type HeldVersions, parseHeldVersions, upgradeVariable } from "../config
 import { valueAtPath } from "../config/values";
 import { declarationsOf } from "./apps/declarations";
 import { guardAppData } from "./apps/guard";
+import { authUrnOf } from "./deletions/findings";
 import { guardCluster, guardedComponents } from "./gate/changeGuard";
+import { mapInput } from "./kubernetes/inputs";
 import { annotateObjects } from "./kubernetes/transformations";
 import { PersistentAuth } from "./persistentAuth";
 import { withHelmValues } from "./platform/charts";
@@ -130,7 +132,7 @@ async function warnOfUnreadSections(written: object, settings: Settings): Promis
   for (const [at, component] of componentsBySection) {
     if (valueAtPath(written, parsePath(at)) === undefined || created.has(component)) continue;
     await warn(
-      `hybrid:${at.replace("[0]", "")}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
+      `${keyName(at.replace("[0]", ""))}: has no full effect, because the program creates no ${component}. Fix: create it (docs/components.md#settings)`,
     );
   }
 }
@@ -154,6 +156,20 @@ function defaultChart(): string {
   // Mocks read no chart. The plugins of an inline program run in the directory of its workspace.
   if (!hasEngine()) return "gateway-api-crds";
   return isInline() ? path.resolve(gatewayApiChart()) : gatewayApiChart();
+}
+
+/** The default `auth` has the parent of its cluster, and follows its aliases. */
+function authOptions({ parent, aliases = [] }: pulumi.ResourceOptions): pulumi.ResourceOptions {
+  const own = aliases.map((input) =>
+    mapInput<string | pulumi.Alias, string | pulumi.Alias>(input, (alias) => {
+      if (typeof alias === "string") return authUrnOf(alias);
+      const { name, type: _type, ...place } = alias;
+      return name === undefined ? place : { ...place, name: pulumi.interpolate`${name}-auth` };
+    }),
+  );
+  return parent
+    ? { parent, aliases: [...own, { parent: pulumi.rootStackResource }] }
+    : { aliases: own };
 }
 
 interface Completed {
@@ -219,7 +235,7 @@ export function completeCluster(
         unsealKeyCount: settings.vault.unseal.keyNumber,
         keyNumbers: settings.keyNumbers,
       },
-      opts.parent && { parent: opts.parent, aliases: [{ parent: pulumi.rootStackResource }] },
+      authOptions(opts),
     );
   const { hcloudCsiToken } = tokens;
   const { provider: _provider, ...others } = opts;

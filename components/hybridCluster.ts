@@ -18,6 +18,7 @@ import { clusterMembers, type MembersWithWorkers } from "./clusterMembers";
 import { planZones } from "../config/planning/zones/plan";
 import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
 import { placementOf } from "../config/planning/placement";
+import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
 import { PersistentAuth } from "./persistentAuth";
@@ -86,6 +87,7 @@ export class HybridCluster extends pulumi.ComponentResource {
   ) {
     // An inline program of the Automation API imports this file before its stack exists.
     transformKubernetesResources();
+    guardDeletions();
     const { args, opts } = orRefuse(() => completeCluster(name, inputs, options));
     const { settings, auth, hcloudCsiToken, gatewayApiChart } = args;
     const { hasGateway = true, now = new Date(), upgrade } = args;
@@ -121,7 +123,7 @@ export class HybridCluster extends pulumi.ComponentResource {
         clusterIdentifier: cluster.name,
         enableServerSideApply: true,
         // An interrupted run may have created objects that the state lacks. The program names all its
-        // objects, so it can adopt them.
+        // objects, so it can adopt them. `guardDeletions` refuses the renames that this would let through.
         upsertExistingObjects: true,
         // Takes fields from the managers of earlier releases and of changes by hand.
         enablePatchForce: true,

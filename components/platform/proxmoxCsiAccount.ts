@@ -63,11 +63,16 @@ export function proxmoxCsiAccount(
   settings: Pick<Proxmox, "endpoint" | "insecure" | "volumeDatastore" | "moreVolumeDatastores">,
   opts: pulumi.CustomResourceOptions,
 ): ProxmoxCsiAccount {
-  const role = new proxmox.RoleLegacy(name, { roleId: name, privileges }, opts);
+  // Role and user keep their ids when the cluster gets another resource name.
+  const role = new proxmox.RoleLegacy(
+    name,
+    { roleId: name, privileges },
+    { ...opts, ignoreChanges: ["roleId"] },
+  );
   const user = new proxmox.UserLegacy(
     name,
     { userId: `${name}@pve`, enabled: true, comment: "Proxmox CSI; it has no password" },
-    opts,
+    { ...opts, ignoreChanges: ["userId"] },
   );
   const grant = (suffix: string, path: string, grantOpts = opts): proxmox.Acl =>
     new proxmox.Acl(

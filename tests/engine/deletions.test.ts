@@ -1,0 +1,202 @@
+import { globSync, readFileSync } from "node:fs";
+import path from "node:path";
+import type { ExportedState } from "../../config/pulumi/state";
+import { EngineProject, type Finished, root } from "../support/engine";
+import { recordedText } from "../support/recordedState";
+import type { Edit } from "./fixtures/deletions";
+
+const fixture = `require(${JSON.stringify(path.join(root, "tests/engine/fixtures/deletions.ts"))})`;
+const urnOf = (rest: string): string => `urn:pulumi:test::hybrid::${rest}`;
+const vault = urnOf("hybrid:secrets:Vault::vault");
+const shop = { name: "shop", object: "shop" };
+const store = { ...shop, name: "store" };
+const missingVault =
+  /Vault 'vault': is deployed and protected.*\n.*aliases: \[\{ name: "vault" \}\].*\n.*pulumi state unprotect/;
+const renamedShop = `add the option 'aliases: [{ name: "shop" }]' to 'store'`;
+
+let project: EngineProject;
+let deployed: ExportedState["deployment"];
+
+function state(): typeof deployed {
+  const text = readFileSync(
+    path.join(project.stateDirectory, ".pulumi/stacks/hybrid/test.json"),
+    "utf8",
+  );
+  return (JSON.parse(text) as { checkpoint: { latest: typeof deployed } }).checkpoint.latest;
+}
+
+const urnsIn = ({ resources }: typeof deployed): readonly string[] =>
+  resources.map(({ urn }) => urn).toSorted();
+
+const run = (edit: Edit, args: readonly string[] = ["up"]): Promise<Finished> =>
+  project.pulumi([...args, "--yes", "--skip-preview", "--stack", "test"], {
+    TEST_EDIT: JSON.stringify(edit),
+  });
+
+async function accepts(...given: Parameters<typeof run>): Promise<string> {
+  const { code, stdout, stderr } = await run(...given);
+  expect(code === 0 || stdout + stderr).toBe(true);
+  return stdout;
+}
+
+async function refuses(
+  message: RegExp | string,
+  ...given: Parameters<typeof run>
+): Promise<string> {
+  const before = urnsIn(state());
+  const { code, stdout } = await run(...given);
+  expect(stdout).toMatch(message);
+  expect(stdout).not.toMatch(/\n\s+at /);
+  expect([code === 0, urnsIn(state())]).toEqual([false, before]);
+  return stdout;
+}
+
+beforeAll(async () => {
+  project = EngineProject.ofSources({
+    "index.ts": `${fixture}.program(JSON.parse(process.env.TEST_EDIT));`,
+    "inline.js": `require("./tools/typescript.js"); ${fixture}.inline(JSON.parse(process.env.TEST_EDIT));`,
+  });
+  project.createStack("test");
+  await accepts({});
+  deployed = state();
+});
+beforeEach(() => {
+  project.writeState("test", deployed);
+});
+afterAll(() => {
+  project.dispose();
+});
+
+it.each<[string, Edit, RegExp | string, string[]]>([
+  [
+    "a renamed object whose name is an output",
+    { spaces: [{ ...store, isOutput: true }] },
+    renamedShop,
+    [],
+  ],
+  [
+    "a rename beside an exclusion",
+    { spaces: [store] },
+    renamedShop,
+    ["--exclude", "**::vault-files"],
+  ],
+  [
+    "an object that moves to another resource",
+    { spaces: [{ ...shop, object: "other" }, store] },
+    "the resource name that it was deployed with",
+    [],
+  ],
+  [
+    "a renamed component",
+    { vault: "safe" },
+    `'aliases: [{ name: "vault" }]' to 'safe'`,
+    ["--continue-on-error"],
+  ],
+  ["a targeted removal", { vault: "" }, missingVault, ["-t", vault, "--target-dependents"]],
+])("refuses %s, and leaves the state as it is", async (_, edit, message, options) => {
+  await refuses(message, edit, ["up", ...options]);
+});
+
+it("refuses a move below another component, and accepts the printed alias", async () => {
+  const moved = { vault: "safe", hasParent: true } as const;
+  expect((await run(moved)).stdout).toContain(
+    `Fix: add the option 'aliases: ["${vault}"]' to 'safe'`,
+  );
+  const spaces = [{ ...store, opts: { aliases: [{ name: "shop" }] } }];
+  expect(await accepts({ ...moved, alias: vault, spaces })).not.toContain("delet");
+});
+
+it("refuses in inline programs, and reads their targets", async () => {
+  const runs = [
+    [{ spaces: [store] }, { parallel: 1 }],
+    [{ vault: "" }, {}],
+    [{ vault: "" }, { target: ["**::shop"] }],
+  ];
+  const { stdout, stderr } = await project.shell("node inline.js", {
+    TEST_EDIT: JSON.stringify(runs),
+  });
+  expect([stderr, JSON.parse(stdout)]).toEqual([
+    "",
+    [expect.stringContaining(renamedShop), expect.stringMatching(missingVault), "accepted"],
+  ]);
+  expect(urnsIn(state())).toEqual(urnsIn(deployed));
+});
+
+it.each<[string, Edit, string[]]>([
+  [
+    "a component after a timer, and a replacement",
+    { isLate: true, spaces: [{ ...shop, object: "other" }] },
+    ["up"],
+  ],
+  ["a move to another cluster", { spaces: [{ ...store, cluster: "second" }] }, ["up"]],
+  ["slips outside the targets", { vault: "", spaces: [store] }, ["up", "--target=**::second"]],
+  ["an excluded removal", { vault: "" }, ["up", "--exclude", "**::vault-files"]],
+  ["--ignore-protect", { vault: "" }, ["up", "--ignore-protect"]],
+  [
+    "a destroy that runs the program",
+    { vault: "", spaces: [store] },
+    ["destroy", "--run-program", "--ignore-protect"],
+  ],
+])("accepts %s", async (_, edit, args) => {
+  await accepts(edit, args);
+});
+
+it("removes a component only after the printed command", async () => {
+  const edit = { vault: "", spaces: [] };
+  const [command] = /pulumi state unprotect.*/.exec(await refuses(missingVault, edit)) ?? [];
+  expect(await project.shell(`${command ?? ""} --yes`)).toMatchObject({ code: 0 });
+  expect(await accepts(edit)).toContain("4 deleted");
+});
+
+it("lets one of two resources of an object go only if it is retained", async () => {
+  await accepts({ spaces: [shop, store] });
+  await refuses("deploy 'store' once more with 'retainOnDelete: true'", {});
+  await accepts({ spaces: [shop, { ...store, opts: { retainOnDelete: true } }] });
+  await accepts({});
+});
+
+it("refuses a renamed ConfigGroup, and keeps its object when the edit is undone", async () => {
+  await accepts({ group: "old" });
+  const { code, stdout } = await run({ group: "new" });
+  expect([code === 0, stdout]).toEqual([
+    false,
+    expect.stringMatching(/deploy once\. Then add .*"old"/),
+  ]);
+  expect(await accepts({ group: "old" })).not.toContain("ConfigMap");
+});
+
+it("still refuses a rename if it cannot export the state, and warns", async () => {
+  const printed = await refuses("to 'safe'", { vault: "safe", hasNoCli: true });
+  expect(printed).toContain("removed components are not checked");
+});
+
+it.each(["false", "true"])(
+  "takes no component for missing after a failure, with --continue-on-error=%s",
+  async (value) => {
+    const printed = await refuses("the creation fails", { hasFailure: true }, [
+      "up",
+      `--continue-on-error=${value}`,
+    ]);
+    expect(printed).not.toMatch(missingVault);
+  },
+);
+
+it("ends after a failed deletion in the complete example, and frees the lock", async () => {
+  const { deployment } = JSON.parse(recordedText("fe4f3618", "state.json")) as ExportedState;
+  // The first deletions fail, which have the most paths of dependencies.
+  const resources = deployment.resources.map((one) => ({ ...one, protect: true }));
+  project.writeState("prod", { ...deployment, resources });
+  project.writeStackFile("prod", recordedText("fe4f3618", "Pulumi.prod.yaml"));
+  const { code, stdout } = await project.pulumi(
+    ["destroy", "--yes", "--skip-preview", "--stack", "prod"],
+    {
+      PULUMI_CONFIG_PASSPHRASE: "recorded",
+      PULUMI_SKIP_CHECKPOINTS: "true",
+    },
+  );
+  expect(stdout).toMatch(/cannot be deleted[^]*\nDuration: /);
+  expect([code, globSync(".pulumi/locks/**/*.json", { cwd: project.stateDirectory })]).toEqual([
+    1,
+    [],
+  ]);
+});
