@@ -55,6 +55,14 @@ export class Project {
     return this.#owner.shell(`exec timeout 900 ${words.join(" ")}`, {});
   }
 
+  /** Deploys another program without a preview. @param file exports `program`, which gets the arguments */
+  public up(file: string, args: readonly object[]): Promise<Typed> {
+    const call = `require(${sourceOf(file)}).program(...${JSON.stringify(args)})`;
+    const text = `require(${sourceOf("tools/typescript.js")});\nmodule.exports = () => ${call};`;
+    writeFileSync(this.#at("index.js"), text);
+    return this.#owner.shell("pulumi up --yes --skip-preview --non-interactive --color never", {});
+  }
+
   /** @returns what the commands printed @throws StepError if they fail */
   public async type(commands: string, values: Variables = {}): Promise<string> {
     const variables = { PULUMI_SKIP_CONFIRMATIONS: "true", ...values };
