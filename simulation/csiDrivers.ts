@@ -5,7 +5,7 @@ import * as volumes from "./hetzner/volumes";
 import { ProxmoxCluster } from "./proxmox/cluster";
 import { datastoreFor, getHost } from "./proxmox/home";
 import * as disks from "./proxmox/vmDisks";
-import { disksOf } from "./proxmox/volumes";
+import { detach, disksOf } from "./proxmox/volumes";
 import type { Store } from "./store";
 import { VendorError } from "./vendorError";
 
@@ -83,8 +83,7 @@ function proxmox(cluster: ProxmoxCluster): CsiDriver {
     },
     detach: (handle, node) => {
       cluster.store.transaction(() => {
-        const disk = held(handle, node);
-        if (disk) stored.put(disk.id, { ...disk, attachedTo: null });
+        if (held(handle, node)) detach(cluster, idOf(handle), vmOf(node)?.vmId);
       });
     },
     diskAt: (node, metadata) =>

@@ -44,6 +44,8 @@ export interface Volume {
   /** The VM id in its name. The volume is deleted with this VM. */
   readonly ownerVmId: number;
   readonly attachedTo: { readonly vmId: number; readonly slot: string } | null;
+  /** Proxmox attaches a volume to any number of VMs. */
+  readonly alsoAttachedTo?: readonly Volume["attachedTo"][];
 }
 
 export interface StoredFile {

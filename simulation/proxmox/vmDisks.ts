@@ -3,7 +3,7 @@ import { canAccess, proxmoxError } from "./home";
 import type { Volume } from "./objects";
 import { checkPrivileges } from "./permissions";
 import { getVm } from "./vms";
-import { allocate, disksOf } from "./volumes";
+import { allocate, disksOf, placesOf, setPlaces } from "./volumes";
 
 /** VM id in the names of volumes that the CSI driver creates. */
 const csiVmId = 9999;
@@ -26,9 +26,6 @@ export const attachVolume = (cluster: ProxmoxCluster, volumeId: string, vmId: nu
     checkPrivileges(cluster, `/vms/${getVm(cluster, vmId).vmId}`, "VM.Config.Disk");
     const volume = cluster.get("volume", volumeId);
     checkPrivileges(cluster, `/storage/${volume.datastoreId}`, "Datastore.Allocate");
-    if (volume.attachedTo !== null) {
-      throw proxmoxError(500, `volume '${volumeId}' is attached to VM ${volume.attachedTo.vmId}`);
-    }
     if (!canAccess(cluster.store, getVm(cluster, vmId).node, volume)) {
       throw proxmoxError(500, `volume '${volumeId}' does not exist`);
     }
@@ -37,7 +34,7 @@ export const attachVolume = (cluster: ProxmoxCluster, volumeId: string, vmId: nu
     while (used.has(`scsi${number}`)) number += 1;
     if (number >= slotsOfScsi) throw proxmoxError(500, `VM ${vmId} has no free scsi slot`);
     const attached = { ...volume, attachedTo: { vmId, slot: `scsi${number}` } };
-    cluster.objects("volume").put(volumeId, attached);
+    setPlaces(cluster, volume, [...placesOf(volume), attached.attachedTo]);
     return attached;
   });
 
@@ -54,7 +51,7 @@ export function resizeDisk(
     const disk = disksOf(cluster, vmId).find(({ attachedTo }) => attachedTo?.slot === slot);
     if (disk === undefined) throw proxmoxError(500, `disk '${slot}' does not exist`);
     if (sizeGiB < disk.sizeGiB) throw proxmoxError(500, "shrinking disks is not supported");
-    cluster.objects("volume").put(disk.id, { ...disk, sizeGiB });
+    cluster.objects("volume").put(disk.id, { ...cluster.get("volume", disk.id), sizeGiB });
   });
 }
 

@@ -6,7 +6,7 @@ import { getHost, proxmoxError } from "./home";
 import { findFile } from "./hostObjects";
 import type { Vm, VmConfig } from "./objects";
 import { checkPrivileges } from "./permissions";
-import { allocate, disksOf } from "./volumes";
+import { allocate, detach, disksOf } from "./volumes";
 
 export interface DiskRequest {
   /** `scsi0`, `virtio1`, … */
@@ -163,7 +163,7 @@ export function deleteVm(
     const volumes = cluster.objects("volume");
     for (const disk of disksOf(cluster, vmId)) {
       if (disk.ownerVmId === vmId) volumes.remove(disk.id);
-      else volumes.put(disk.id, { ...disk, attachedTo: null });
+      else detach(cluster, disk.id, vmId);
     }
     for (const { id, ownerVmId } of cluster.all("volume")) {
       if (destroysUnreferencedDisks && ownerVmId === vmId) volumes.remove(id);

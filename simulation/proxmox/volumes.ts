@@ -31,5 +31,31 @@ export function allocate(cluster: ProxmoxCluster, { name, ...volume }: VolumeReq
   return cluster.add("volume", id, { id, ...volume });
 }
 
+export const placesOf = ({
+  attachedTo,
+  alsoAttachedTo = [],
+}: Volume): readonly Volume["attachedTo"][] => (attachedTo ? [attachedTo, ...alsoAttachedTo] : []);
+
+export function setPlaces(
+  cluster: ProxmoxCluster,
+  volume: Volume,
+  [attachedTo = null, ...alsoAttachedTo]: readonly Volume["attachedTo"][],
+): void {
+  cluster.objects("volume").put(volume.id, { ...volume, attachedTo, alsoAttachedTo });
+}
+
+export function detach(cluster: ProxmoxCluster, id: string, vmId?: number): void {
+  const volume = cluster.get("volume", id);
+  const others = placesOf(volume).filter((place) => place?.vmId !== vmId);
+  setPlaces(cluster, volume, others);
+}
+
+/** Each with its slot in this VM. */
 export const disksOf = (cluster: ProxmoxCluster, vmId: number): readonly Volume[] =>
-  cluster.all("volume").filter(({ attachedTo }) => attachedTo?.vmId === vmId);
+  cluster
+    .all("volume")
+    .flatMap((volume) =>
+      placesOf(volume).flatMap((attachedTo) =>
+        attachedTo?.vmId === vmId ? { ...volume, attachedTo } : [],
+      ),
+    );

@@ -1,4 +1,4 @@
-import { detachAll } from "../../cli/commands/recover/attachments";
+import { detachAll, settleSites } from "../../cli/commands/recover/attachments";
 import { hetznerObjects } from "../../cli/commands/destroy/hetzner";
 import { releaseDisks } from "../../cli/commands/restore/nodes";
 import type { NodeContext } from "../../cli/deploy/nodes/context";
@@ -8,6 +8,7 @@ import { reservedGuest } from "../../cli/health/doctor/volumes";
 import { extended } from "../../cli/stack/context";
 import { csiDrivers } from "../../cli/stack/vendors/attachedDisks";
 import { volumeServer } from "../../cli/stack/vendors/hetzner";
+import { recordName } from "../../config/backups/restoreRun";
 import { reservedVmId } from "../../config/checks/reservedVmId";
 import { tolerateDeployed } from "../../config/checks/tolerance";
 import { type JsonObject, valueAt } from "../../config/json";
@@ -42,6 +43,7 @@ let [world, vendors, api, context] = [] as unknown as [
 /** The volumes that a node reports as mounted; undefined if it is silent. */
 let mounted: readonly string[] | undefined;
 let switchOff: () => void;
+let afterRead: () => void;
 
 function addVm(name: string, vmId: number): void {
   createVm(new ProxmoxCluster(world), { vmId, node: "atlas", settings: { name }, disks: [] });
@@ -70,9 +72,11 @@ beforeEach(async () => {
   addVm("home", 200);
   addVm("other", 300);
   switchOff = () => [powerOff(cloud, own), stopVm(new ProxmoxCluster(world), 200)];
+  afterRead = () => undefined;
   const talosctl = ([verb]: readonly string[]) => {
     if (verb === "reboot") mounted &&= [];
     const lines = mounted?.map((name) => `/dev/sdb /pods/0/kubernetes.io~csi/${name}/mount ext4`);
+    afterRead();
     return lines ? { stdout: ["proc /proc proc", ...lines].join("\n") } : { code: 1 };
   };
   const base = fakeContext(
@@ -174,7 +178,7 @@ it("does not take a guest for a node by its ID alone", async () => {
   await expect(releaseDisks(context, [volume])).rejects.toThrow("no node of this stack");
 });
 
-it("keeps the owner's cordon, and deletes the record before the pod", async () => {
+it("keeps the owner's cordon, and takes the finalizer before the pod and the record after it", async () => {
   const { volume, record } = held("home", "a");
   record({ lun: "2" });
   api.set("/api/v1/nodes/home", { spec: { unschedulable: true } });
@@ -183,9 +187,61 @@ it("keeps the owner's cordon, and deletes the record before the pod", async () =
   await releaseDisks(context, [volume]);
   expect(api.changes).toEqual([
     "PATCH volumeattachments/a",
-    "DELETE volumeattachments/a",
     "DELETE pods/a",
+    "PATCH volumeattachments/a",
+    "DELETE volumeattachments/a",
   ]);
+});
+
+it("keeps the records of exchanged disks while one is mounted, so that the next run finds them", async () => {
+  const [a, b] = [held("home", "a"), held("home", "b")];
+  a.record(b.device);
+  b.record(a.device);
+  mounted = ["pvc-b"];
+  await expect(settleSites(context, true)).rejects.toThrow("its disks stay attached");
+  expect(await context.cluster.list(attachmentsPath)).toHaveLength(2);
+  expect([a.isAttached(), b.isAttached()]).toEqual([true, true]);
+  mounted = [];
+  expect(await settleSites(context, true)).toBe(0);
+  expect(await findings()).toEqual(["ok home", "ok vps"]);
+});
+
+it("does not repeat a refused detachment once the disk is mounted again", async () => {
+  const { volume, isAttached } = held("home", "a");
+  const attempts = () => vendors.requests.filter(({ method }) => method === "PUT");
+  changeSetting(world, ownerPrivilegesSetting, ["VM.Audit"]);
+  afterRead = () => {
+    if (attempts().length > 0) mounted = ["pvc-a"];
+  };
+  await expect(releaseDisks(context, [volume])).rejects.toThrow("one is mounted again");
+  expect(isAttached()).toBe(true);
+});
+
+it("changes nothing while another run renews its lease", async () => {
+  const { isAttached } = held("home", "a");
+  api.answer = ({ path }) =>
+    path.endsWith(`/leases/${recordName}`)
+      ? { spec: { holderIdentity: "other-laptop 1", renewTime: `${api.requests.length}` } }
+      : undefined;
+  await expect(settleSites(context, true)).rejects.toThrow("another command");
+  expect([isAttached(), api.changes]).toEqual([true, []]);
+});
+
+it("settles the VPS although home is unknown, and fails", async () => {
+  const disks = [held("home", "a"), held("vps", "b")];
+  changeSetting(world, ownerPrivilegesSetting, []);
+  expect(await settleSites(context, true)).toBe(1);
+  expect(disks.map((one) => one.isAttached())).toEqual([true, false]);
+});
+
+it("finds a disk that a second VM has too", async () => {
+  const { volume, record } = held("home", "a");
+  const model = csiDriver(world, csiDrivers.home);
+  record();
+  model?.attach(volume.spec.csi.volumeHandle, "other");
+  expect(await findings()).toEqual(["problem a/data", "ok vps"]);
+  model?.detach(volume.spec.csi.volumeHandle, "other");
+  expect(await findings()).toEqual(["ok home", "ok vps"]);
 });
 
 it("leaves no record that Kubernetes has created while the pod ended", async () => {

@@ -5,6 +5,8 @@ import { textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Site } from "../../../config/schema";
+import { RestoreLease } from "../../backups/loss/lease";
+import { exitCodes } from "../../base/command/exitCodes";
 import { shellWord } from "../../base/terminal/shell";
 import {
   detachDisks,
@@ -20,7 +22,7 @@ import {
   sitesWithDisks,
 } from "../../health/doctor/attachments";
 import { nameOf, uidOf } from "../../stack/cluster/objects";
-import type { StackContext } from "../../stack/context";
+import { extended, type StackContext } from "../../stack/context";
 import { outputsOf } from "../../stack/state/resources";
 import { csiDrivers, diskOfHandle, holdersAt } from "../../stack/vendors/attachedDisks";
 import { isCsiDisk } from "../../stack/vendors/proxmox";
@@ -100,6 +102,8 @@ async function accompanyBootstrap(context: NodeContext, file: string, yes: boole
     `Restart the nodes of ${stack} that have volumes mounted, and detach these?`,
     { yes, otherwise: "nothing was changed" },
   );
+  // The bootstrap may have preceded the answer.
+  await requireReset(context);
   for (const site of sitesWithDisks(settings)) {
     await detachAll(context, site, snapshot).catch((error: unknown) => {
       // No pod can mount another volume of Hetzner, and its account may be what is lost.
@@ -121,33 +125,54 @@ async function accompanyBootstrap(context: NodeContext, file: string, yes: boole
   });
 }
 
-/** `hybrid recover --attachments`. @param file the etcd snapshot that is about to be restored */
-export async function recoverAttachments(
-  invocation: StackContext,
-  file: string | undefined,
-  yes: boolean,
-): Promise<number> {
-  const { stack, settings, progress, terminal } = invocation;
-  const option = file === undefined ? "" : ` --snapshot ${shellWord(file)}`;
-  const context = await openNodes(
-    invocation,
-    `hybrid recover --attachments${option} --stack ${stack}`,
-  );
-  if (file !== undefined) await accompanyBootstrap(context, file, yes);
+/** A vendor that does not respond keeps back only its own site. @returns the exit code */
+export async function settleSites(context: NodeContext, yes: boolean): Promise<number> {
+  const { cluster, command, progress, settings, stack, terminal } = context;
+  let isKnown = true;
   for (const site of sitesWithDisks(settings)) {
-    const compare = () => compareAttachments(context, context.cluster, site);
-    const shown = await compare();
+    const compare = () => compareAttachments(context, cluster, site);
+    const shown = await compare().catch((error: unknown) => {
+      terminal.warn(`${site}: its attachments are unknown: ${messageOf(error)}`);
+      return undefined;
+    });
+    isKnown &&= shown !== undefined;
+    if (shown === undefined) continue;
     for (const { claim, seen } of shown) progress.say(`${claim}: ${seen}`);
     if (shown.length > 0)
       await terminal.requireConsent(
         "Restart the pods of these claims, and attach their disks again?",
         { yes, otherwise: "these attachments still differ" },
       );
-    // The answer can take long.
-    await settleAttachments(context, site, shown.length > 0 ? await compare() : []);
+    const lease = await RestoreLease.ofCluster(context, stack);
+    try {
+      const guarded = extended(context, { cluster: lease.guarding(cluster) });
+      // The answer can take long.
+      await settleAttachments(guarded, site, shown.length > 0 ? await compare() : []);
+    } finally {
+      await lease.release();
+    }
   }
   progress.say(
-    `${stack}: no attachment differs. Kubernetes attaches the volumes of waiting pods within minutes.`,
+    isKnown
+      ? `${stack}: no attachment differs. Kubernetes attaches the volumes of waiting pods within minutes.`
+      : `${stack}: a site was not compared. Fix: correct the cause, and run '${command}' again`,
   );
-  return 0;
+  return isKnown ? 0 : exitCodes.failure;
+}
+
+/** `hybrid recover --attachments`. @param file the etcd snapshot that is about to be restored */
+export async function recoverAttachments(
+  invocation: StackContext,
+  file: string | undefined,
+  yes: boolean,
+): Promise<number> {
+  const context = await openNodes(
+    invocation,
+    `hybrid recover --attachments --stack ${invocation.stack}`,
+  );
+  if (file !== undefined) {
+    const command = `${context.command} --snapshot ${shellWord(file)}`;
+    await accompanyBootstrap(extended(context, { command }), file, yes);
+  }
+  return settleSites(context, yes);
 }

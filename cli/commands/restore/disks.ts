@@ -9,12 +9,12 @@ import {
 import type { Loss } from "../../backups/loss/loss";
 import { localVolumes } from "../../deploy/nodes/volumes";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import { directoryOf, doubtOf, hasVolume, machineOfClaim } from "./ownMachines";
 import type { Views } from "./vendors";
 
 /* Which claims have lost their disks. The CSI drivers name a disk after its PersistentVolume. */
 
-const drivers = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
 const regionKey = "topology.kubernetes.io/region";
 
 interface FoundDisk {
@@ -54,7 +54,7 @@ function atHetzner({ vps }: Views, claim: Json, handle = ""): FoundDisk | undefi
   return (
     volume && {
       storage: `${volume.size}Gi`,
-      ...ofDriver({ driver: drivers.vps, volumeHandle: `${volume.id}` }),
+      ...ofDriver({ driver: csiDrivers.vps, volumeHandle: `${volume.id}` }),
       // The driver's own label has the same value, but a node gets it only when the driver starts.
       topology: { [regionKey]: [volume.location.name] },
     }
@@ -73,7 +73,7 @@ function atHome({ home }: Views, claim: Json, handle = ""): FoundDisk | undefine
   return {
     storage: `${Math.ceil(size / 2 ** 20)}Mi`,
     ...ofDriver({
-      driver: drivers.home,
+      driver: csiDrivers.home,
       volumeHandle: [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/"),
       volumeAttributes: { storage: volid.slice(0, volid.indexOf(":")), cache: "none", ssd: "true" },
     }),
@@ -171,8 +171,9 @@ export function disksOfLiveCluster(
       textAt(volume, "spec", "csi", "driver") ||
       annotationOf(volume, "pv.kubernetes.io/provisioned-by");
     const handle = textAt(volume, "spec", "csi", "volumeHandle");
-    if (driver === drivers.vps) return views.vps !== undefined && !atHetzner(views, claim, handle);
-    return driver === drivers.home && views.home !== undefined && !atHome(views, claim, handle);
+    if (driver === csiDrivers.vps)
+      return views.vps !== undefined && !atHetzner(views, claim, handle);
+    return driver === csiDrivers.home && views.home !== undefined && !atHome(views, claim, handle);
   });
   const doubtsOf = (hasClaims: boolean): readonly string[] =>
     machines.flatMap((view) => {

@@ -25,15 +25,19 @@ import { talosctl } from "./programs";
 
 /* No disk is detached before its node confirms the unmount, or the vendor that the node is off. */
 
-/** Deletes a VolumeAttachment. Without its finalizer, the driver detaches nothing. */
+/** Without its finalizer, the driver detaches nothing when a VolumeAttachment is deleted. */
+const release = (cluster: Cluster, name: string): Promise<unknown> =>
+  cluster
+    .patch(`${attachmentsPath}/${name}`, { metadata: { finalizers: null } })
+    .catch(ignoreMissing);
+
+/** Deletes a VolumeAttachment, and leaves its disk where it is. */
 export async function forgetAttachment(cluster: Cluster, name: string): Promise<void> {
   const path = `${attachmentsPath}/${name}`;
-  const release = () =>
-    cluster.patch(path, { metadata: { finalizers: null } }).catch(ignoreMissing);
-  await release();
+  await release(cluster, name);
   await cluster.remove(path);
   // A driver that is still trying to attach the disk adds it again.
-  if (isDeleted((await cluster.find(path)) ?? {})) await release();
+  if (isDeleted((await cluster.find(path)) ?? {})) await release(cluster, name);
 }
 
 /**
@@ -75,9 +79,14 @@ export async function detachDisks(
   // It may have been started since the first look.
   await mountsOf(context, (await current()) ?? holder, marks);
   const look = async (): Promise<NotYet | undefined> => {
-    const left = (await current())?.disks.filter(({ id }) => ids.includes(id)) ?? [];
+    const now = await current();
+    const left = now?.disks.filter(({ id }) => ids.includes(id)) ?? [];
+    if (now === undefined || left.length === 0) return undefined;
+    // The attempts can take minutes, so each needs its own confirmation.
+    const mounts = await mountsOf(context, now);
+    if (marks.some((mark) => mounts.includes(mark))) return new NotYet("one is mounted again");
     for (const disk of left) await disk.detach();
-    return left.length === 0 ? undefined : new NotYet(left.map(({ id }) => id).join(", "));
+    return new NotYet(left.map(({ id }) => id).join(", "));
   };
   await context.wait.until(look, {
     what: `the detachment of the disks of ${holder.title}`,
@@ -119,8 +128,9 @@ async function stopPods(
       await cordon(context, nameOf(node), true);
   }
   // First, or the end of one pod would detach the disk that another one has mounted by mistake.
-  for (const { attachment } of differences)
-    if (attachment) await forgetAttachment(cluster, attachment);
+  // The record stays until the unmount: Kubernetes would replace it by a right one, which hides the wrong mount.
+  for (const { attachment, holder } of differences)
+    if (attachment) await (holder ? release : forgetAttachment)(cluster, attachment);
   const claims = differences.map(({ claim }) => claim);
   for (const pod of await cluster.list("/api/v1/pods")) {
     if (claimNamesOf(pod).some((claim) => claims.includes(`${namespaceOf(pod)}/${claim}`)))
@@ -137,7 +147,7 @@ export async function settleAttachments(
   const foreign = differences.find(isForeign);
   if (foreign) throw new Error(`${foreign.claim}: ${foreign.seen}. Fix: ${foreignFix}`);
   const holders = new Set(differences.flatMap(({ holder }) => holder ?? []));
-  // Without its record, a wrong mount on a silent node would stay unnoticed.
+  // A silent node must not leave the site cordoned.
   for (const holder of holders) await mountsOf(context, holder);
   if (differences.length > 0) await stopPods(context, site, differences);
   for (const holder of holders) {
@@ -147,7 +157,6 @@ export async function settleAttachments(
     );
     const ids = own.map(({ handle }) => diskOfHandle(handle));
     await detachDisks(context, site, holder, ids, own.flatMap(marksOf));
-    // Kubernetes creates the record again for a pod that is slow to end.
     for (const one of await context.cluster.list(attachmentsPath)) {
       const name = textAt(one, "spec", "source", "persistentVolumeName");
       if (nodeNameOf(one) === holder.node?.name && own.some(({ volume }) => volume === name))

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { csiDrivers } from "../../../cli/stack/vendors/attachedDisks";
 import { textAt } from "../../../config/json";
 import { imageIdOf } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
@@ -38,8 +39,6 @@ function createDisk(
   return `home/${vm.node}/${datastoreId}/vm-9999-${name}`;
 }
 
-const drivers = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
-
 export interface Disks {
   /** The names of the cluster's disks, by their claim. */
   readonly claimed: ReadonlyMap<string, string>;
@@ -65,7 +64,7 @@ export async function addDisks(lab: Lab, cluster: Cluster): Promise<Disks> {
       capacity: { storage: "10Gi" },
       accessModes: ["ReadWriteOnce"],
       claimRef: { namespace: "shop", name: `data-${site}` },
-      csi: { driver: drivers[site], volumeHandle },
+      csi: { driver: csiDrivers[site], volumeHandle },
     };
     // Only the handle leads to the disk.
     const metadata = { name: `imported-${site}` };

@@ -6,6 +6,7 @@ import { hasPrivilege } from "../../proxmox/permissions";
 import { resizeDisk } from "../../proxmox/vmDisks";
 import { startVm, stopVm } from "../../proxmox/vmPower";
 import { createVm, deleteVm, updateVm } from "../../proxmox/vms";
+import { detach, disksOf } from "../../proxmox/volumes";
 import type { Routes } from "../request";
 import { type Call, existing, task } from "./call";
 import { checkOptions, configOf, orderedDisks, shownOptions } from "./vmOptions";
@@ -42,10 +43,8 @@ export function setOptions({ cluster, sent }: Call, host: string, id: string): v
 }
 
 function unlink(cluster: ProxmoxCluster, vmId: number, slots: readonly string[]): void {
-  for (const disk of cluster.all("volume")) {
-    if (disk.attachedTo?.vmId === vmId && slots.includes(disk.attachedTo.slot))
-      cluster.objects("volume").put(disk.id, { ...disk, attachedTo: null });
-  }
+  for (const { id, attachedTo } of disksOf(cluster, vmId))
+    if (slots.includes(attachedTo?.slot ?? "")) detach(cluster, id, vmId);
 }
 
 const vmTask =
