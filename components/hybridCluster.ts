@@ -21,6 +21,7 @@ import { placementOf } from "../config/planning/placement";
 import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
+import { warnOfOldEngine } from "./oldEngine";
 import { PersistentAuth } from "./persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
@@ -88,6 +89,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     // An inline program of the Automation API imports this file before its stack exists.
     transformKubernetesResources();
     guardDeletions();
+    warnOfOldEngine();
     const { args, opts } = orRefuse(() => completeCluster(name, inputs, options));
     const { settings, auth, hcloudCsiToken, gatewayApiChart } = args;
     const { hasGateway = true, now = new Date(), upgrade } = args;
