@@ -312,7 +312,8 @@ async function changes({ context, owner, cloud }: FirstCluster): Promise<void> {
 
   const proxmox = new ProxmoxCluster(cloud.store);
   changeSetting(cloud.store, hostsSetting, [atlas, { ...atlas, name: "boreas" }]);
-  migrateVm(proxmox, Math.max(...proxmox.all("vm").map(({ vmId }) => vmId)), "boreas");
+  // The control plane: the local disk of wiki keeps the worker on its host.
+  migrateVm(proxmox, Math.min(...proxmox.all("vm").map(({ vmId }) => vmId)), "boreas");
   checkEnd(context, await owner.hybrid(["up"]), 0, "stored the new Proxmox host of", "no changes");
 
   owner.edit((file) => {

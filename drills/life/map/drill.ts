@@ -113,10 +113,7 @@ async function checkCluster(context: DrillContext): Promise<void> {
       await stage.cluster();
       const map = await read();
       const forecast = scenariosOf(map).find(({ id }) => id === `node-${node}`);
-      // The lab attaches no volumes, so it also moves the pods that would wait for theirs.
-      const waiting = map.workloads.filter(({ pods }) => pods.some(({ hasVolume }) => hasVolume));
-      const withoutVolume = (name: string): boolean => !waiting.some((one) => one.name === name);
-      const down = inState(map, forecast, "down").filter(withoutVolume);
+      const down = inState(map, forecast, "down");
       const expected = { services: servicesOf(forecast), down };
       context.measure(
         "forecast",
@@ -134,7 +131,7 @@ async function checkCluster(context: DrillContext): Promise<void> {
           const running = inState(after, now, "up");
           return {
             services: servicesOf(now),
-            down: inState(after, now, "down").filter(withoutVolume),
+            down: inState(after, now, "down"),
             moved: moved.filter((name) => running.includes(name)),
           };
         },
