@@ -16,7 +16,7 @@ export const journalName = (stack: string): string => `restore.${path.basename(s
 export function restoredImages(stack: string): JsonObject {
   const file = journalName(stack);
   return isRestore() && existsSync(file)
-    ? objectAt(tryParseJson(readFileSync(file, "utf8")), "images")
+    ? objectAt(tryParseJson(readFileSync(file, "utf8")), "recovery", "images")
     : {};
 }
 

@@ -9,7 +9,7 @@ import { archiverSize } from "./chart";
 import { type Cluster, clustersOf } from "./clusters";
 import { cnpgApi, scratchName } from "./databases";
 import { compareEnd } from "./liveEnd";
-import { archiveNow, removeRecovery, type Source } from "./recovery";
+import { archiveNow, removeRecovery, type Source, uploadError } from "./recovery";
 import { createCopies, dropCopies, rehearse, swapCopies } from "./restore";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
@@ -67,10 +67,7 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
     };
   };
   const flush = async (session: Session): Promise<void> => {
-    if (await archiveNow(session, cluster)) return;
-    throw new Error(
-      `${cluster.name}: its WAL does not reach the bucket. Fix: hybrid doctor --only postgres`,
-    );
+    if (!(await archiveNow(session, cluster))) throw uploadError(cluster.name);
   };
   const window = ["status", "serverRecoveryWindow", folderOf(cluster), "lastSuccessfulBackupTime"];
   const holder: Holder = {

@@ -2,6 +2,7 @@ import { mayPass } from "../../cli/base/wait";
 import { messageOf } from "../../config/messageOf";
 import type { Archive } from "./archive";
 import { currentTimeline } from "./reached";
+import { uploadError } from "./recovery";
 import type { Session } from "./session";
 import { lsnText, parseLsn, segmentBytes } from "./wal";
 
@@ -28,9 +29,7 @@ export async function compareEnd(
   const isUploaded = async () => (await session.sql(name, [waiting])).join() === "0";
   const options = { seconds: 120, tolerates: mayPass };
   if (!(await session.waitFor("the upload of the newest WAL", isUploaded, options)))
-    throw new Error(
-      `${name}: its WAL does not reach the bucket. Fix: hybrid doctor --only postgres`,
-    );
+    throw uploadError(name);
   const archive = await openArchive();
   const last = (await archive.timeline(parseInt(timeline, 16))).segments.at(-1);
   const end = last ? last.start + segmentBytes : 0;

@@ -25,6 +25,7 @@ import {
   recoveryFix,
   releaseDisks,
   requireTarget,
+  uploadError,
 } from "./recovery";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
@@ -117,10 +118,7 @@ async function restore(
   // After the first upload, the plugin no longer requires an empty archive.
   // A later recovery must not end in that segment: if its download fails, PostgreSQL takes the former timeline's.
   for (let segment = 0; segment < 2; segment += 1) {
-    if (await archiveNow(session, cluster)) continue;
-    throw new Error(
-      `${cluster.name}: its WAL does not reach the bucket. Fix: hybrid doctor --only postgres`,
-    );
+    if (!(await archiveNow(session, cluster))) throw uploadError(cluster.name);
   }
   await applyCluster(context, cluster, own);
   await applyAgain(context, cluster);

@@ -67,6 +67,9 @@ export async function archiveNow(
   return false;
 }
 
+export const uploadError = (name: string): Error =>
+  new Error(`${name}: its WAL does not reach the bucket. Fix: hybrid doctor --only postgres`);
+
 /** The errors in the JSON logs of a pod. */
 async function errorsOf(session: Session, pod: string): Promise<string> {
   const log = await session.kubectl(["logs", pod, "--all-containers", "--tail=200"]);

@@ -18,8 +18,6 @@ export interface RestoreJournal {
   readonly lostResources: readonly string[];
   /** The ID of the last recovery that the cluster had at the time of the plan. */
   readonly follows?: string | undefined;
-  /** By application, the image that was deployed at the loss. */
-  readonly images?: Readonly<Record<string, string>>;
   /** The old stack of a move. */
   readonly movedFrom?: string;
 }

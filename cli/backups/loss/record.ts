@@ -114,6 +114,8 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   readonly firstId?: string | undefined;
   /** The nodes that keep running, and get a new `dataDisk`. They are cordoned until it is mounted. */
   readonly newDataDisks?: readonly string[];
+  /** By application, the image that was deployed at the loss. */
+  readonly images?: Readonly<Record<string, string>>;
   /** The name of the backup of objects. */
   readonly objects?: string | undefined;
   readonly stores: readonly LostStore[];
@@ -163,8 +165,12 @@ export function partStep(
 export const claimsStep = (namespace: string, part: LostPart): string =>
   seen + partStep(namespace, part);
 
-export const undecidedParts = ({ waiting }: Pick<Recovery, "waiting">): readonly LostPart[] =>
-  waiting.flatMap(({ parts }) => parts.filter(({ isUndecided }) => isUndecided));
+/** The ids of the backups that are chosen for good. */
+const choicesOf = ({ waiting }: Recovery): readonly string[] =>
+  waiting
+    .flatMap(({ parts }) => parts)
+    .filter(({ offers, isUndecided, variants }) => offers && !isUndecided && !variants)
+    .flatMap(({ backup }) => backup?.id ?? []);
 
 /** A recovery and its finished steps. It stays in the cluster, so that no later run writes a backup over newer data. */
 export class RestoreRecord {
@@ -236,7 +242,11 @@ export class RestoreRecord {
 
   /** @param recovery its own, for which the owner may have chosen backups since */
   public async withChoices(recovery: Recovery): Promise<RestoreRecord> {
-    if (undecidedParts(recovery).length >= undecidedParts(this.recovery).length) return this;
+    if (choicesOf(this.recovery).some((id) => !choicesOf(recovery).includes(id)))
+      throw new Error(
+        "another run of this restore has chosen a backup that this plan lacks. Fix: add --plan-again, and omit --backup",
+      );
+    if (!this.waiting.some(({ parts }) => parts.some((one) => one.isUndecided))) return this;
     await patch({ cluster: this.cluster }, path, { data: { recovery: JSON.stringify(recovery) } });
     return new RestoreRecord(this.cluster, recovery, this.done);
   }

@@ -16,8 +16,10 @@ export interface MomentOptions {
   /** The stack that gets the data, if it is not that of the backups. */
   readonly target?: Settings;
   readonly skipped?: readonly string[];
-  /** The instances may be recovered already, so the databases that are not `skipped` are copied. */
+  /** The instances may be recovered already, so only the databases of `undecided` change, each by a copy. */
   readonly isContinued?: boolean;
+  /** The result of `undecidedApps` before the choices of this command. */
+  readonly undecided?: readonly string[];
   /** Absent with `--yes` and without a terminal. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
 }
@@ -37,6 +39,14 @@ function sharesOf(name: string, recovery: Recovery, target: Settings) {
   );
 }
 
+/** The applications whose files wait for the choice of a backup. */
+export const undecidedApps = (recovery: Recovery, target: Settings): readonly string[] =>
+  recovery.waiting
+    .filter(({ name, parts }) =>
+      [...parts, ...sharesOf(name, recovery, target)].some((part) => part?.isUndecided),
+    )
+    .map(({ name }) => name);
+
 interface Match {
   /** An instance of its own is recovered directly to the time of the files. */
   readonly store?: LostStore;
@@ -50,8 +60,10 @@ async function match(
   recovery: Recovery,
   { name, parts, stores }: Waiting,
   store: Store,
-  { target = context.settings, confirm, isContinued }: MomentOptions,
+  { target = context.settings, confirm, isContinued, undecided = [] }: MomentOptions,
 ): Promise<Match> {
+  const isLate = undecided.includes(name);
+  if (isContinued && !isLate) return {};
   const lost = recovery.stores.find((one) => one.name === store.name);
   const shares = sharesOf(name, recovery, target);
   if ([...parts, ...shares].some((part) => part?.isUndecided)) return {};
@@ -60,10 +72,10 @@ async function match(
     .flatMap((part) => part?.time ?? [])
     .toSorted();
   const until = files ?? (lost && recovery.at);
-  // An earlier plan has recovered it, or it starts empty.
+  // An earlier plan has recovered it to that time, or it starts empty.
   const isSettled = lost
     ? !lost.backup
-    : stores.length > 0 || recovery.withoutBackup.includes(store.title);
+    : (stores.length > 0 && !isLate) || recovery.withoutBackup.includes(store.title);
   if (until === undefined || isSettled) return {};
   const wanted = `${files ? "its restored files are of" : "--at names"} ${secondsText(until)}`;
   const differs = (time: string | undefined, reason: string): readonly string[] => [

@@ -31,11 +31,9 @@ export function offersOf(series: readonly Snapshot[], newest: Backup): Omit<Lost
   return { time: backup.time, backup, ...(offers.length > 0 && { offers, isUndecided }) };
 }
 
-export interface ChoiceOptions extends Pick<MomentOptions, "skipped" | "confirm"> {
+export interface ChoiceOptions extends Pick<MomentOptions, "skipped" | "confirm" | "isContinued"> {
   /** The values of `--backup`. */
   readonly ids?: readonly string[] | undefined;
-  /** The plan is being carried out, so only its undecided parts can change. */
-  readonly isContinued?: boolean;
 }
 
 const isNamed = ({ id }: Backup, ids: readonly string[]): boolean =>

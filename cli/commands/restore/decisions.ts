@@ -1,6 +1,5 @@
 import type { RestoreJournal } from "../../backups/loss/journal";
-import { undecidedParts } from "../../backups/loss/record";
-import { acceptGaps, matchDatabases } from "../../backups/recovery/moments";
+import { acceptGaps, matchDatabases, undecidedApps } from "../../backups/recovery/moments";
 import { chooseBackups } from "../../backups/recovery/offers";
 import { extended } from "../../stack/context";
 import { momentOptionsOf, type RestoreRun } from "./context";
@@ -17,15 +16,11 @@ export async function decide(
   journal: RestoreJournal,
   isContinued: boolean,
 ): Promise<RestoreJournal> {
-  const options = { ...momentOptionsOf(run), isContinued, ids: run.options.backup };
+  const undecided = undecidedApps(journal.recovery, run.settings);
+  const options = { ...momentOptionsOf(run), isContinued, undecided, ids: run.options.backup };
   const chosen = await chooseBackups(journal.recovery, options);
-  const { waiting } = journal.recovery;
-  const settled = waiting.filter(({ name, exportsOf = [] }) => {
-    const own = waiting.filter((one) => [name, ...exportsOf].includes(one.name));
-    return isContinued && undecidedParts({ waiting: own }).length === 0;
-  });
-  const open = { ...options, skipped: [...options.skipped, ...settled.map(({ name }) => name)] };
-  const recovery = await matchDatabases(extended(source, { identity: undefined }), chosen, open);
-  await acceptGaps(isContinued ? { ...recovery, stores: [] } : recovery, open);
+  const recovery = await matchDatabases(extended(source, { identity: undefined }), chosen, options);
+  const waiting = recovery.waiting.filter(({ name }) => undecided.includes(name));
+  await acceptGaps(isContinued ? { ...recovery, stores: [], waiting } : recovery, options);
   return { ...journal, recovery };
 }

@@ -82,7 +82,7 @@ export function proposalText(
       : []),
     [
       ...notes,
-      ...withKeptVersions(settings.apps, () => [], journal.images).problems.map(
+      ...withKeptVersions(settings.apps, () => [], journal.recovery.images).problems.map(
         ({ message, fix }) => `${message}. Fix: ${fix}`,
       ),
       ...(journal.isNewCluster && authorityOf(settings.certificates) === "production"

@@ -239,6 +239,7 @@ async function propose(
   const recovery = {
     ...(continued ?? planned),
     firstId: earlier?.firstId ?? earlier?.id,
+    images: { ...earlier?.images, ...mainImagesIn(resources) },
     databaseNotes: earlier?.databaseNotes ?? [],
     newDataDisks: isNewCluster
       ? []
@@ -251,7 +252,6 @@ async function propose(
       isNewCluster,
       lostNodes,
       lostResources: lost.map(fingerprintOf),
-      images: { ...readJournal(run)?.images, ...mainImagesIn(resources) },
     },
     edits: { ...edits, changes },
     created,

@@ -105,6 +105,20 @@ it.each(["volumes", "claim"] as const)(
   },
 );
 
+it("writes a claim as the owner of its files after a backup that found none", async () => {
+  const { cluster, restore } = await holderOf("claim");
+  cluster.run = () =>
+    JSON.stringify([
+      { id: "a1", time: "2024-12-01", tags: ["user=1000", "group=100"] },
+      { id: "a2", time: "2024-12-02", tags: ["size=1Gi"] },
+    ]);
+  const job = (await restore({ isAfterLoss: true })).find(isWriter);
+  expect(objectAt(job, "spec", "template", "spec", "securityContext")).toMatchObject({
+    runAsUser: 1_000,
+    runAsGroup: 100,
+  });
+});
+
 it("replaces no object of a bucket after a loss", async () => {
   const [job] = await (await holderOf("bucket")).restore({ isAfterLoss: true });
   const [container] = objectsAt(job, "spec", "template", "spec", "containers");

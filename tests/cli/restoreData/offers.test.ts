@@ -1,9 +1,11 @@
 import type { RestoreJournal } from "../../../cli/backups/loss/journal";
-import type { Recovery } from "../../../cli/backups/loss/record";
+import { type Recovery, RestoreRecord } from "../../../cli/backups/loss/record";
 import { planRecovery } from "../../../cli/backups/recovery/plan";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
+import { withUnfinished } from "../../../cli/commands/restore/data/secondLoss";
 import { decide } from "../../../cli/commands/restore/decisions";
+import type { Cluster } from "../../../cli/stack/cluster/cluster";
 import { extended } from "../../../cli/stack/context";
 import { type JsonObject, textAt } from "../../../config/json";
 import {
@@ -36,6 +38,7 @@ async function plan(
   backups: readonly JsonObject[],
   { answers = [] as readonly boolean[], ids = [] as readonly string[], loss = everything } = {},
   earlier?: Recovery,
+  isContinued = earlier !== undefined,
 ) {
   const repositories = {
     "_repositories/wiki": [...backups, record],
@@ -50,12 +53,7 @@ async function plan(
     terminal: { isInteractive: true, confirm: () => Promise.resolve(typed.shift()) },
   }) as unknown as RestoreRun;
   const journal = JSON.stringify({ recovery: earlier ?? (await planRecovery(bucket, loss)) });
-  const { recovery } = await decide(
-    run,
-    run,
-    JSON.parse(journal) as RestoreJournal,
-    earlier !== undefined,
-  );
+  const { recovery } = await decide(run, run, JSON.parse(journal) as RestoreJournal, isContinued);
   const { parts = [] } = recovery.waiting.find(({ name }) => name === "wiki") ?? {};
   const times = parts.map(({ time, isUndecided }) => (isUndecided ? "undecided" : time));
   const until = recovery.stores.find(({ name }) => name === "wiki-db")?.until;
@@ -103,6 +101,44 @@ it("copies the database after a later choice, which is final", async () => {
   expect([...times, until]).toEqual([at(5), at(5), at(5), undefined]);
   expect((await plan([], { ids: [idOf(repaired)] }, recovery)).recovery).toEqual(recovery);
   await expect(plan([], { ids: [idOf(complete)] }, recovery)).rejects.toThrow("--backup: expected");
+});
+
+it.each([true, false])(
+  "matches a database that an earlier plan has recovered; continued: %s",
+  async (isContinued) => {
+    const first = { ...(await plan([complete, failed, repaired])).recovery, stores: [] };
+    const ids = [idOf(complete)];
+    expect((await plan([], { ids }, first, isContinued)).text).toMatch(/postgres restore \S+ wiki/);
+    const { times } = await plan([], { ids, answers: [true] }, first, isContinued);
+    expect(times).toEqual([at(3), at(3), at(3)]);
+  },
+);
+
+it("restores the volumes of two losses from the chosen backup", async () => {
+  const next = (await plan([complete, failed, repaired])).recovery;
+  const chosen = (await plan([], { ids: [idOf(repaired)] }, next)).recovery;
+  const first = JSON.parse(JSON.stringify(chosen).replaceAll('["data"]', '["files"]')) as Recovery;
+  const both = withUnfinished(next, { ...first, recovery: first });
+  const { recovery, times, until } = await plan([], { ids: [idOf(complete)] }, both, false);
+  const { parts = [] } = recovery.waiting.find(({ name }) => name === "wiki") ?? {};
+  expect(parts[0]?.claims).toEqual(["files", "data"]);
+  expect([...times, until]).toEqual([at(3), at(3), at(3)]);
+});
+
+it("records a later choice, and refuses another one from a second laptop", async () => {
+  const open = (await plan([complete, failed, repaired])).recovery;
+  const choose = async (one: JsonObject) => (await plan([], { ids: [idOf(one)] }, open)).recovery;
+  let stored: JsonObject = { data: { recovery: JSON.stringify(open) } };
+  const cluster = {
+    find: () => Promise.resolve(stored),
+    patch: (_: string, body: JsonObject) => Promise.resolve((stored = body)),
+  } as unknown as Cluster;
+  const submit = async (one: Recovery) => (await RestoreRecord.read(cluster))?.withChoices(one);
+  const first = await choose(complete);
+  await submit(first);
+  for (const other of [open, await choose(repaired)])
+    await expect(submit(other)).rejects.toThrow("--plan-again");
+  expect((await submit(first))?.recovery).toEqual(first);
 });
 
 it("names the last complete backup of an earlier disk, and takes it on request", async () => {

@@ -91,8 +91,10 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
   /** The tags of the newest backup: the pods may have got another user since an older one. */
   const newestTags = async (log: Log): Promise<readonly string[]> => {
     const all = listed ?? (await list(log));
-    const newest = regularOf(all).at(-1) ?? all.at(-1);
-    return all.find((one) => one === newest)?.tags ?? [];
+    const { tags = [] } = regularOf(all).at(-1) ?? all.at(-1) ?? {};
+    // The backup of a dying or a new disk finds no file that tells the user.
+    const withUser = regularOf(all).findLast((one) => valueIn(one.tags, "user"))?.tags ?? [];
+    return [...new Set([...tags, ...withUser.filter((tag) => /^(user|group)=/.test(tag))])];
   };
 
   const writable = async (

@@ -33,6 +33,19 @@ const unique = <One>(all: readonly One[], keyOf: (one: One) => string): readonly
   ...new Map(all.map((one) => [keyOf(one), one])).values(),
 ];
 
+/** The volumes of both losses, whichever backup the owner chooses. */
+function withClaimsOf(all: readonly LostPart[], part: LostPart): LostPart {
+  const claimsIn = (id?: string): readonly string[] => [
+    ...new Set(
+      all.flatMap(
+        (one) => (one.offers?.find(({ backup }) => backup.id === id) ?? one).claims ?? [],
+      ),
+    ),
+  ];
+  const offers = part.offers?.map((one) => ({ ...one, claims: claimsIn(one.backup.id) }));
+  return { ...part, claims: claimsIn(), ...(offers && { offers }) };
+}
+
 /** For a cluster that survives: the new plan, with all that the first restore has not brought back. */
 export function withUnfinished(
   next: Recovery,
@@ -42,10 +55,11 @@ export function withUnfinished(
   const joined = unique(all, ({ name }) => name).map((one) => {
     const both = all.filter(({ name }) => name === one.name);
     const listed = both.flatMap((each) => each.parts);
-    const claims = [...new Set(listed.flatMap((part) => part.claims ?? []))];
-    const parts = unique(listed, partTitle).map((part) =>
-      part.claims ? { ...part, claims } : part,
-    );
+    // The database gets its time after the choice.
+    const isOpen = one.parts.some(({ isUndecided }) => isUndecided);
+    const parts = unique(listed, partTitle)
+      .filter(({ kind }) => kind !== "database" || !isOpen)
+      .map((part) => (part.claims ? withClaimsOf(listed, part) : part));
     // A database follows the time of the other parts.
     const rank = ({ kind }: LostPart): number => Number(kind === "database");
     return {

@@ -148,11 +148,10 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
   const { kept } = withKeptVersions(settings.apps, () => resources as unknown as JsonObject[]);
   return {
     journal: {
-      recovery,
+      recovery: { ...recovery, images: mainImagesIn(resources) },
       isNewCluster: true,
       lostNodes: [],
       lostResources: [],
-      images: mainImagesIn(resources),
       movedFrom: old.stack,
     },
     edits: { ...edits, changes: [...edits.changes, ...endedPrices(settings, created), ...kept] },
