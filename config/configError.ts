@@ -4,10 +4,18 @@ import { type Problem, remedyOf } from "./problem";
 import { withRenamedKeys } from "./renamedKeys";
 import type { ParsedStackFile } from "./stackText";
 import { isInCode, keyName } from "./pulumi/wording";
+import { isDecrypted, secretMask, withoutDecrypted } from "./messages/decrypted";
 
 /** Formats a problem with its fix. */
-export const formatProblem = (problem: Problem, stack?: string, file?: ParsedStackFile): string =>
-  `${problem.label ?? keyName(problem.path)}: ${problem.message}\n    fix: ${printedFix(problem, stack, file)}`;
+export function formatProblem(problem: Problem, stack?: string, file?: ParsedStackFile): string {
+  const message = withoutDecrypted(problem.message);
+  // The usual fix can contain the corrected value, and would store it in clear.
+  const fix =
+    isDecrypted(problem.path) && message.includes(secretMask)
+      ? `pulumi config set${stack ? ` --stack ${stack}` : ""} --secret --path 'hybrid:${problem.path}'`
+      : withoutDecrypted(printedFix(problem, stack, file));
+  return `${problem.label ?? keyName(problem.path)}: ${message}\n    fix: ${fix}`;
+}
 
 const editFirst =
   "Edit the file before you run a command of Pulumi: it writes all values again as it has read them.";

@@ -23,6 +23,7 @@ import { warn } from "./pulumi/wording";
 import { replacedNode } from "./replaceRun";
 import type { Settings } from "./schema";
 import { deployedResources, protectedUrns } from "./stackState";
+import { withReferences } from "./messages/references";
 
 /** The settings and nodes in the state of this stack. */
 export const deployedStack: () => Promise<Required<DeployedStack>> = ofRun(() =>
@@ -34,7 +35,7 @@ function refuse(problems: readonly Problem[]): void {
   const stack = pulumi.getStack();
   const named = problems.map((one) => ({
     ...one,
-    message: one.message.replaceAll("--stack <stack>", `--stack ${stack}`),
+    message: withReferences(one.message, "--stack <stack>", () => `--stack ${stack}`),
   }));
   throw new ConfigError(named, stack);
 }

@@ -11,6 +11,7 @@ import { fullKey } from "./stackKeys";
 import { leafPaths, type ParsedStackFile, parseSection, parseStackFile } from "./stackText";
 import { valueAtPath } from "./values";
 import type { Path } from "./yamlText";
+import { noteDecrypted } from "./messages/decrypted";
 
 /** Paths of the settings that `pulumi config set --secret` has encrypted. */
 export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonly Path[] =>
@@ -43,6 +44,18 @@ export const isPassedOn = (path: Path): boolean =>
 /** Stands for an encrypted value in rendered files and offline runs. */
 export const dummySetting = "dummy";
 
+/** Keeps the encrypted settings of a file out of messages. @param read gives the decrypted text of a whole key */
+export function hideEncrypted(
+  file: ParsedStackFile,
+  read: (key: string) => string | undefined,
+): void {
+  for (const path of encryptedPaths(file)) {
+    const value = valueAtPath(parseSection(read(fullKey(String(path[0])))), path.slice(1));
+    if (typeof value === "string" && value !== dummySetting)
+      noteDecrypted(z.core.toDotPath(path), value);
+  }
+}
+
 /** The decrypted configuration; empty, after a warning, if the engine cannot decrypt it. */
 function decrypt(root: string, stack: string, text: string): DecryptedConfig {
   try {
@@ -68,6 +81,7 @@ export function decryptSettings(
   const file = parseStackFile(text, features);
   const paths = encryptedPaths(file);
   const config = paths.every(isPassedOn) ? {} : decrypt(root, stack, text);
+  hideEncrypted(file, (key) => config[key]?.value);
   const values = new Map(
     paths.flatMap((path) => {
       const [key, ...below] = path;

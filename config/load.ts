@@ -10,7 +10,7 @@ import type { PartialSettings } from "./checks/check";
 import { dnsTokenProblems } from "./checks/dnsProvider";
 import { toleranceOfRun } from "./checks/tolerance";
 import { ConfigError, joinProblems } from "./configError";
-import { encryptionWarnings } from "./encryptedSettings";
+import { encryptionWarnings, hideEncrypted } from "./encryptedSettings";
 import { withDeployedDatabases } from "./deployedDatabases";
 import { deployedVersions, withDeployedVersions } from "./deployedVersions";
 import { enabledFeatures, neededSecrets, unusedSecrets } from "./features/enabled";
@@ -155,6 +155,7 @@ function readConfig(
   const config = new pulumi.Config(namespace);
   const stack = pulumi.getStack();
   const file = writtenFile(stack, features);
+  if (file !== undefined) hideEncrypted(file, pulumi.runtime.getConfig);
   loadedFeatures().list = features;
   // The engine starts the program in the directory of the stack file.
   const { sections, locate } = withFilesBeside(".", readSections(config, features));

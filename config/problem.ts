@@ -1,5 +1,6 @@
 import { type Remedy, remedyText } from "./fix";
 import { remedyIn } from "./untypedFix";
+import { withoutDecrypted } from "./messages/decrypted";
 
 export type { Change } from "./fix";
 export { changesOf, removeCommand, setCommand } from "./untypedFix";
@@ -40,11 +41,11 @@ export interface Problem {
 
 const maximumLength = 80;
 
-/** Formats a value for a message: JSON without the credentials of URLs, truncated if it is long. */
+/** Formats a value for a message: JSON without encrypted settings and the credentials of URLs, truncated if it is long. */
 export function formatValue(value: unknown): string {
   // JSON.stringify returns undefined for undefined, contrary to its type.
   const json = (JSON.stringify(value) as string | undefined) ?? "nothing";
-  const text = json
+  const text = withoutDecrypted(json)
     .replaceAll(
       /(?<=https?:\/\/)[^\s"/]+(?=@)|(?<=:\/\/)[^\s"/:]*:[^\s"/]+(?=@)/gi,
       "<credentials>",

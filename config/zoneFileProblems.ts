@@ -3,6 +3,7 @@ import { quoteText } from "./planning/zones/recordValues";
 import type { ZoneFileProblem } from "./planning/zones/zoneEntries";
 import type { FileRecord } from "./planning/zones/zoneFile";
 import { type Problem, remedyOf } from "./problem";
+import { withReferences } from "./messages/references";
 
 /** The records of a zone file, and their place in the settings. */
 export interface ZoneSource {
@@ -91,7 +92,7 @@ export function withZoneFileLines(
   sources: readonly ZoneSource[],
 ): readonly Problem[] {
   const withLines = (text: string): string =>
-    text.replaceAll(mentionedPath, (path) => {
+    withReferences(text, mentionedPath, (path) => {
       const origin = originOf(path.replace("hybrid:", ""), sources);
       return origin === undefined ? path : `line ${origin.line} of ${origin.source.file}`;
     });

@@ -1,9 +1,12 @@
+import path from "node:path";
 import { type Policies, PolicyPack, type PolicyPackConfig } from "@pulumi/policy";
+import { hideEncrypted } from "../config/encryptedSettings";
 import type { Features } from "../config/features/feature";
 import { featureFile } from "../config/features/featureFile";
 import { statedVolumesIn } from "../config/policySettings";
 import { resourcesSync } from "../config/pulumi/cli";
 import { projectDirectory } from "../config/root";
+import { readStackFileAt } from "../config/stackFile";
 import { parseSection } from "../config/stackText";
 import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
@@ -36,6 +39,12 @@ export function servePack(features: Features, directory?: string): void {
       statedNodes: parseSection(config["hybrid:nodes"]),
       deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }),
     });
+    try {
+      const file = readStackFileAt(path.join(projectDirectory(), `Pulumi.${stack}.yaml`), features);
+      hideEncrypted(file, (key) => config[key]);
+    } catch {
+      // Settings in code need no stack file, and the program refuses an unreadable one.
+    }
     const enabled = declaredFeatures(config, features);
     setEnabledFeatures(enabled);
     const rules = rulesWith(

@@ -31,6 +31,7 @@ import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";
 import { lackProblems, lackText } from "./lacks";
 import { identityWarnings, skippedBackupWarnings } from "./lastingEdits";
+import { withReferences } from "../../config/messages/references";
 
 /** Only the stack file opens the firewall, because the policy pack compares the two. */
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {
@@ -82,8 +83,7 @@ function withCodeNames(
   inCode: readonly AppSettings[],
 ): Problem {
   const named = (text: string): string =>
-    // A quoted value has no index, and stays.
-    text.replaceAll(/"(?:\\.|[^"\\])*"|hybrid:apps\[(\d+)\]/g, (path, index?: string) => {
+    withReferences(text, /hybrid:apps\[(\d+)\]/g, (path, index) => {
       const app = inCode[Number(index) - firstIndex];
       return app === undefined ? path : `App("${app.name}")`;
     });

@@ -1,13 +1,16 @@
 import { checks } from "../checks";
 import { toleranceOfRun, withTolerance } from "../checks/tolerance";
 import { featureListOf } from "../apps/inCode";
-import type { Problem } from "../problem";
+import { fixInCode } from "../printedFix";
+import { parsePath, type Problem, remedyOf, type ResourcePattern } from "../problem";
+import { resourceType } from "../resourceTypes";
 import type { Settings } from "../schema";
 import { schemaProblems } from "../schemaProblems";
 import { exportedResources } from "../stackState";
 import { coreSections } from "../validate";
-import { valueAt } from "../values";
+import { textOrEmpty, toStrings, valueAt, valueAtPath } from "../values";
 import { ofRun } from "./run";
+import { warn } from "./wording";
 
 /** The sections as an owner could write them, each as JSON. `helmValues` can have Outputs. */
 const sectionsOf = (settings: object): ReadonlyMap<string, string | undefined> =>
@@ -30,8 +33,15 @@ export function rememberValid(settings: Settings): Settings {
   return settings;
 }
 
+/** Earlier releases deployed any copy. The state records `adminCidrs`, and may have any other fault. */
+function deployedWith(settings: Settings, path: string): readonly ResourcePattern[] {
+  const name = textOrEmpty(valueAt(settings, "cluster", "name"));
+  const value = path.startsWith("network.adminCidrs") && valueAtPath(settings, parsePath(path));
+  return [[`${resourceType.hybridCluster}::`, name, ...(value ? toStrings([value].flat()) : [])]];
+}
+
 /**
- * The problems of a changed copy of validated settings.
+ * The problems of a changed copy of validated settings. It prints those that may be deployed as warnings.
  *
  * @param isWhole false for the sections of one component. The others are then those of its cluster
  */
@@ -40,6 +50,7 @@ export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonl
   const [nearest] = originals()
     .map(({ settings, sections }) => ({
       settings,
+      sections,
       changes:
         given.filter(([key, json]) => sections.get(key) !== json).length +
         Number(isWhole && sections.size !== given.length),
@@ -51,6 +62,21 @@ export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonl
     json === undefined ? [] : [[key, JSON.parse(json) as unknown]],
   );
   const ofSchema = schemaProblems(Object.fromEntries(written), featureListOf(settings));
-  const found = ofSchema.length > 0 ? ofSchema : checks.flatMap((check) => check(settings));
-  return withTolerance(found, toleranceOfRun(exportedResources)).filter((one) => !one.isWarning);
+  const isChanged = (section: string): boolean =>
+    given.some(([key, json]) => key === section && nearest?.sections.get(key) !== json);
+  const refused = (problems: readonly Problem[]): readonly Problem[] => {
+    const found = withTolerance(
+      problems
+        .filter(({ isWarning, path }) => !isWarning || isChanged(String(parsePath(path)[0])))
+        .map((one) => ({ deployedAs: deployedWith(settings, one.path), ...one })),
+      toleranceOfRun(exportedResources),
+    );
+    for (const one of found) {
+      const fix = fixInCode(remedyOf(one), (path) => `settings.${path}`);
+      if (one.isWarning) void warn(`settings.${one.path}: ${one.message}. Fix: ${fix}`);
+    }
+    return found.filter(({ isWarning }) => !isWarning);
+  };
+  const errors = refused(ofSchema);
+  return errors.length > 0 ? errors : refused(checks.flatMap((check) => check(settings)));
 }

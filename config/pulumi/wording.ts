@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { allSecretKeys } from "../secrets";
 import { ofRun } from "./run";
+import { withoutDecrypted } from "../messages/decrypted";
 
 /*
  * A cluster with its settings in code has neither a stack file nor the command. The path and the remedy of a problem
@@ -69,5 +70,5 @@ export async function warn(text: string): Promise<void> {
   const { warnings } = run();
   if (warnings.has(text)) return;
   warnings.add(text);
-  await pulumi.log.warn(worded(text));
+  await pulumi.log.warn(worded(withoutDecrypted(text)));
 }

@@ -4,6 +4,7 @@ import { valueAt } from "../../config/values";
 import { oncePerResource } from "./oncePerResource";
 import { programInputs } from "./program";
 import { markedProperties } from "./readOnce";
+import { secretMask, withoutDecrypted } from "../../config/messages/decrypted";
 
 /* The SDK gives secrets to the rules in clear, and the engine prints a violation as it is. */
 
@@ -52,7 +53,7 @@ export function withoutSecrets<Finding extends Parts>(finding: Finding, urn: str
     .filter((one) => !all.some((other) => other.clear.some((text) => text.includes(one))));
   const whole = [...secrets, ...ofOthers];
   const hide = (text: string, values: readonly string[], bare: readonly string[] = []): string =>
-    masked(text, "[secret]", {
+    masked(withoutDecrypted(text), secretMask, {
       anywhere: [...values.filter((one) => !isAmbiguous(one) && !keys.includes(one)), ...bare],
       quoted: values,
     });

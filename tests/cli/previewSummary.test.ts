@@ -91,6 +91,13 @@ describe("the summary of a preview", () => {
     );
   });
 
+  it("lists a resource below one of our components", () => {
+    const urn = "urn:pulumi:main::hybrid::hybrid:secrets:Vault$own:index:Disk::mail";
+    const metadata = { op: "create", type: "own:index:Disk", urn };
+    const events = readEvents(JSON.stringify({ resourcePreEvent: { metadata } }));
+    expect(summary(events)).toContain("+  own:index:Disk  mail");
+  });
+
   it("reports no plan after a failure without a message", () => {
     expect(summary({}, { isAccepted: false })).toMatch(/refused\n\n### Errors\n\n.*log.*\n$/);
   });

@@ -1,8 +1,36 @@
 import { copyProblems } from "../../config/pulumi/copiedSettings";
+import { warn } from "../../config/pulumi/wording";
 import { parseStackFile } from "../../config/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { completeNames, completeText, exampleNames, exampleText } from "../support/examples";
+
+const mockState: object[] = [];
+jest.mock("../../config/stackState", () => ({ exportedResources: () => mockState }));
+jest.mock("../../config/pulumi/wording", () => ({
+  ...jest.requireActual<object>("../../config/pulumi/wording"),
+  warn: jest.fn(),
+}));
+afterEach(() => void mockState.splice(0));
+
+it.each([
+  ["0.0.0.0/0", 0],
+  ["10.0.0.0/8", 1],
+])("refuses open adminCidrs only if new; deployed: %s", (deployed, count) => {
+  const { settings } = validate(
+    parseStackFile(exampleText("one-vps"), features).sections,
+    features,
+  );
+  if (settings === undefined) throw new Error("invalid example");
+  mockState.push({
+    urn: "hybrid:cluster:HybridCluster::a",
+    inputs: { cluster: settings.cluster, adminCidrs: [deployed] },
+  });
+  jest.mocked(warn).mockClear();
+  const network = { ...settings.network, adminCidrs: ["0.0.0.0/0"] };
+  expect(copyProblems({ ...settings, network }, true)).toHaveLength(count);
+  expect(jest.mocked(warn).mock.calls.join().includes("adminCidrs[0]")).toBe(count === 0);
+});
 
 it.each([
   ...exampleNames.map((name) => [name, exampleText(name)]),

@@ -2,11 +2,13 @@ import type { Settings } from "../../../config/schema";
 import type { Plan } from "../../deploy/guard/plan";
 import { planCost } from "../../deploy/guard/prices";
 import { costChange } from "../../deploy/guard/summary";
-import { isRejected, type PreviewEvents } from "../../deploy/preview/events";
+import { resourceLines } from "../../deploy/preview/edits";
+import { isRejected, otherResources, type PreviewEvents } from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import type { GuardResult } from "../../deploy/up/guard";
 import { costPolicy } from "../../stack/state/engineOutput";
 import { valueHider } from "./hiddenValues";
+import { withoutDecrypted } from "../../../config/messages/decrypted";
 
 export interface Verdict {
   readonly stack: string;
@@ -33,7 +35,9 @@ const mostCharacters = 60_000;
 const block = (title: string, text: string): string =>
   text === ""
     ? ""
-    : `\n### ${title}\n\n${text.replaceAll(/(?!\n)[\p{Cc}\p{Cf}]/gu, " ").replaceAll(/^(?=.)/gm, "    ")}\n`;
+    : `\n### ${title}\n\n${withoutDecrypted(text)
+        .replaceAll(/(?!\n)[\p{Cc}\p{Cf}]/gu, " ")
+        .replaceAll(/^(?=.)/gm, "    ")}\n`;
 
 const heading = (stack: string, result: string): string =>
   `## Stack \`${stack.replaceAll(/[^\w./-]/g, "?")}\`: ${result}\n`;
@@ -92,6 +96,13 @@ export function summaryOf({
     block("Cost", cost.join("\n")),
     block("Advisories", findings(false)),
     block("Plan", hasFailed ? "" : previewReport(stack, plain, {}, settings?.features, settings)),
+    // The engine does not tell whose code has given a resource such a parent.
+    block(
+      "Resources in our components",
+      isLive && !hasFailed
+        ? resourceLines(events.changes.filter(({ group }) => group !== otherResources)).join("\n")
+        : "",
+    ),
   ].join("");
   if (text.length <= mostCharacters) return text;
   return `${text.slice(0, text.lastIndexOf("\n", mostCharacters))}\n\nThe log of the preview has the rest.\n`;

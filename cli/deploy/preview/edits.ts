@@ -154,6 +154,11 @@ const keyLines = (edits: readonly KeyEdit[]): readonly string[] =>
 const isOwners = ({ group, type }: PreviewedChange): boolean =>
   group === otherResources && !type.startsWith("pulumi:providers:");
 
+export const resourceLines = (changes: readonly PreviewedChange[]): readonly string[] =>
+  changes
+    .map(({ operation, type, name }) => `  ${signs[operation].padEnd(2)} ${type}  ${name}`)
+    .toSorted();
+
 /** One line for each application, node, section or feature that changes, and below it its edited keys. Then the owner's resources. */
 export function editLines(all: PreviewEvents, settings?: Settings): readonly string[] {
   const edits = typeof all.edits === "object" ? all.edits : [];
@@ -192,10 +197,7 @@ export function editLines(all: PreviewEvents, settings?: Settings): readonly str
     ...followers
       .filter(({ own }) => own.length > 0)
       .map(({ noun, own }) => `  ~  the ${noun} of ${own.map(({ cells }) => cells[1]).join(", ")}`),
-    ...all.changes
-      .filter(isOwners)
-      .map(({ operation, type, name }) => `  ${signs[operation].padEnd(2)} ${type}  ${name}`)
-      .toSorted(),
+    ...resourceLines(all.changes.filter(isOwners)),
     ...(all.edits === "unknown"
       ? [
           "  The edited keys are unknown: 'pulumi stack history' fails, or has no complete deployment.",

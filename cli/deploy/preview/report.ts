@@ -19,6 +19,7 @@ import { fixesIn, offeredSection } from "./fixes";
 import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
 import { talosSupportLines } from "./talosSupport";
 import { downgradeWarnings } from "./versionChanges";
+import { withoutDecrypted } from "../../../config/messages/decrypted";
 
 const maxProperties = 3;
 
@@ -233,5 +234,7 @@ export function previewReport(
       `To allow it instead, ${Object.keys(policySection).length === 0 ? "add this section to" : "replace this section of"} Pulumi.${stack}.yaml`,
       offered === "" ? [] : [offered],
     ),
-  ].join("\n");
+  ]
+    .map(withoutDecrypted)
+    .join("\n");
 }

@@ -83,6 +83,9 @@ export const podsCanBeScheduled = programRule(
       }
       // A separate rule checks databases that need a quorum.
       if (workload.placement === "members" || !isKeptApart(workload)) return;
+      // Earlier releases deployed any `additionalPodAntiAffinity`, so it only gets the advisory.
+      const type = (): unknown => valueAt(workload.spec, "affinity", "podAntiAffinityType");
+      if (kind === "Cluster" && type() !== "required") return;
       const replicas = workload.replicas();
       if (replicas <= usable.length) return;
       const actual = `has ${replicas} replicas that never share a node, and ${usable.length} nodes`;

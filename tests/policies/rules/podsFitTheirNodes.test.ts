@@ -2,6 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { StateResource } from "../../../config/pulumi/state";
 import { currentStack, setCurrentStack } from "../../../policies/engine/currentStack";
+import { podsCanBeScheduled } from "../../../policies/rules/placement/podsCanBeScheduled";
 import { podsFitTheirNodes } from "../../../policies/rules/placement/podsFitTheirNodes";
 import { type Subject, unknown, violationsOf } from "../../support/violationsOf";
 import { describeRule } from "../ruleTable";
@@ -223,3 +224,12 @@ it.each(globSync("*/state.json", { cwd: recorded }))(
     expect(violations).toEqual([]);
   },
 );
+
+it("only warns of an additional anti-affinity of PostgreSQL", async () => {
+  const term = { topologyKey: "kubernetes.io/hostname", labelSelector: {} };
+  const additionalPodAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+  const spec = { instances: 5, affinity: { additionalPodAntiAffinity } };
+  const program = [...nodes, manifest("postgresql.cnpg.io/v1:Cluster", "db", { spec })];
+  expect((await violationsOf(podsCanBeScheduled, program)).violations).toEqual([]);
+  expect((await violationsOf(podsFitTheirNodes, program)).violations[0]).toContain("stay pending");
+});
