@@ -59,6 +59,16 @@ describe("a move", () => {
     expect(JSON.stringify(carried)).not.toMatch(/urn:pulumi:prod|kubeconfig/);
   });
 
+  it("carries an owner's RandomId, and not that of a machine", () => {
+    const type = "random:index/randomId:RandomId";
+    const resources = [`hybrid:cluster:TalosNode$${type}::old-home-0`, `${type}::own`].map(
+      (end) => ({ type, urn: `urn:pulumi:old::hybrid::${end}`, custom: true }),
+    );
+    const state = { ...recordedState, deployment: { ...recordedState.deployment, resources } };
+    const names = { stack: "old", cluster: "old" };
+    expect(carriedResources(state, names, names).map(resourceNameOf)).toEqual(["own"]);
+  });
+
   it("replaces the sealing key, adds missing secrets, and copies no token of a vendor", () => {
     const settings = stackOf("old");
     const secrets = {

@@ -17,7 +17,10 @@ export function carriedResources(
   to: Names,
 ): readonly Resource[] {
   const { resources } = state.deployment;
-  const kept = new Set(resources.filter(({ type }) => type.startsWith("random:")));
+  const ofMachine = `${resourceType.talosNode}$${resourceType.ownMachine}`;
+  const kept = new Set(
+    resources.filter(({ type, urn }) => type.startsWith("random:") && !urn.includes(ofMachine)),
+  );
   // The loop also visits what it adds.
   for (const { parent, provider } of kept) {
     for (const other of resources) {
