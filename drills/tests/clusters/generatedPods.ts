@@ -88,13 +88,8 @@ export function generatedCase(seed: number): GeneratedCase {
       },
     }),
   });
-  const rareField = (): JsonObject =>
+  const relation = (): JsonObject =>
     oneOf(
-      { schedulerName: pick("other", "default-scheduler") },
-      { schedulingGates: [{ name: "example.org/gate" }] },
-      { resourceClaims: [{ name: "device", resourceClaimName: "none" }] },
-      { runtimeClassName: "tolerant" },
-      { nodeName: "" },
       { affinity: { podAffinity: { [required]: [podTerm()] } } },
       {
         topologySpreadConstraints: [
@@ -107,6 +102,14 @@ export function generatedCase(seed: number): GeneratedCase {
         ],
       },
       { volumes: [{ name: "data", persistentVolumeClaim: { claimName: id } }] },
+    );
+  const rareField = (): JsonObject =>
+    oneOf(
+      { schedulerName: pick("other", "default-scheduler") },
+      { schedulingGates: [{ name: "example.org/gate" }] },
+      { resourceClaims: [{ name: "device", resourceClaimName: "none" }] },
+      { runtimeClassName: "tolerant" },
+      { nodeName: "" },
       {
         containers: [
           {
@@ -165,7 +168,8 @@ export function generatedCase(seed: number): GeneratedCase {
         ...maybe(0.5, { restartPolicy: "Always" }),
       })),
     }),
-    ...maybe(0.25, rareField()),
+    ...maybe(0.2, rareField()),
+    ...maybe(0.3, relation()),
   });
   return {
     id,

@@ -198,4 +198,8 @@ describeWithControlPlane("the pack, compared with the scheduler", () => {
       2 * (count("placed warned") + count("placed unchecked")),
     );
   });
+
+  it.each(["podAffinity", "topologySpreadConstraints", "volumes"])("has pods with %s", (field) => {
+    expect(JSON.stringify(cases).split(`"${field}"`).length).toBeGreaterThan(12);
+  });
 });
