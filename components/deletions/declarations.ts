@@ -20,32 +20,48 @@ type Named = Partial<Record<"name" | "namespace", pulumi.Input<string | undefine
 
 const internalsOf = (resource: pulumi.Resource): Internals => resource as unknown as Internals;
 
-function identify(one: Declared, type: string, props: pulumi.Inputs, cluster: string): void {
-  const named = (type === resourceType.release ? props : props["metadata"]) as pulumi.Input<
-    Named | undefined
-  >;
-  void mapInput(named, (known) =>
-    mapInput(known?.name, (name) =>
-      mapInput(known?.namespace, (namespace = "") => {
-        const key = keyOf(one.urn, name);
-        if (key) one.identity = { key, namespace: namespace || "default", cluster };
-      }),
-    ),
+/** Whether the SDK has these internals. @param hasChildren whether the program has created a resource */
+export function hasInternals(hasChildren: boolean): boolean {
+  const stack = (pulumi.runtime.getStackResource() ?? {}) as Partial<Internals>;
+  const { __transformations: all, __aliases: aliases, __childResources: children } = stack;
+  const { __pulumiType: type, __name: name, urn } = stack;
+  return (
+    [all, aliases].every(Array.isArray) &&
+    [type, name, urn?.promise].every(Boolean) &&
+    (children === undefined ? !hasChildren : children instanceof Set)
   );
 }
 
 /**
  * The resources of the program by URN, from the moment of their construction. It includes those before this call.
  *
+ * @param identified gets the URN of each resource whose identity has become known
  * @param mayRegister holds back an object that the provider registers, such as one of a `ConfigGroup`
  */
 export function watchDeclarations(
+  identified: Set<string>,
   mayRegister: () => Promise<boolean>,
 ): ReadonlyMap<string, Declared> {
   const declared = new Map<string, Declared>();
   const urns = new WeakMap<pulumi.Resource, string>();
   const [project, stack] = [pulumi.getProject(), pulumi.getStack()];
   const root = `urn:pulumi:${stack}::${project}::${resourceType.stack}::${project}-${stack}`;
+
+  const identify = (one: Declared, type: string, props: pulumi.Inputs, cluster: string): void => {
+    const named = (type === resourceType.release ? props : props["metadata"]) as pulumi.Input<
+      Named | undefined
+    >;
+    void mapInput(named, (known) =>
+      mapInput(known?.name, (name) =>
+        mapInput(known?.namespace, (namespace = "") => {
+          const key = keyOf(one.urn, name);
+          if (!key) return;
+          one.identity = { key, namespace: namespace || "default", cluster };
+          identified.add(one.urn);
+        }),
+      ),
+    );
+  };
 
   const declare = (
     resource: pulumi.Resource,
@@ -57,6 +73,7 @@ export function watchDeclarations(
     const urn = childUrn(parent, type, name);
     const key = keyOf(urn);
     const one: Declared = { urn, parent, identity: key ? { key } : undefined };
+    if (key) identified.add(urn);
     urns.set(resource, urn);
     declared.set(urn, one);
     const follow = async (): Promise<void> => {
@@ -77,11 +94,12 @@ export function watchDeclarations(
       const parent = opts.parent ? await internalsOf(opts.parent).urn.promise() : root;
       const urn = childUrn(parent, type, name);
       if (declared.has(urn)) return undefined;
-      const aliases = (opts.aliases as readonly (string | Record<"type" | "name", string>)[]).map(
-        (alias) =>
-          typeof alias === "string"
-            ? alias
-            : childUrn(parent, alias.type || type, alias.name || name),
+      const aliases = (
+        (opts.aliases ?? []) as readonly (string | Record<"type" | "name", string>)[]
+      ).map((alias) =>
+        typeof alias === "string"
+          ? alias
+          : childUrn(parent, alias.type || type, alias.name || name),
       );
       const one: Declared = { urn, parent, aliases, isRegistered: true };
       declared.set(urn, one);

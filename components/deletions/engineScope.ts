@@ -21,10 +21,10 @@ function processOf(pid: string): readonly string[] {
 /** Empty if the engine is not found. It is a child of an inline program, and an ancestor of any other. */
 export function engineArguments(pid = String(process.ppid)): readonly string[] {
   if (isInline()) {
-    const handles = (
-      Reflect.get(process, "_getActiveHandles") as () => readonly { spawnargs?: string[] }[]
-    )();
-    const engines = handles
+    const { _getActiveHandles: active } = process as {
+      _getActiveHandles?: () => readonly { spawnargs?: string[] }[];
+    };
+    const engines = (active?.() ?? [])
       .map(({ spawnargs = [] }) => spawnargs)
       .filter((args) => args.some((one) => one.startsWith("--client=")))
       .filter((args) => args[args.indexOf("--stack") + 1]?.split("/").at(-1) === pulumi.getStack());
@@ -42,6 +42,9 @@ const options = {
   "target-replace": list,
   exclude: { ...list, short: "x" },
   stack: { ...list, short: "s" },
+  message: { ...list, short: "m" },
+  config: { ...list, short: "c" },
+  cwd: { ...list, short: "C" },
   refresh: { type: "boolean", short: "r" },
 } as const;
 
@@ -90,6 +93,8 @@ export function scopeOf(
   // With dependents, an exclusion spreads through the stack resource to all others.
   const isUpdate =
     /^(up|pre)/.test(command ?? "up") && !(isSet("exclude-dependents") && excluded.size > 0);
+  // An unfinished replacement has deleted it. The engine only forgets it, also if it is protected.
+  for (const one of resources) if (one.pendingReplacement) targeted.delete(one.urn);
   return {
     deletes: (urn) => isUpdate && targeted.has(urn) && !excluded.has(urn),
     // A preview does not save its refresh, which can drop a protected resource.

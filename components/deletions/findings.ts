@@ -24,6 +24,7 @@ export interface Declared {
 export interface Deployed extends StateResource {
   readonly dependencies?: readonly string[];
   readonly external?: boolean;
+  readonly pendingReplacement?: boolean;
 }
 
 export interface Scope {
@@ -37,6 +38,9 @@ export interface Scope {
 export interface Details extends Scope {
   readonly resources: ReadonlyMap<string, Deployed>;
 }
+
+/** The declaration that continues a URN of the state. */
+type SuccessorOf = (old: string) => Declared | undefined;
 
 const page = "docs/components.md#rename-or-remove";
 const nodeSteps = "docs/runbooks/replace-nodes.md#remove-a-node";
@@ -68,11 +72,12 @@ export function keyOf(urn: string, name = ""): string | undefined {
 }
 
 export class Comparison {
-  readonly #holders = new Map<string, { readonly urn: string; readonly namespace: string }[]>();
+  /** The URNs of the state, by namespace and key. */
+  readonly #holders = new Map<string, readonly string[]>();
 
   /** @param state type and outputs of each resource at the start of the run, by URN */
   public constructor(
-    /** By URN. Each follows its parent. */
+    /** By URN. */
     private readonly declared: ReadonlyMap<string, Declared>,
     private readonly state: JsonObject,
     private readonly details: () => Details,
@@ -80,36 +85,43 @@ export class Comparison {
     for (const [urn, resource] of Object.entries(state)) {
       const at = typeOf(urn) === resourceType.release ? ["outputs"] : ["outputs", "metadata"];
       const key = keyOf(urn, textAt(resource, ...at, "name"));
-      const holder = { urn, namespace: textAt(resource, ...at, "namespace") };
-      if (key) this.#holders.set(key, [...(this.#holders.get(key) ?? []), holder]);
+      const place = `${textAt(resource, ...at, "namespace")}/${key}`;
+      if (key) this.#holders.set(place, [...(this.#holders.get(place) ?? []), urn]);
     }
     // Among several clusters, new keys belong to a further one.
-    if (this.#holders.get("keys")?.length !== 1) this.#holders.delete("keys");
+    if (this.#holders.get("/keys")?.length !== 1) this.#holders.delete("/keys");
   }
 
-  /** The URN of each declaration in the state: empty for a new one, and absent while an alias is unknown. */
-  #formerUrns(): ReadonlyMap<string, string> {
-    const former = new Map<string, string>();
-    for (const { urn, parent, aliases } of this.declared.values()) {
-      const above = this.declared.has(parent) ? former.get(parent) : parent;
-      if (urn in this.state) former.set(urn, urn);
-      else if (aliases !== undefined && above !== undefined) {
-        const [prefix, old] = [nameOf(parent), above || parent];
-        const inherited = (old === parent ? [] : [urn, ...aliases]).flatMap((one) => {
-          const name = nameOf(one);
-          const renamed = name.startsWith(prefix) ? nameOf(old) + name.slice(prefix.length) : name;
-          return [...(one === urn ? [] : [name]), renamed].map((each) =>
-            childUrn(old, typeOf(one), each),
-          );
-        });
-        former.set(urn, [...aliases, ...inherited].find((one) => one in this.state) ?? "");
-      }
-    }
-    return former;
+  #holdersOf({ key, namespace }: Identity): readonly string[] {
+    return (namespace ? ["", namespace] : [""]).flatMap(
+      (one) => this.#holders.get(`${one}/${key}`) ?? [],
+    );
   }
 
-  #successors(former: ReadonlyMap<string, string>): ReadonlyMap<string, Declared | undefined> {
-    return new Map([...former].map(([urn, old]) => [old, this.declared.get(urn)]));
+  /** The URN of a declaration in the state: empty for a new one, and undefined while an alias is unknown. */
+  #formerUrn({ urn, parent, aliases }: Declared): string | undefined {
+    if (urn in this.state) return urn;
+    const outer = this.declared.get(parent);
+    const above = outer ? this.#formerUrn(outer) : parent;
+    if (aliases === undefined || above === undefined) return undefined;
+    const [prefix, old] = [nameOf(parent), above || parent];
+    const inherited = (old === parent ? [] : [urn, ...aliases]).flatMap((one) => {
+      const name = nameOf(one);
+      const renamed = name.startsWith(prefix) ? nameOf(old) + name.slice(prefix.length) : name;
+      return [...(one === urn ? [] : [name]), renamed].map((each) =>
+        childUrn(old, typeOf(one), each),
+      );
+    });
+    return [...aliases, ...inherited].find((one) => one in this.state) ?? "";
+  }
+
+  #successors(): SuccessorOf {
+    let all: ReadonlyMap<string | undefined, Declared> | undefined;
+    return (old) =>
+      this.declared.get(old) ??
+      (all ??= new Map([...this.declared.values()].map((one) => [this.#formerUrn(one), one]))).get(
+        old,
+      );
   }
 
   /** A resource of the state and its parents, the outermost first. */
@@ -140,13 +152,12 @@ export class Comparison {
   #renameError(
     one: Declared,
     old: string,
-    former: ReadonlyMap<string, string>,
+    successorOf: SuccessorOf,
     isNew: boolean,
   ): readonly [string, string] {
-    const successors = this.#successors(former);
-    if (successors.has(old) || former.get(one.urn)) {
+    if (successorOf(old) || this.#formerUrn(one)) {
       const fix =
-        successors.has(old) || isNew
+        successorOf(old) || isNew
           ? "give each object the resource name that it was deployed with"
           : `deploy '${nameOf(old)}' once more with 'retainOnDelete: true', or run: pulumi state delete '${old}'`;
       return [
@@ -154,7 +165,7 @@ export class Comparison {
         `${labelOf(old)}: this run would delete its object, which the program declares as '${nameOf(one.urn)}'. Fix: ${fix}`,
       ];
     }
-    const missing = this.#lineage(old).filter((urn) => !successors.has(urn));
+    const missing = this.#lineage(old).filter((urn) => !successorOf(urn));
     let [from, to] = [old, one];
     for (
       let above = this.declared.get(one.parent);
@@ -163,7 +174,7 @@ export class Comparison {
     ) {
       const type = typeOf(above.urn);
       const match = missing.find((urn) => typeOf(urn) === type);
-      if (match && !former.get(above.urn)) [from, to] = [match, above];
+      if (match && !this.#formerUrn(above)) [from, to] = [match, above];
     }
     const alias =
       typesOf(from) === typesOf(to.urn)
@@ -183,39 +194,46 @@ export class Comparison {
     ];
   }
 
-  /** The errors for things that the run would delete under one URN, and that the program declares under another. */
-  public renames(hasEnded: boolean): readonly string[] {
-    const former = this.#formerUrns();
-    const successors = this.#successors(former);
+  /**
+   * The errors for things that the run would delete under one URN, and that the program declares under another.
+   *
+   * @param undecided the URNs to compare. Those that need no further comparison before the end are removed from it.
+   */
+  public renames(
+    hasEnded: boolean,
+    undecided = new Set<string>(this.declared.keys()),
+  ): readonly string[] {
+    const successorOf = this.#successors();
     const errors = new Map<string, string>();
-    for (const one of this.declared.values()) {
-      const { identity } = one;
-      if (identity === undefined || !former.has(one.urn)) continue;
-      const holdersOf = ({ key, namespace }: Identity): readonly string[] =>
-        (this.#holders.get(key) ?? []).flatMap((held) =>
-          ["", namespace].includes(held.namespace) ? held.urn : [],
-        );
-      const holders = holdersOf(identity);
-      const isNew = !holders.includes(former.get(one.urn) ?? "");
+    for (const urn of undecided) {
+      const one = this.declared.get(urn);
+      const former = one && this.#formerUrn(one);
+      if (one?.identity === undefined || former === undefined) continue;
+      const holders = this.#holdersOf(one.identity);
+      const others = holders.filter((old) => old !== former);
+      const isNew = !holders.includes(former);
       // If the state already has both URNs, nothing is gained by a refusal before the end.
       const canWait = !hasEnded && !isNew;
-      for (const old of holders) {
-        const next = successors.get(old);
-        const stays = next ? !next.identity || holdersOf(next.identity).includes(old) : canWait;
-        if (!stays && this.#isLost(old, identity, isNew))
-          errors.set(...this.#renameError(one, old, former, isNew));
+      for (const old of others) {
+        const next = successorOf(old);
+        const stays = next
+          ? !next.identity || this.#holdersOf(next.identity).includes(old)
+          : canWait;
+        if (!stays && this.#isLost(old, one.identity, isNew))
+          errors.set(...this.#renameError(one, old, successorOf, isNew));
       }
+      if (others.every((old) => successorOf(old)?.identity)) undecided.delete(urn);
     }
     return withoutDefaultKeys(errors);
   }
 
   /** Our components and their children that the run would delete. Valid once the program has ended. */
   public missing(): readonly Deployed[] {
-    const successors = this.#successors(this.#formerUrns());
+    const successorOf = this.#successors();
     return Object.keys(this.state)
       .filter(
         (urn) =>
-          /(^|\$)hybrid:[^$]+(\$[^$]+)?$/.test(typesOf(urn)) && !successors.get(urn)?.isRegistered,
+          /(^|\$)hybrid:[^$]+(\$[^$]+)?$/.test(typesOf(urn)) && !successorOf(urn)?.isRegistered,
       )
       .flatMap((urn) => this.details().resources.get(urn) ?? [])
       .filter(({ urn }) => this.details().deletes(urn));

@@ -9,7 +9,7 @@ import { RunError } from "../../config/pulumi/runError";
 import { warn } from "../../config/pulumi/wording";
 import { replacedNode } from "../../config/replaceRun";
 import { deployedResources, exportedResources } from "../../config/stackState";
-import { watchDeclarations } from "./declarations";
+import { hasInternals, watchDeclarations } from "./declarations";
 import { engineArguments, scopeOf } from "./engineScope";
 import { Comparison, type Deployed, type Details, isKey } from "./findings";
 
@@ -27,6 +27,9 @@ interface Monitor {
 }
 
 const grpcStatus = { cancelled: 1, unavailable: 14 };
+
+const unknownSdk =
+  "@pulumi/pulumi: the guard against renamed and removed resources does not work with this installation, so read the deletions in the preview. Fix: install one copy, in the version of hybrid's devDependencies (docs/components.md#rename-or-remove)";
 
 /** Without the options of the state, only keys count as protected. */
 function assumedResources(state: JsonObject): readonly Deployed[] {
@@ -49,10 +52,11 @@ function detailsOf(state: JsonObject): Details {
   };
 }
 
-function startGuard(): void {
-  let [isRefused, hasEngineStopped] = [false, false];
+function startGuard(monitor: Monitor): void {
+  let [isRefused, hasEngineStopped, hasEnded] = [false, false, false];
   let next: Promise<void> | undefined;
-  const declared = watchDeclarations(() => checkRenames().then(() => !isRefused));
+  const undecided = new Set<string>();
+  const declared = watchDeclarations(undecided, () => checkRenames().then(() => !isRefused));
   const compared = deployedResources().then(
     (state) =>
       new Comparison(
@@ -68,7 +72,9 @@ function startGuard(): void {
         // Names and aliases that have just become known reach their declarations.
         await setImmediate();
         next = undefined;
-        const errors = isRefused ? [] : errorsOf(comparison);
+        const canCompare = hasInternals(declared.size > 0);
+        if (!canCompare) await warn(unknownSdk);
+        const errors = isRefused || !canCompare ? [] : errorsOf(comparison);
         if (errors.length > 0) throw new RunError(errors.join("\n"));
       } catch (error) {
         isRefused = true;
@@ -80,9 +86,9 @@ function startGuard(): void {
       }
     },
   );
-  const checkRenames = (): Promise<void> => (next ??= check((one) => one.renames(false)));
+  const checkRenames = (): Promise<void> =>
+    (next ??= check((one) => one.renames(false, undecided)));
 
-  const monitor = pulumi.runtime.getMonitor() as unknown as Monitor;
   const [register, signal] = [
     monitor.registerResource.bind(monitor),
     monitor.signalAndWaitForShutdown.bind(monitor),
@@ -97,19 +103,36 @@ function startGuard(): void {
         // With `parallel: 1`, all runs of the process would wait for the reply.
       } else if (isInline()) reply({ code: grpcStatus.cancelled });
     });
-  monitor.signalAndWaitForShutdown = (request, reply) =>
-    void check((one) =>
-      hasEngineStopped ? [] : [...one.renames(true), ...one.removals(pulumi.getStack())],
-    ).then(async () => {
+  monitor.signalAndWaitForShutdown = (request, reply) => {
+    hasEnded = true;
+    let warnings: readonly string[] = [];
+    void check((one) => {
+      // After a failure, an inline program ends without the resources that waited for it.
+      if (hasEngineStopped) return [];
+      warnings = one.machineWarnings();
+      return [...one.renames(true), ...one.removals(pulumi.getStack())];
+    }).then(async () => {
       if (isRefused) return;
-      if (!hasEngineStopped)
-        for (const text of (await compared).machineWarnings()) await warn(text);
+      for (const text of warnings) await warn(text);
       signal(request, reply);
     });
+  };
+  if (isInline()) return;
+  // The SDK drops its monitor when the engine has stopped, and at the exit.
+  let isConnected = false;
+  process.on("beforeExit", () => (isConnected = Object.is(pulumi.runtime.getMonitor(), monitor)));
+  process.once("exit", () => {
+    const hasSucceeded = isConnected && !process.exitCode && !pulumi.log.hasErrors();
+    if (hasSucceeded && !hasEnded) process.stderr.write(`warning: ${unknownSdk}\n`);
+  });
 }
 
 /** Refuses a run that would delete a declared object, or fail at a protected resource of a component. */
 export const guardDeletions: () => object = ofRun(() => {
-  if (hasEngine() && replacedNode() === undefined) startGuard();
+  if (!hasEngine() || replacedNode() !== undefined) return {};
+  const monitor = pulumi.runtime.getMonitor() as unknown as Partial<Monitor> | undefined;
+  if (monitor?.registerResource && monitor.signalAndWaitForShutdown && hasInternals(false))
+    startGuard(monitor as Monitor);
+  else void warn(unknownSdk);
   return {};
 });

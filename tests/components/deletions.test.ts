@@ -53,6 +53,24 @@ it.each([
   expect(comparison.renames(false)).toHaveLength(count);
 });
 
+it("compares an object again only while its other holder is unknown", () => {
+  const type = "kubernetes:core/v1:Namespace";
+  const [shop, store] = [urnOf("shop", type), urnOf("store", type)];
+  const identity = { key: "Namespace shop", cluster: "demo" };
+  const undecidedOf = (...declared: readonly Omit<Declared, "parent">[]): readonly string[] => {
+    const undecided = new Set(declared.flatMap((one) => (one.identity ? one.urn : [])));
+    const comparison = compare(
+      [{ urn: shop, outputs: { metadata: { name: "shop" } } }],
+      declared.map((one) => ({ ...one, parent: root })),
+    );
+    expect(comparison.renames(false, undecided)).toEqual([]);
+    return [...undecided];
+  };
+  expect(undecidedOf({ urn: shop, identity })).toEqual([]);
+  expect(undecidedOf({ urn: store, identity, aliases: [shop] })).toEqual([]);
+  expect(undecidedOf({ urn: shop }, { urn: store, identity })).toEqual([store]);
+});
+
 describe("the keys of a cluster", () => {
   const authOf = (name: string) => {
     const parent = authUrnOf(urnOf(name, resourceType.hybridCluster));
@@ -84,6 +102,8 @@ describe("the keys of a cluster", () => {
 it.each([
   ["up --stack destroy", {}, true],
   ["-C . refresh --run-program", {}, false],
+  ["up -mtest -ctier=2", {}, true],
+  ["-C preview destroy --run-program", {}, false],
   ["up --target-replace other", {}, false],
   ["up -t urn:*", {}, false],
   ["up -t urn:**", {}, true],

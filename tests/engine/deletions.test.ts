@@ -14,6 +14,8 @@ const missingVault =
   /Vault 'vault': is deployed and protected.*\n.*aliases: \[\{ name: "vault" \}\].*\n.*pulumi state unprotect/;
 const renamedShop = `add the option 'aliases: [{ name: "shop" }]' to 'store'`;
 
+const unknownSdk = "does not work with this installation";
+
 let project: EngineProject;
 let deployed: ExportedState["deployment"];
 
@@ -36,6 +38,7 @@ const run = (edit: Edit, args: readonly string[] = ["up"]): Promise<Finished> =>
 async function accepts(...given: Parameters<typeof run>): Promise<string> {
   const { code, stdout, stderr } = await run(...given);
   expect(code === 0 || stdout + stderr).toBe(true);
+  expect(stdout.includes(unknownSdk)).toBe("sdkLacks" in given[0]);
   return stdout;
 }
 
@@ -46,6 +49,7 @@ async function refuses(
   const before = urnsIn(state());
   const { code, stdout } = await run(...given);
   expect(stdout).toMatch(message);
+  expect(stdout).not.toContain(unknownSdk);
   expect(stdout).not.toMatch(/\n\s+at /);
   expect([code === 0, urnsIn(state())]).toEqual([false, before]);
   return stdout;
@@ -180,6 +184,27 @@ it.each(["false", "true"])(
     expect(printed).not.toMatch(missingVault);
   },
 );
+
+it("takes no component for missing after a failure of an inline program", async () => {
+  const { stdout, stderr } = await project.shell("node inline.js", {
+    TEST_EDIT: JSON.stringify([[{ hasFailure: true }, {}]]),
+  });
+  expect(stdout).toContain("the creation fails");
+  expect(stderr).toContain("has logged errors: false");
+});
+
+it.each(["__transformations", "__childResources", "signal"] as const)(
+  "warns of an SDK without %s",
+  async (sdkLacks) => {
+    expect(await accepts({ sdkLacks })).toContain(unknownSdk);
+  },
+);
+
+it("accepts the removal of a protected resource that an unfinished replacement has deleted", async () => {
+  const resources = deployed.resources.map((one) => ({ ...one, pendingReplacement: one.protect }));
+  project.writeState("test", { ...deployed, resources });
+  await accepts({ vault: "" });
+});
 
 it("ends after a failed deletion in the complete example, and frees the lock", async () => {
   const { deployment } = JSON.parse(recordedText("fe4f3618", "state.json")) as ExportedState;
