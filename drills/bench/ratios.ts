@@ -5,7 +5,7 @@ import { type JsonObject, objectAt, objectsAt } from "../../config/json";
 import { root } from "../../config/root";
 import { readStackFile } from "../../config/stackFile";
 import { completeNames, completeText, exampleText } from "../../tests/support/examples";
-import { checkOutRelease, releaseCommit } from "../harness/releaseSources";
+import { checkOutBaseline, releaseCommit } from "../harness/releaseSources";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
 import { javaScriptRuntime, packOf, type Preview, previewOf, writeProject } from "./previewCost";
 
@@ -28,7 +28,7 @@ export const release: Bench = {
   run: async (directory, say) => {
     say("previews of the production example …");
     const sources = path.join(directory, "release");
-    checkOutRelease(root, sources, releaseCommit);
+    checkOutBaseline(root, sources);
     const preview = await previewOf(path.join(directory, "stack"), readStackFile(root, "prod"));
     const sides = [root, sources].map((checkout) => () => preview(packOf(checkout), checkout));
     // Fills the caches.

@@ -7,7 +7,7 @@ import { Stage } from "../grounds/cluster/stage";
 import { firstDay } from "../grounds/cluster/firstDay";
 import { type Owner, stack } from "../harness/owner";
 import { LabError } from "../../lab/lab";
-import { checkOutRelease, releaseCommit } from "../harness/releaseSources";
+import { checkOutBaseline, releaseCommit } from "../harness/releaseSources";
 import { deployFirst, initStack, withEstate } from "../grounds/cluster/estate";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
 import { hybridOf } from "../harness/hybrid";
@@ -69,7 +69,7 @@ export const waiting: Bench = {
   title: "What an owner waits for",
   run: async (directory, say, signal) => {
     const release = path.join(directory, "release");
-    checkOutRelease(root, release, releaseCommit);
+    checkOutBaseline(root, release);
     const rows = [
       `| ratio, ${roundsText} | processor time | duration | target |`,
       "| --- | ---: | ---: | ---: |",

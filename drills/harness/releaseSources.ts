@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { runSync } from "../../config/processes";
 import { CannotRunError } from "./cannotRunError";
@@ -27,4 +27,18 @@ export function checkOutRelease(root: string, directory: string, commit: string)
     rmSync(path.join(directory, name), { force: true });
     symlinkSync(path.join(root, name), path.join(directory, name));
   }
+  // With its own modules, the release would build other versions, and link them into the shared `.tools`.
+  for (const name of ["pulumi", "kubernetes", "etcd", "talos-config", "helm"]) {
+    const target = path.join(directory, "tools", name);
+    rmSync(target, { recursive: true, force: true });
+    cpSync(path.join(root, "tools", name), target, { recursive: true, preserveTimestamps: true });
+  }
+}
+
+/** The last release for a benchmark. It keeps its shortcuts with the SDK of this checkout. */
+export function checkOutBaseline(root: string, directory: string): void {
+  checkOutRelease(root, directory, releaseCommit);
+  const file = path.join("tools", "testedSdk.js");
+  rmSync(path.join(directory, file));
+  symlinkSync(path.join(root, file), path.join(directory, file));
 }

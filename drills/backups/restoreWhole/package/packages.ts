@@ -1,4 +1,4 @@
-import { cpSync, globSync, mkdirSync, realpathSync } from "node:fs";
+import { cpSync, globSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { tryReadJson } from "../../../../cli/base/files/tryRead";
 import { textAt } from "../../../../config/json";
@@ -52,9 +52,6 @@ export async function useInstalled(
   await outputOf("mount", ["--bind", path.join(directory, release), owner.project]);
   for (const name of globSync("*.tgz", { cwd: directory }))
     cpSync(path.join(directory, name), path.join(owner.project, "..", name));
-  // The former release would download its own version.
-  const helm = path.join(".tools", "bin", "helm");
-  cpSync(realpathSync(path.join(root, helm)), path.join(owner.project, helm));
   for (const key of ["cache", "userconfig"])
     owner.env[`npm_config_${key}`] = (await outputOf("npm", ["config", "get", key])).trim();
   Object.assign(owner.env, { npm_config_offline: "true", npm_config_ignore_scripts: "true" });
