@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import type { IResourceProviderServer } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
@@ -76,6 +77,10 @@ export function providerService(
       return new Empty();
     }),
 
+    // The engine then calls `checkConfig`.
+    checkConfig2: (_call, reply) => {
+      reply({ code: status.UNIMPLEMENTED });
+    },
     checkConfig: unary((request: rpc.CheckRequest) =>
       new rpc.CheckResponse().setInputs(request.getNews()),
     ),
