@@ -16,8 +16,11 @@ function watchSockets(): () => void {
     const { socket } = message as { readonly socket: Socket };
     open.add(socket.once("close", () => open.delete(socket)));
   });
-  return () => {
-    for (const socket of open) if (socket.connecting) socket.destroy();
+  return function endAttempts() {
+    const attempts = [...open].filter(({ connecting }) => connecting);
+    for (const socket of attempts) socket.destroy();
+    // A call that is still pending connects again.
+    if (attempts.length > 0) setTimeout(endAttempts, 500).unref();
   };
 }
 
