@@ -4,7 +4,11 @@ import { checkSkipped } from "../../../cli/commands/restore/skipped";
 import { fakeContext } from "../../support/runHybrid";
 
 it("names what --skip gives up, and refuses another name", () => {
-  const plan = { stores: [{ name: "vault" }], waiting: [{ name: "wiki" }] } as unknown as Recovery;
+  const plan = {
+    volumes: [],
+    stores: [{ name: "vault" }],
+    waiting: [{ name: "wiki" }],
+  } as unknown as Recovery;
   expect(checkSkipped(plan, ["wiki"])).toEqual(["--skip: wiki starts without its data."]);
   expect(() => checkSkipped(plan, ["wikki"])).toThrow("choose from vault, wiki");
 });
