@@ -42,8 +42,10 @@ function isServer({ image, volumes }: App): boolean {
   return known !== undefined && (known.family !== "redis" || Object.keys(volumes).length > 0);
 }
 
-/** Caller and database server. A new version migrates its data in that server too. */
-function callsOf(settings: Settings, { resources }: Plan): readonly (readonly [string, string])[] {
+type Call = readonly [caller: string, server: string];
+
+/** A new version migrates its data in the database servers that it calls too. */
+function callsOf(settings: Settings, { resources }: Plan): readonly Call[] {
   const [all, images] = [appsIn(settings), imagesOf(resources, "after")];
   const objects = resources.map(({ after }) => (after?.inputs ?? {}) as Json);
   // An application in TypeScript has a policy in each namespace that it calls.
@@ -62,17 +64,17 @@ function callsOf(settings: Settings, { resources }: Plan): readonly (readonly [s
   });
 }
 
-const serversOf = (settings: Settings, plan: Plan, app: string): readonly string[] =>
-  callsOf(settings, plan).flatMap(([caller, server]) => (caller === app ? server : []));
+const serversOf = (calls: readonly Call[], app: string): readonly string[] =>
+  calls.flatMap(([caller, server]) => (caller === app ? server : []));
 
 /** The applications and their servers. `--skip-backup` of a caller also covers those that only it needs. */
 function withServers(
-  { settings, skipsBackupOf = [] }: UpContext,
-  plan: Plan,
+  { skipsBackupOf = [] }: UpContext,
+  calls: readonly Call[],
   apps: readonly string[],
 ): readonly string[] {
   const isWanted = (name: string): boolean => !skipsBackupOf.includes(name);
-  const all = apps.filter(isWanted).flatMap((app) => [app, ...serversOf(settings, plan, app)]);
+  const all = apps.filter(isWanted).flatMap((app) => [app, ...serversOf(calls, app)]);
   return [...new Set(all)].filter(isWanted);
 }
 
@@ -87,12 +89,17 @@ function hasUnsavedDatabase(settings: Settings, name: string): boolean {
   return Object.keys(app.volumes).every((path) => app.skipBackup?.includes(path));
 }
 
+function updatedWithServers(context: UpContext, plan: Plan): readonly string[] {
+  const apps = appsOf(updatesOf(plan));
+  return apps.length === 0 ? [] : withServers(context, callsOf(context.settings, plan), apps);
+}
+
 function appsToBackUp(context: UpContext, plan: Plan): readonly string[] {
   const { settings } = context;
   const stated = appsIn(settings).map(({ name }) => name);
   const saved = inventoryOf(settings).filter(({ backup }) => backup.by !== "nothing");
   // The inventory lacks the applications in TypeScript.
-  return withServers(context, plan, appsOf(updatesOf(plan))).filter((app) =>
+  return updatedWithServers(context, plan).filter((app) =>
     stated.includes(app)
       ? saved.some(({ namespace }) => namespace === app)
       : settings.appBackups !== undefined,
@@ -102,7 +109,7 @@ function appsToBackUp(context: UpContext, plan: Plan): readonly string[] {
 /** For the question before a deployment: what it backs up first, and what it cannot. */
 export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
   const { settings } = context;
-  const apps = withServers(context, plan, appsOf(updatesOf(plan)));
+  const apps = updatedWithServers(context, plan);
   const data = inventoryOf(settings).filter(({ namespace = "" }) => apps.includes(namespace));
   const saved = data.filter(({ backup }) => backup.by !== "nothing").map(({ name }) => name);
   const lacking = data
@@ -149,14 +156,14 @@ async function backupToRestore(own: readonly Holder[], time: string): Promise<st
 /** The owner of a broken application must be able to mend it, also without a backup. */
 async function requireConsentWithout(
   context: UpContext,
-  plan: Plan,
+  calls: readonly Call[],
   apps: readonly string[],
 ): Promise<void> {
   const flags = [...(context.skipsBackupOf ?? []), ...apps].map((app) => ` --skip-backup ${app}`);
   const cause = `${apps.join(", ")}: the backup before the new version has failed`;
   if (canAsk(context))
     return context.terminal.requireConsent(`${cause}. Deploy without it?`, context.consent);
-  const servers = withServers(context, plan, apps).filter((name) => !apps.includes(name));
+  const servers = withServers(context, calls, apps).filter((name) => !apps.includes(name));
   const also = servers.length > 0 ? `, and without that of ${servers.join(", ")}` : "";
   throw new Error(
     `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it${also}: hybrid up --stack ${context.stack}${flags.join("")}`,
@@ -190,13 +197,13 @@ export async function backUpFound(
 ): Promise<readonly string[]> {
   const { settings, stack, progress, interruption } = context;
   const apps = appsToBackUp(context, plan);
-  const updates = updatesOf(plan);
+  const [updates, calls] = [updatesOf(plan), callsOf(settings, plan)];
   for (const cause of failures) progress.say(`cannot look for ${cause}`);
   const pending = failures.length > 0 ? [] : await reportPending(context, apps, holders);
   const outcomes = await takeBackups(holders, progress, interruption, true);
   const time = new Date().toISOString();
   const failed = failures.length > 0 ? apps : ownersOf(failedOf(outcomes));
-  if (failed.length > 0) await requireConsentWithout(context, plan, failed);
+  if (failed.length > 0) await requireConsentWithout(context, calls, failed);
   const isSaved = (app: string): boolean =>
     ownersOf(holders).includes(app) && !failed.includes(app);
   const isPending = (app: string): boolean => pending.some(({ owner }) => owner === app);
@@ -215,17 +222,15 @@ export async function backUpFound(
       (!isSaved(name) && (isCalled || apps.includes(name))) ||
       isPending(name) ||
       hasUnsavedDatabase(settings, name),
-    callers: callsOf(settings, plan).flatMap(([caller, server]) => (server === name ? caller : [])),
+    callers: calls.flatMap(([caller, server]) => (server === name ? caller : [])),
   });
   // A downgrade is the way back.
   const saved = appsOf(updates.filter(({ isDowngrade }) => !isDowngrade)).filter((app) =>
-    withServers(context, plan, [app]).some(isSaved),
+    withServers(context, calls, [app]).some(isSaved),
   );
   if (saved.length === 0) return [];
   const textOf = async (app: string): Promise<string> => {
-    const servers = await Promise.all(
-      serversOf(settings, plan, app).map((one) => partOf(one, true)),
-    );
+    const servers = await Promise.all(serversOf(calls, app).map((one) => partOf(one, true)));
     return goBackText(settings, stack, await partOf(app, false), servers);
   };
   return progress.phase("reading the backups", () => Promise.all(saved.map(textOf)));
