@@ -5,6 +5,7 @@ import type { Claim } from "../../stack/state/destruction";
 import { qualifiedName } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
 
 /** The claims that the program has created. The UID of a claim names its disk, and no other cluster has it. */
 export const claimsInState = (inCluster: readonly Resource[]): readonly Claim[] =>
@@ -48,7 +49,7 @@ export const claimOfHetznerVolume = (
 ): Claim | undefined =>
   claims.find(
     (claim) =>
-      (claim.driver === "csi.hetzner.cloud" && claim.handle === `${id}`) ||
+      (claim.driver === csiDrivers.vps && claim.handle === `${id}`) ||
       (isGenerated(claim) && claim.volume === name),
   );
 
@@ -62,7 +63,7 @@ export function claimOfDisk(claims: readonly Claim[], volid: string): Claim | un
     handle.split("/").slice(2).join("/") === volid.replace(":", "/");
   return claims.find(
     (claim) =>
-      (claim.driver === "csi.proxmox.sinextra.dev" && isHandle(claim.handle)) ||
+      (claim.driver === csiDrivers.home && isHandle(claim.handle)) ||
       (isGenerated(claim) && claim.volume === volume),
   );
 }
