@@ -25,7 +25,7 @@ export const hostNamesArePinned = machineRule(
         kind: "HostnameConfig",
         path: ["hostname"],
         expected: name,
-        isRight: (value) => value === name,
+        isRight: (value) => value === name || value === resource.name,
       },
     ];
   },

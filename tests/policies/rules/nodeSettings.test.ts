@@ -23,6 +23,13 @@ describeRule(hostNamesArePinned, {
       ],
     },
     {
+      of: "a patch that pins the name of the resource",
+      resources: [
+        node("a", { hostname: "b" }),
+        { ...patched(hostname('auto: "off", hostname: a')), parent: node("a") },
+      ],
+    },
+    {
       of: "a name over two patches",
       resources: [patched(hostname('auto: "off"'), hostname("hostname: a"))],
     },
