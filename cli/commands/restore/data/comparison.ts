@@ -33,10 +33,13 @@ export async function claimIds(
   { cluster }: DataContext,
   namespace: string,
   part: LostPart,
+  all?: ReadonlyMap<string, JsonObject>,
 ): Promise<string> {
   const names = part.kind === "claim" && !part.isShared ? [part.name] : (part.claims ?? []);
   const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
-  const claims = await Promise.all(names.map((name) => cluster.find(`${path}/${name}`)));
+  const claims = await Promise.all(
+    names.map(async (name) => all?.get(`${namespace}/${name}`) ?? cluster.find(`${path}/${name}`)),
+  );
   return claims.map((claim) => uidOf(objectAt(claim))).join();
 }
 
@@ -90,10 +93,14 @@ export async function compareClaims(
       }
     }
   }
+  const listed = await context.cluster.list(storagePaths.claims);
+  const all = new Map(listed.map((claim) => [qualifiedName(claim), claim]));
   for (const { name, parts } of record.recovery.waiting) {
     for (const part of parts) {
       const written = record.textOf(claimsStep(name, part));
-      if (!written || written === (await claimIds(context, name, part))) continue;
+      if (!written || written === (await claimIds(context, name, part, all))) continue;
+      // The list can be older than the record.
+      if (written === (await claimIds(context, name, part))) continue;
       await record.reopen(claimsStep(name, part), partStep(name, part), dataStep(name));
       const cause = `${partTitle(part)} of ${name}: a claim was replaced after its backup was written. Fix: the next run writes the backup again, unless the volume has other files`;
       differences.push({ name, cause, claims: part.claims ?? [part.name ?? ""] });
