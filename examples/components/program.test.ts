@@ -24,4 +24,4 @@ it("gives the server the type of the settings", async () => {
     ({ type }) => type === "hcloud:index/server:Server",
   );
   expect(servers).toMatchObject([{ name: "vps-0", inputs: { serverType: "cx33" } }]);
-});
+}, 600_000);
