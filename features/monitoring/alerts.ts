@@ -2,7 +2,7 @@ import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
 import { namespace as bucketsNamespace } from "../buckets/requests";
-import { hasGalera, hasGpu, tunnelMetric } from "./collection/targets";
+import { hasGalera, hasGpu, hostnameFails, tunnelMetric } from "./collection/targets";
 import { lanPeers } from "./collection/tunnelProbe";
 import { type Alert, backupFailed, backupTooOld, quorumAtRisk } from "./requests";
 
@@ -126,8 +126,8 @@ const serviceAlerts: readonly Alert[] = [
   critical(
     "HostnameDown",
     5,
-    "https://{{ $labels.instance }}/ does not answer, or returns an error.",
-    'probe_success{job="hostname"} == 0',
+    "https://{{ $labels.instance }}/ does not answer, returns an error, or a proxy hides who answered.",
+    `${hostnameFails} == 1`,
   ),
   warning(
     "MetricsMissing",

@@ -41,6 +41,11 @@ const certificate = (
 const answered = (status: number, body = ""): Visit => ({
   certificate: certificate(),
   response: { status, body, location: "" },
+  isFromPod: true,
+});
+const unmarked = (status: number, body = ""): Visit => ({
+  ...answered(status, body),
+  isFromPod: false,
 });
 
 describe("a referral", () => {
@@ -94,6 +99,21 @@ describe("the host names", () => {
   const router = { address: "203.0.113.1", atEntry: certificate() };
   it.each<[string, Partial<Observation>, RegExp, typeof home?]>([
     ["a login page", { visit: answered(401) }, /^ok/],
+    ["the application's 404", { visit: answered(404) }, /^ok/],
+    ["the application's 426", { visit: answered(426) }, /^ok/],
+    ["a 404 through the home proxy", { visit: unmarked(404), isHomeOnly: true }, /^ok/],
+    ["the Gateway's 404", { visit: unmarked(404) }, /^problem.*Gateway itself.*not loaded/],
+    ["the Gateway's 400", { ...router, visit: unmarked(400) }, /^problem.*Envoy refuses/],
+    ["HTTP/1.0", { ...router, visit: unmarked(426) }, /^problem.*proxy_http_version/, proxied],
+    ["a forwarded 404", { ...router, visit: unmarked(404) }, /^problem.*port 80/, proxied],
+    [
+      "a forwarded 403",
+      { ...router, visit: unmarked(403, "Access denied\r\n") },
+      /^problem/,
+      proxied,
+    ],
+    ["an error page", { ...router, visit: unmarked(404, "<html>") }, /^unknown.*hides/, proxied],
+    ["a removed header", { ...router, visit: unmarked(200) }, /^ok.*hides who/, proxied],
     ["a router that forwards", router, /^ok/],
     ["a router without loopback", { ...router, ...silent }, /^problem.*NAT loopback/],
     [
@@ -212,6 +232,12 @@ describe("the login", () => {
     ],
   ])("is judged with %s", (_, visited, expected) => {
     expect(lineOf(discoveryVerdict("a", login, visited))).toMatch(expected);
+  });
+
+  it("lacks a client only if the 404 is Authentik's", () => {
+    const own = { ...login, isOwn: true };
+    expect(lineOf(discoveryVerdict("a", own, answered(404)))).toMatch("lacks the client");
+    expect(lineOf(discoveryVerdict("a", own, unmarked(404)))).toMatch("the Gateway or a proxy");
   });
 
   it("has the clients of the core, of features and of applications", () => {

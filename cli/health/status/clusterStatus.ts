@@ -2,6 +2,7 @@ import type { Wanted } from "../../stack/wantedSettings";
 import type { ClusterReader } from "../pods/podReport";
 import { runningBackups } from "../runningBackups";
 import { withBackups } from "./backups";
+import { withEnvoy } from "./envoy";
 import { judge } from "./judge";
 import { readOperators, withOperators } from "./operators";
 import { withQuotes } from "./quotes";
@@ -23,7 +24,7 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
-  const judged = withOperators(context, judge(context), lists);
+  const judged = await withEnvoy(api, context, withOperators(context, judge(context), lists));
   const report = withBackups(context, judged, await runningBackups(api, cluster.lists));
   return { cluster, report: await withQuotes(api, withRestore(context, report)) };
 }

@@ -75,7 +75,7 @@ export interface Problem {
 
 export interface Note {
   readonly name: string;
-  readonly kind: "disk" | "restarts" | "clock" | "bucket" | "backup-test" | "role";
+  readonly kind: "disk" | "restarts" | "clock" | "bucket" | "backup-test" | "role" | "route";
   readonly text: string;
   readonly next: string;
 }

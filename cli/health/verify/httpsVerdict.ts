@@ -1,4 +1,5 @@
 import { authorityOf } from "../../../config/clusterIssuer";
+import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
 import { hasSite } from "../../../config/planning/topology";
 import { managedZones } from "../../../config/planning/zones/managedZones";
 import { isWithin } from "../../../config/planning/zones/names";
@@ -99,12 +100,30 @@ function certificateProblem(
   return failed(name, serves, { cause, fix: `hybrid up; then ${certificates}` });
 }
 
+/** For a status of 400 to 499 that is not marked as the response of a pod. */
+function unmarkedError(seen: Observation, settings: Settings): Finding {
+  const { name, address = "", entries } = seen;
+  const { status = 0, body = "" } = seen.visit.response ?? {};
+  const got = `${address} responds with status ${status}`;
+  const own = (cause: string, fix: string): Finding =>
+    failed(name, `${got}, an error of the Gateway itself`, { cause, fix });
+  if (status === 426) return own("a proxy uses HTTP/1.0", "in nginx, set 'proxy_http_version 1.1'");
+  const cause = status === 404 ? "Envoy has not loaded its route" : "Envoy refuses the request";
+  if (entries.includes(address) || (settings.gateway.proxy ?? settings.dns.target) === undefined)
+    return own(cause, "hybrid status; then docs/runbooks/alerts.md#hostnamedown");
+  const pass = `let the proxy pass the response header ${upstreamHeader}`;
+  // The bodies of Envoy's 404 and of Cilium's 403.
+  if (!["404 ", "403 Access denied"].includes(`${status} ${body.trim()}`))
+    return notChecked(name, `${got}, but a proxy has answered, or hides who has`, pass);
+  return own(
+    `your proxy forwards to the wrong port or changes Host, or ${cause}`,
+    `forward to port ${settings.gateway.proxy?.tls === false ? 80 : 443}; hybrid status. If the application sends this response, ${pass}`,
+  );
+}
+
 function responseProblem(seen: Observation, settings: Settings): Finding | undefined {
-  const {
-    name,
-    address = "",
-    visit: { response, error },
-  } = seen;
+  const { name, address = "" } = seen;
+  const { response, error, isFromPod } = seen.visit;
   const { status = 0, location = "", body = "" } = response ?? {};
   if (error !== undefined || status >= 500) {
     const app = settings.apps.find(({ hostname }) => [hostname].flat().includes(name));
@@ -115,10 +134,11 @@ function responseProblem(seen: Observation, settings: Settings): Finding | undef
   }
   if ([301, 308].includes(status) && URL.parse(location)?.href === `https://${name}/`) {
     return failed(name, `${address} redirects it to itself`, {
-      cause: "a proxy forwards HTTPS to port 80 of the Gateway, or does not set X-Forwarded-Proto",
+      cause: "a proxy forwards HTTPS to port 80 of the Gateway without X-Forwarded-Proto",
       fix: "docs/network.md#behind-your-reverse-proxy",
     });
   }
+  if (status >= 400 && !isFromPod && !seen.isHomeOnly) return unmarkedError(seen, settings);
   return seen.isHomeOnly && status === 403 && body.includes("home network")
     ? failed(name, "the home proxy refuses this machine", {
         cause: "its requests arrive from another network",
@@ -128,11 +148,8 @@ function responseProblem(seen: Observation, settings: Settings): Finding | undef
 }
 
 function connectionVerdict(seen: Observation, settings: Settings): Finding {
-  const {
-    name,
-    address,
-    visit: { certificate, response, error = "" },
-  } = seen;
+  const { name, address } = seen;
+  const { certificate, response, error = "", isFromPod } = seen.visit;
   if (address === undefined)
     return failed(
       name,
@@ -148,7 +165,8 @@ function connectionVerdict(seen: Observation, settings: Settings): Finding {
   const problem =
     certificateProblem(seen, certificate, settings) ?? responseProblem(seen, settings);
   if (problem !== undefined) return problem;
-  const served = `has ${certificate.description}${response ? `, and responds with status ${response.status}` : "; no request was sent"}`;
+  const hidden = !isFromPod && isProxied(seen, settings) ? "; your proxy hides who answered" : "";
+  const served = `has ${certificate.description}${response ? `, and responds with status ${response.status}${hidden}` : "; no request was sent"}`;
   return certificate.fault === "staging"
     ? notChecked(name, served, `no client trusts it: ${useProduction}`)
     : ok(name, served);

@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { checkServerIdentity, connect, type TLSSocket } from "node:tls";
+import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
 import { printable } from "../../base/terminal/printable";
 import { codeOf } from "./diagnosis";
 
@@ -18,6 +19,8 @@ export interface ServedCertificate {
 export interface Visit {
   readonly certificate?: ServedCertificate;
   readonly response?: { readonly status: number; readonly location: string; readonly body: string };
+  /** Whether the response has the header that Envoy adds to those of a pod. */
+  readonly isFromPod?: boolean;
   /** Why it ended early. */
   readonly error?: string;
 }
@@ -60,11 +63,7 @@ function certificateOf(socket: TLSSocket, host: string): ServedCertificate {
       );
 }
 
-async function responseOf(
-  socket: TLSSocket,
-  url: URL,
-  signal: AbortSignal,
-): Promise<NonNullable<Visit["response"]>> {
+async function responseOf(socket: TLSSocket, url: URL, signal: AbortSignal): Promise<Visit> {
   const headers = { host: url.host, "user-agent": "hybrid-verify" };
   const request = get({ createConnection: () => socket, path: url.pathname, headers, signal });
   const [response] = (await once(
@@ -76,7 +75,8 @@ async function responseOf(
     body += String(part);
     if (body.length > maximumBodyLength) break;
   }
-  return { status: response.statusCode ?? 0, location: response.headers.location ?? "", body };
+  const [status, location] = [response.statusCode ?? 0, response.headers.location ?? ""];
+  return { response: { status, location, body }, isFromPod: upstreamHeader in response.headers };
 }
 
 /**
@@ -99,7 +99,7 @@ export async function visit(connection: Duplex, url: URL, options: VisitOptions)
   try {
     await once(socket, "secureConnect", { signal });
     result = { certificate: certificateOf(socket, host) };
-    return sendsRequest ? { ...result, response: await responseOf(socket, url, signal) } : result;
+    return sendsRequest ? { ...result, ...(await responseOf(socket, url, signal)) } : result;
   } catch (error) {
     interruption.throwIfAborted();
     return { ...result, error: timeout.aborted ? "timeout" : codeOf(error) };

@@ -1,4 +1,5 @@
 import { mkdirSync, writeFileSync } from "node:fs";
+import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
 import { selfSigned, type SignedCertificate } from "../../../simulation/certificates";
 import { run } from "../../grounds/daemons/command";
 import { drillAddress } from "../../grounds/realNode/network";
@@ -11,6 +12,8 @@ import { relay } from "./standIns";
 const directory = "/run/web";
 /** Has the host name of each request. */
 export const accessLog = `${directory}/access.log`;
+
+const fromPod = `add_header ${upstreamHeader} 1 always;`;
 
 const discovery = (scheme: string): string =>
   `location ~ ^(.*/).well-known/openid-configuration$ { return 200 '{"issuer":"${scheme}://$host$1"}'; }`;
@@ -30,7 +33,7 @@ async function start(context: Context): Promise<void> {
   const { authority, nodes } = context.stage;
   const names = [`*.${domain}`];
   const valid = await authority.sign({ subject: "CN=gateway", names });
-  const works = "return 200;";
+  const works = `${fromPod} return 200;`;
   mkdirSync(directory);
   const servers = [
     server(drillAddress, "www", valid, works),
@@ -40,9 +43,9 @@ async function start(context: Context): Promise<void> {
       drillAddress,
       "login",
       valid,
-      `location ^~ /application/o/app-new/ { return 404; } ${discovery("https")}`,
+      `${fromPod} location ^~ /application/o/app-new/ { return 404; } ${discovery("https")}`,
     ),
-    server(drillAddress, "plain", valid, discovery("http")),
+    server(drillAddress, "plain", valid, `${fromPod} ${discovery("http")}`),
     server(
       drillAddress,
       "staging",

@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import { size } from "../../../catalog/chart";
 import { secretVariable } from "../../../config/kubernetes/secretVariable";
+import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
 import { gpuLabelKey } from "../../../config/nodeLabels";
 import { topologyOf } from "../../../config/planning/topology";
 import type { CoreSettings } from "../../../config/schema";
@@ -155,6 +156,7 @@ export const proberFiles = {
           follow_redirects: false,
           // A login page and a missing start page are answers too.
           valid_status_codes: [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 429],
+          fail_if_header_not_matches: [{ header: upstreamHeader, regexp: "." }],
           // The certificate can be one of staging, or of the owner's authority.
           tls_config: { insecure_skip_verify: true },
         },

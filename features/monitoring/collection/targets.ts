@@ -88,8 +88,11 @@ export const kubernetesTargets: readonly NodeTarget[] = [
 /** The jobs `link` (a TCP connection to each node) and `hostname` (an HTTPS request to each host name). */
 export const probeMetrics = named(
   "probe",
-  "success duration_seconds http_status_code ssl_earliest_cert_expiry",
+  "success duration_seconds failed_due_to_regex http_status_code ssl_earliest_cert_expiry",
 );
+
+/** 1 or 0. A success or a redirect counts also without Envoy's header, which a proxy may remove. */
+export const hostnameFails = `1 - probe_success{job="hostname"} - probe_failed_due_to_regex * (probe_http_status_code < bool 400)`;
 
 const stateMetrics = named(
   "kube",

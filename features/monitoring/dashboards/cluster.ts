@@ -1,5 +1,6 @@
 import { topologyOf } from "../../../config/planning/topology";
 import type { CoreSettings } from "../../../config/schema";
+import { hostnameFails } from "../collection/targets";
 import {
   bars,
   type Dashboard,
@@ -46,7 +47,7 @@ export function clusterDashboard(core: CoreSettings, hasAlerts: boolean): Dashbo
         stat("etcd members with a leader", "sum(etcd_server_has_leader)", members(controlPlanes)),
         ...(core.vault.external ? [] : [unsealed]),
         stat("Pending pods", 'sum(kube_pod_status_phase{phase="Pending"})', none),
-        stat("Host names that fail", 'sum(1 - probe_success{job="hostname"})', none),
+        stat("Host names that fail", `sum(${hostnameFails})`, none),
         stat(
           "Next certificate expiry",
           "min(certmanager_certificate_expiration_timestamp_seconds > 0) - time()",

@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { type JsonObject, objectsAt } from "../../../config/json";
+import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
 import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { Authority } from "../../../simulation/certificates";
 
@@ -86,7 +87,9 @@ export class Receivers {
     const tls = { cert: signed?.certificatePem, key: signed?.privateKeyPem };
     const servers = [
       createServer(this.#record).listen(ports.http, drillAddress),
-      createTlsServer(tls, this.#record).listen(443, drillAddress),
+      createTlsServer(tls, (request, response) => {
+        this.#record(request, response.setHeader(upstreamHeader, "1"));
+      }).listen(443, drillAddress),
       createTcpServer(this.#relay.bind(this)).listen(ports.smtp, drillAddress),
     ];
     await Promise.all(servers.map((server) => once(server.unref(), "listening")));

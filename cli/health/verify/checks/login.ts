@@ -58,21 +58,21 @@ function rejected(login: Login, { fault }: ServedCertificate): Diagnosis {
       };
 }
 
-function noDocument({ isOwn, clientId }: Login, status: number): Diagnosis {
+function noDocument({ isOwn, clientId }: Login, isUnknownPath: boolean): Diagnosis {
   if (!isOwn) {
     return {
       cause: `the provider is down, has another issuer, or lacks the client ${clientId}`,
       fix: "docs/login.md#another-provider",
     };
   }
-  return status === 404
+  return isUnknownPath
     ? {
         cause: `Authentik lacks the client ${clientId}`,
         fix: "hybrid up; then docs/login.md#when-the-blueprint-fails",
       }
     : {
-        cause: "Authentik is not ready, or a proxy responds in its place",
-        fix: `kubectl --namespace ${namespace} get pods`,
+        cause: "Authentik is not ready, or the Gateway or a proxy responds in its place",
+        fix: `hybrid verify --only https; kubectl --namespace ${namespace} get pods`,
       };
 }
 
@@ -80,7 +80,7 @@ function noDocument({ isOwn, clientId }: Login, status: number): Diagnosis {
 export function discoveryVerdict(
   subject: string,
   login: Login,
-  { certificate, response, error = "" }: Visit,
+  { certificate, response, error = "", isFromPod = false }: Visit,
 ): Finding {
   const { host } = new URL(login.issuer);
   if (certificate === undefined)
@@ -91,7 +91,7 @@ export function discoveryVerdict(
   const issuer = status === 200 ? issuerIn(body) : "";
   if (issuer === "") {
     const seen = `${login.discovery} is no discovery document, got ${error || `status ${status}`}`;
-    return failed(subject, seen, noDocument(login, status));
+    return failed(subject, seen, noDocument(login, status === 404 && isFromPod));
   }
   if (issuer === login.issuer)
     return ok(subject, `${host} serves the discovery document with the right issuer`);

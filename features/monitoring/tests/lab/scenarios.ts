@@ -37,6 +37,21 @@ const pg = (metric: string, pod: number, labels = ""): string =>
 const health = (type: string, status: string): string =>
   `cilium_node_health_connectivity_status{node="a",type="${type}",status="${status}"}`;
 
+type Values = Scenario["series"][string];
+function probe(
+  label: string,
+  succeeds: Values,
+  status: Values,
+  lacksHeader: Values,
+): Scenario["series"] {
+  const labels = `{job="hostname",instance="${label}.example.org"}`;
+  return {
+    [`probe_success${labels}`]: succeeds,
+    [`probe_http_status_code${labels}`]: status,
+    [`probe_failed_due_to_regex${labels}`]: lacksHeader,
+  };
+}
+
 export const scenarios: readonly Scenario[] = [
   { rule: ["SiteDown"], series: homeFails, summary: homeIsDown },
   {
@@ -194,11 +209,16 @@ export const scenarios: readonly Scenario[] = [
     },
     summary: "wiki/wiki has no ready pod.",
   },
-  {
+  ...[
+    probe("www", fails, ["200", "0"], ["0"]),
+    // The 404 of the application, then that of the Gateway.
+    probe("www", fails, ["404"], ["0", "1"]),
+  ].map((series): Scenario => ({
     rule: ["HostnameDown"],
-    series: { 'probe_success{job="hostname",instance="www.example.org"}': fails },
-    summary: "https://www.example.org/ does not answer, or returns an error.",
-  },
+    series: { ...series, ...probe("hidden", ["0"], ["200"], ["1"]) },
+    summary:
+      "https://www.example.org/ does not answer, returns an error, or a proxy hides who answered.",
+  })),
   {
     rule: ["MetricsMissing"],
     series: {
