@@ -45,6 +45,7 @@ export const cilium = {
     `${definitions}/v2/ciliumnetworkpolicies.yaml`,
     `${definitions}/v2/ciliumclusterwidenetworkpolicies.yaml`,
     `${definitions}/v2/ciliumloadbalancerippools.yaml`,
+    `${definitions}/v2alpha1/ciliumgatewayclassconfigs.yaml`,
     `${definitions}/v2alpha1/ciliuml2announcementpolicies.yaml`,
   ],
   images: ["image", "operator.image", "envoy.image"],

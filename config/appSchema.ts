@@ -274,6 +274,9 @@ const entry = z.strictObject({
     .describe(
       "Paths of its host names that another port of the pod serves, such as `{/static: 8081}`. A path includes all below it, and reaches that port unchanged.",
     ),
+  grpcPort: port
+    .optional()
+    .describe("`port`, or a port of `routes`, that serves gRPC. It gets all requests as HTTP/2."),
   ...containerFields,
   secrets: secrets
     .optional()

@@ -530,6 +530,7 @@ const rules = {
   "apps[].containers[].memoryMiB": inPlace,
   "apps[].containers[].sidecar": inPlace,
   "apps[].ports[].to": inPlace,
+  "apps[].grpcPort": inPlace,
   "apps[].routes": inPlace,
   "apps[].templates": inPlace,
   "apps[].secretFiles": inPlace,

@@ -27,9 +27,14 @@ export interface AppFacts {
   readonly hostname: string | undefined;
   /** Paths of the owner's `files`, which are read-only. */
   readonly files: readonly string[];
-  /** Networks that contain the source addresses of the Gateway. */
+  /** Networks that contain the source addresses of the Gateway, and of a proxy in its pod. */
   readonly gatewayNetworks: readonly string[];
 }
+
+/** The source of the login's proxy and of Knative's. They append an address of the pod network to the visitor's. */
+export const podProxy = "127.0.0.1/32";
+export const trustedProxies = (networks: readonly string[], separator = ","): string =>
+  networks.includes(podProxy) ? networks.join(separator) : "$(HYBRID_PROXY_CIDR)";
 
 /** Another ready-made application of the stack file. With its name in `calls`, it is `http://<name>.<name>`. */
 export interface Sibling {

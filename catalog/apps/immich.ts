@@ -1,4 +1,4 @@
-import type { EntryFacts, ReadyMade, Relay } from "./entry";
+import { type EntryFacts, type ReadyMade, type Relay, trustedProxies } from "./entry";
 
 const port = 2283;
 const administrator = "admin@example.com";
@@ -125,7 +125,7 @@ export const immich: ReadyMade = {
         DB_VECTOR_EXTENSION: "pgvector",
         REDIS_HOSTNAME: "$(REDIS_HOST)",
         IMMICH_MACHINE_LEARNING_URL: "http://127.0.0.1:3003",
-        IMMICH_TRUSTED_PROXIES: "$(HYBRID_PROXY_CIDR)",
+        IMMICH_TRUSTED_PROXIES: trustedProxies(facts.gatewayNetworks),
         ADMIN_EMAIL: administrator,
         ...(source === "file" && { IMMICH_CONFIG_FILE: configFile }),
       },

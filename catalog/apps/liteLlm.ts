@@ -1,4 +1,4 @@
-import { besideHostname, type ReadyMade } from "./entry";
+import { besideHostname, type ReadyMade, trustedProxies } from "./entry";
 import { clusterModels } from "./modelApi";
 
 const configFile = "/etc/litellm/config.yaml";
@@ -75,7 +75,7 @@ export const liteLlm: ReadyMade = {
         LITELLM_MASTER_KEY: "sk-$(MASTER_KEY)",
         PROXY_BASE_URL: "$(HYBRID_URL)",
         // Otherwise Uvicorn redirects /ui to http://.
-        FORWARDED_ALLOW_IPS: "$(HYBRID_PROXY_CIDR)",
+        FORWARDED_ALLOW_IPS: trustedProxies(facts.gatewayNetworks),
         STORE_MODEL_IN_DB: "True",
         ...models.env,
         ...(facts.login && loginVariables),

@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { type ReadyMade, trustedProxies } from "./entry";
 
 const configFile = "/config/config.json";
 
@@ -31,7 +31,7 @@ export const mcpo: ReadyMade = {
             edit: `set 'files: {${configFile}: {file: files/mcpo.json}}'`,
           },
         ],
-  settings: () => ({
+  settings: (facts) => ({
     // Version 0.0.20. The images have only the tags of commits.
     image: "ghcr.io/open-webui/mcpo:git-788ff92",
     site: "home",
@@ -41,7 +41,7 @@ export const mcpo: ReadyMade = {
       // uvx and npx download the servers into it.
       HOME: "/tmp",
       // Otherwise Uvicorn redirects to http://.
-      FORWARDED_ALLOW_IPS: "$(HYBRID_PROXY_CIDR)",
+      FORWARDED_ALLOW_IPS: trustedProxies(facts.gatewayNetworks),
     },
     secrets: { API_KEY: { generate: 48 } },
     user: 1000,

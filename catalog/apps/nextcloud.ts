@@ -1,4 +1,4 @@
-import { besideHostname, type ReadyMade, type Relay, untilStopped } from "./entry";
+import { besideHostname, type ReadyMade, type Relay, trustedProxies, untilStopped } from "./entry";
 import { systemFiles } from "./foreignFiles";
 import { rootFiles } from "./roots";
 
@@ -148,7 +148,7 @@ export const nextcloud: ReadyMade = {
           edit: "keep your own files out of it (docs/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
         }
       : undefined,
-  settings: ({ login, relay, own, files, hasLanAddress }) => ({
+  settings: ({ login, relay, own, files, hasLanAddress, gatewayNetworks }) => ({
     image: "docker.io/library/nextcloud:34.0.6-apache",
     site: "home",
     port: 80,
@@ -163,7 +163,7 @@ export const nextcloud: ReadyMade = {
       APACHE_DISABLE_REWRITE_IP: "1",
       // The default refuses a file above 1 GiB from a WebDAV client that sends no chunks.
       APACHE_BODY_LIMIT: "0",
-      TRUSTED_PROXIES: "$(HYBRID_PROXY_CIDR)",
+      TRUSTED_PROXIES: trustedProxies(gatewayNetworks, " "),
       // Overrides config.php, which keeps the password of the installation.
       NC_dbpassword: "$(PGPASSWORD)",
       ...(relay && mailVariables(relay)),

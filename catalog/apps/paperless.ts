@@ -1,5 +1,5 @@
 import { allauthProviders } from "./allauth";
-import type { ReadyMade } from "./entry";
+import { podProxy, type ReadyMade } from "./entry";
 
 const home = "/usr/src/paperless";
 
@@ -41,6 +41,7 @@ export const paperless: ReadyMade = {
   // A start that finds no current search index empties its directory.
   cleans: { directories: [`${home}/data/index`], startedMark: `${home}/data/migration_lock` },
   settings({ login, sharedStorage, own, variables, ...facts }) {
+    const proxies = facts.gatewayNetworks.includes(podProxy) ? "2" : "1";
     const relay = variables.includes("PAPERLESS_EMAIL_HOST") ? undefined : facts.relay;
     const hasInbox = sharedStorage && own["site"] !== "vps";
     return {
@@ -55,7 +56,7 @@ export const paperless: ReadyMade = {
         PAPERLESS_ALLOWED_HOSTS: "*",
         PAPERLESS_PROXY_SSL_HEADER: '["HTTP_X_FORWARDED_PROTO", "https"]',
         // A client without a proxy could forge its address, and so evade the limit of failed logins.
-        PAPERLESS_ALLAUTH_TRUSTED_PROXY_COUNT: facts.hasLanAddress ? "0" : "1",
+        PAPERLESS_ALLAUTH_TRUSTED_PROXY_COUNT: facts.hasLanAddress ? "0" : proxies,
         PAPERLESS_REDIS: "$(REDIS_URL)",
         PAPERLESS_DBENGINE: "postgresql",
         PAPERLESS_DBHOST: "$(PGHOST)",

@@ -54,7 +54,7 @@ export const vaultwarden: ReadyMade = {
     path: "/admin",
     note: "Invite yourself under Users, then create your account on the first page.",
   },
-  settings: ({ login, relay, own, files }) => ({
+  settings: ({ login, relay, files }) => ({
     image: "docker.io/vaultwarden/server:1.37.5",
     site: "home",
     port: 8080,
@@ -62,8 +62,8 @@ export const vaultwarden: ReadyMade = {
       ROCKET_PORT: "8080",
       DOMAIN: "$(HYBRID_URL)",
       SIGNUPS_ALLOWED: "false",
-      // For its rate limits. A client can forge addresses in the X-Forwarded-For of the Gateway.
-      IP_HEADER: own["access"] === "home" ? "X-Forwarded-For" : "X-Envoy-External-Address",
+      // For its rate limits. It reads the first address.
+      IP_HEADER: "X-Forwarded-For",
       ...(login && {
         SSO_ENABLED: "true",
         SSO_AUTHORITY: "$(OIDC_ISSUER)",

@@ -1,5 +1,6 @@
 import { httpRule } from "../../config/appCalls";
 import { isExternal } from "../../config/apps/external";
+import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
 import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
 import {
   dns,
@@ -226,6 +227,6 @@ export function routeSpec(
         matches: below(path),
         backendRefs: [{ name: service, port }],
       })),
-    ],
+    ].map((rule) => ({ ...rule, filters: visitorFilters(proxy?.proxy) })),
   };
 }

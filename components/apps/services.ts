@@ -54,13 +54,15 @@ export function appServices(
       },
       opts,
     );
+  const withProtocol = <Port extends { readonly targetPort: number }>(one: Port): Port =>
+    one.targetPort === app.grpcPort ? { ...one, appProtocol: "kubernetes.io/h2c" } : one;
   const port = frontPort(app);
   const http =
     port === undefined ? [] : [{ name: "http", port: 80, targetPort: port, protocol: "TCP" }];
   const singlePorts = portsOf(app).flatMap(eachPort);
   // A published HTTP port 80 would be there twice.
   const others = singlePorts.filter((one) => app.port !== 80 || portText(one) !== "80/tcp");
-  const ports = [...http, ...others.map((one) => servicePort(one, one.port))];
+  const ports = [...http.map(withProtocol), ...others.map((one) => servicePort(one, one.port))];
   if (ports.length === 0) return;
   const hasProxyPod = isExternal(app) && app.extension?.proxy !== undefined;
   const service = createService("service", serviceOf(app), {
@@ -83,7 +85,7 @@ export function appServices(
   if (paths.length > 0) {
     const routed = [...new Set(paths.map((route) => route.port))];
     createService("routes", routesService(app.name), {
-      ports: routed.map((one) => servicePort({ port: one, protocol: "tcp" }, one)),
+      ports: routed.map((one) => withProtocol(servicePort({ port: one, protocol: "tcp" }, one))),
     });
   }
 

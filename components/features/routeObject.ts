@@ -1,21 +1,22 @@
 import type { PlannedObject, PlannedRoute } from "../../config/features/plan";
+import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
 import { listenersFor } from "../../config/planning/apps";
 import type { Settings } from "../../config/schema";
 import { routeSpec } from "../apps/network";
 
 /** The HTTPRoute of a feature's route. */
 export function routeObject(
-  { hostname, namespace, service: name, port, removedHeaders: remove }: PlannedRoute,
+  { hostname, namespace, service: name, port, removedHeaders }: PlannedRoute,
   settings: Pick<Settings, "dns" | "gateway">,
 ): PlannedObject {
   const hostnames = [hostname];
   const listeners = listenersFor(settings, hostnames);
   const spec = routeSpec({ name, hostnames }, listeners, [port], settings.gateway);
-  const filters = remove && [{ type: "RequestHeaderModifier", requestHeaderModifier: { remove } }];
+  const filters = visitorFilters(settings.gateway.proxy, removedHeaders);
   return {
     apiVersion: "gateway.networking.k8s.io/v1",
     kind: "HTTPRoute",
     metadata: { name, namespace },
-    spec: { ...spec, rules: spec.rules.map((rule) => ({ ...rule, ...(filters && { filters }) })) },
+    spec: { ...spec, rules: spec.rules.map((rule) => ({ ...rule, filters })) },
   };
 }

@@ -1,3 +1,4 @@
+import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
 import {
   gatewayName,
   gatewayNamespace,
@@ -25,6 +26,7 @@ export const routeSpec = (
   rules: [
     {
       matches: [{ path: { type: "PathPrefix", value: "/" } }],
+      filters: visitorFilters(gateway?.proxy),
       backendRefs: [{ name: inferenceName, port: 80 }],
       // No timeout: the proxy has its own for the time between two parts of a response.
       timeouts: { request: "0s", backendRequest: "0s" },

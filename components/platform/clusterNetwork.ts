@@ -3,6 +3,7 @@ import { type ChartValues, mergeValues } from "../../catalog/values";
 import { gatewayApi } from "../../catalog/gatewayApi";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import { clusterwidePolicy } from "../../config/kubernetes/ciliumPolicy";
 import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
@@ -15,6 +16,7 @@ import type { Environment } from "./gateway";
 import { gatewayAddressObjects } from "./gatewayAddress";
 import { createGatewayObjects } from "./gatewayObjects";
 import { metadataDeny } from "./metadataPolicy";
+import { operatorObject } from "./operatorObject";
 
 export interface ClusterNetworkArgs extends Dependencies {
   readonly mtu: MtuChain;
@@ -83,6 +85,26 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       { parent: this, dependsOn: [cilium, ...rollouts] },
     );
     this.podNetwork = [cilium, metadataPolicy];
+    // By default, Envoy turns gRPC-Web into gRPC, also for a pod that speaks only HTTP/1.1 (cilium#31933).
+    const config = { kind: "CiliumGatewayClassConfig", name: "cilium", namespace: "kube-system" };
+    const httpOptions = { grpcWebTranslation: { enabled: false } };
+    const classConfig = operatorObject(
+      `${name}-gateway-class`,
+      { apiVersion: "cilium.io/v2alpha1", ...config, spec: { httpOptions } },
+      { parent: this, dependsOn: [cilium, ...rollouts] },
+    );
+    // The chart creates the class, and has no value for its parameters.
+    const parametersRef = { group: "cilium.io", ...config };
+    new k8s.apiextensions.CustomResourcePatch(
+      `${name}-gateway-class`,
+      {
+        apiVersion: "gateway.networking.k8s.io/v1",
+        kind: "GatewayClass",
+        metadata: { name: "cilium", annotations: { [fieldManagerKey]: "hybrid-gateway-class" } },
+        spec: { controllerName: "io.cilium/gateway-controller", parametersRef },
+      },
+      { parent: this, dependsOn: [classConfig] },
+    );
     const address = args.gateway?.address;
     const addressObjects =
       address === undefined

@@ -14,6 +14,7 @@ const externalKeys: ReadonlySet<string> = new Set<keyof AppSettings>([
   "calls",
   "egress",
   "env",
+  "grpcPort",
   "hostname",
   "memoryLimitMiB",
   "memoryMiB",

@@ -1,3 +1,4 @@
+import type { ResolvedApp } from "../apps/app";
 import { webItemOf } from "../apps/lanAddress";
 import {
   eachPort,
@@ -9,8 +10,10 @@ import {
 } from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { isHomeOnly } from "../planning/homeAccess";
+import { loginModeOf } from "../planning/readyMadeSettings";
 import { topologyOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
+import { valueAt } from "../values";
 import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
 import type { Check } from "./check";
 import { webPortProblems } from "./lanAddress";
@@ -81,6 +84,16 @@ function routeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   return [];
 }
 
+function grpcProblems({ path, app, entry }: ResolvedApp): readonly Problem[] {
+  const { grpcPort, port, routes = {} } = app;
+  const hasProxy = loginModeOf(valueAt(entry, "login")) === "proxy";
+  const direct = isHomeOnly(app) ? [] : [hasProxy ? undefined : port, ...Object.values(routes)];
+  if (grpcPort === undefined || direct.includes(grpcPort)) return [];
+  const message = `expected 'port' or a port of 'routes', not behind 'login: proxy' or 'access: home', got ${grpcPort}`;
+  const edit = "name such a port, or remove 'grpcPort' and list the port in 'ports',";
+  return [appProblem(path, "grpcPort", message, edit)];
+}
+
 /** Checks that each published port is free on the nodes that open it. */
 export const appPorts: Check = (settings) => {
   const all = completeAppsOf(settings);
@@ -119,5 +132,6 @@ export const appPorts: Check = (settings) => {
     ...entries.flatMap((one) => webPortProblems(one, settings)),
     ...taken,
     ...all.flatMap(routeProblems),
+    ...all.flatMap(grpcProblems),
   ];
 };

@@ -1,5 +1,6 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
+import { podProxy } from "../../catalog/apps/entry";
 import { cleanedPartsOf, foreignFilesStep } from "../../catalog/apps/foreignFiles";
 import { homeSiteOf } from "../absentKeys";
 import { webItemOf } from "../apps/lanAddress";
@@ -61,13 +62,14 @@ export function factsOf(own: Keys, cluster: object): EntryFacts {
   const mode = loginModeOf(own["login"]);
   const groups = listOf(valueAt(own, "login", "groups")).map((one) => String(one).trim());
   const relay = own["smtp"] === false ? undefined : relayOf(valueAt(cluster, "smtp"));
+  const inPod = mode === "proxy" || isOn(own["scaleToZero"]) ? [podProxy] : [];
   const facts: EntryFacts = {
     name,
     hostname,
     own,
     files: Object.keys({ ...mapOf(own["files"]), ...mapOf(own["templates"]) }),
     variables: Object.keys({ ...mapOf(own["env"]), ...mapOf(own["secrets"]) }),
-    gatewayNetworks: gatewayNetworks(cluster),
+    gatewayNetworks: [...gatewayNetworks(cluster), ...inPod],
     database: isOn(own["database"]),
     login: mode !== undefined && mode === loginModeOf(entryOf(own)?.login),
     ...(groups.length > 0 && { groups }),

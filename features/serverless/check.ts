@@ -41,6 +41,7 @@ function obstacleOf(app: App): string | undefined {
     ["'shared'", has(app.shared), "Knative's pods mount no claims"],
     ["'ports'", has(app.ports), onlyHttp],
     ["'routes'", has(app.routes), onlyHttp],
+    ["'grpcPort'", app.grpcPort !== undefined, "the Gateway reaches Knative by HTTP/1.1"],
     ["'devices'", has(app.devices), "Knative runs no privileged container"],
     ["'access: home'", isHomeOnly(app), "it could not wake while the internet is down"],
     ["'vpn'", app.vpn !== undefined, noOrder],

@@ -79,7 +79,7 @@ export function planServerless(
     releases: [{ chart: knativeOperator, values: operatorValues(bulkSite) }],
     objects: [
       servingObject({ site, idleSeconds, registries, domains }),
-      ...tenantRoutes(tenants),
+      ...tenantRoutes(tenants, core.gateway.proxy),
       ...(hasEvents ? eventingObjects(apps, site) : []),
     ],
     operatorPods: pods,

@@ -1,4 +1,5 @@
 import type { PlannedObject } from "../../config/features/plan";
+import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
 import { podsOf, tcp } from "../../config/networkRules";
 import {
   gatewayName,
@@ -55,7 +56,10 @@ export const tenantPolicies = (tenants: readonly Tenant[]): readonly PlannedObje
 const plainHost = { type: "RegularExpression", name: "host", value: "^[^:]+(:[0-9]+)?$" };
 
 /** Kourier gets the host names of a tenant's domain that none of its own routes has. */
-export const tenantRoutes = (tenants: readonly Tenant[]): readonly PlannedObject[] =>
+export const tenantRoutes = (
+  tenants: readonly Tenant[],
+  proxy?: object,
+): readonly PlannedObject[] =>
   tenants.flatMap(({ namespace, domain }) => {
     if (domain === undefined) return [];
     const sectionName = domain + wildcardSuffix;
@@ -69,6 +73,7 @@ export const tenantRoutes = (tenants: readonly Tenant[]): readonly PlannedObject
         rules: [
           {
             matches: [{ path: { type: "PathPrefix", value: "/" }, headers: [plainHost] }],
+            filters: visitorFilters(proxy),
             backendRefs: [{ name: kourier.external.service, port: 80 }],
           },
         ],

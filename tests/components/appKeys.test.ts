@@ -165,6 +165,14 @@ describe("a VPN", () => {
 describe("routes", () => {
   const routes = { "/static/": 80, "/static/live": 9_000 };
 
+  it.each([8_080, 9_000])("get HTTP/2 only at the grpcPort %i", async (grpcPort) => {
+    const { all } = await rendered({ ...web, routes, grpcPort });
+    const ports = all("Service").flatMap((one) => objectsAt(one, "spec", "ports"));
+    expect(ports.filter((one) => "appProtocol" in one)).toMatchObject([
+      { targetPort: grpcPort, appProtocol: "kubernetes.io/h2c" },
+    ]);
+  });
+
   it("lead the Gateway to other ports of the pod", async () => {
     const { all } = await rendered({ ...web, routes, site: "vps" }, { name: "b", site: "vps" });
     const rules = objectsAt(all("HTTPRoute")[0], "spec", "rules").map((rule) => {

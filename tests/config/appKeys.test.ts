@@ -79,6 +79,8 @@ it.each<Case>([
   [range(2_000, 2_100, 65_500), /at most 65435/, range(2_000, 2_100, 65_435)],
   [range(6_000, 6_500, true), /6443\/tcp.*Kubernetes API/, range(6_000, 6_400, true)],
   [{ ports: ["2000-2100", "2050-2150"] }, /2050\/tcp twice/, { ports: ["2000-2100", "2050-2150/udp"] }],
+  [{ port: 80, grpcPort: 81 }, /^grpcPort: .*got 81/, { grpcPort: 80 }],
+  [{ port: 80, hostname: "a.example.org", grpcPort: 81 }, /^grpcPort: .*got 81/, { routes: { "/a.B": 81 } }],
   [{ routes: { "/a": 81 } }, /add 'port'/, { port: 80 }],
   [{ port: 80, routes: { "/a": 81, "/a/": 82 } }, /"\/a" twice/, { routes: { "/a/": 82 } }],
   [{ datastores: { "/data": "bulk" } }, /paths of 'volumes'/, data],

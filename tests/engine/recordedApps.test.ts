@@ -41,6 +41,7 @@ describe("applications that 3ec78f5 deployed", () => {
       "add spec.dataFrom[1]",
       "add spec.egress[3]",
       "add spec.egress[4]",
+      "add spec.rules[0].filters",
       "add spec.strategy.rollingUpdate",
       "add spec.suspend",
       "add spec.template.spec.containers[0].env[3]",

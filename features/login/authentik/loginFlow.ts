@@ -19,7 +19,7 @@ export function secondFactorGroups(own: LoginSettings): "everyone" | readonly st
 }
 
 /**
- * It counts by person, because a client can name any address in X-Forwarded-For. An address of an earlier login has
+ * It counts by person, because an attacker can have many addresses. An address of an earlier login has
  * its own count, so that strangers do not lock the person out. Authentik's reputation would lock for a day.
  */
 const countFailures = `from datetime import datetime, timedelta, timezone

@@ -32,7 +32,7 @@ export const tokenVariable = "HYBRID_TOKEN";
 const applier = "authentik-blueprint";
 const applierLabels = { "app.kubernetes.io/name": applier };
 const applierSize = { requestMiB: 16, limitMiB: 96 };
-/** Authentik trusts the Gateway, which passes these on. A visitor must not choose the host of a mailed link. */
+/** Authentik trusts the Gateway, which passes these on behind a proxy. A visitor must not choose the host of a mailed link. */
 const removedHeaders = ["Forwarded", "X-Forwarded-Host"];
 /** Each recycled web worker leaves files here. At their default place, they fill the 64 MiB of /dev/shm. */
 const metricsMount = { name: "metrics", mountPath: "/metrics" };

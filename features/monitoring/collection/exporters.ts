@@ -154,8 +154,10 @@ export const proberFiles = {
         http: {
           ...onIpv4,
           follow_redirects: false,
-          // A login page and a missing start page are answers too.
-          valid_status_codes: [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 429],
+          // A login page, a missing start page and the 415 of a gRPC server are answers too.
+          valid_status_codes: [
+            200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 415, 429,
+          ],
           fail_if_header_not_matches: [{ header: upstreamHeader, regexp: "." }],
           // The certificate can be one of staging, or of the owner's authority.
           tls_config: { insecure_skip_verify: true },

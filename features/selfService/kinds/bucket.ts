@@ -8,6 +8,7 @@ import {
   deploymentObject,
   kubernetesObject,
 } from "../../../config/kubernetes/object";
+import { visitorFilters } from "../../../config/kubernetes/visitorHeaders";
 import { podsOf, tcp } from "../../../config/networkRules";
 import {
   endpointVariables,
@@ -146,7 +147,7 @@ const site = [
     metadata,
     spec: {
       hostnames: ["{{ $spec.hostname }}"],
-      rules: [{ backendRefs: [{ name: objectName, port: 80 }] }],
+      rules: [{ filters: visitorFilters(), backendRefs: [{ name: objectName, port: 80 }] }],
     },
   }),
 ];

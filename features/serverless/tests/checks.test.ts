@@ -9,6 +9,7 @@ describe("scaleToZero", () => {
     ["volumes", { volumes: { "/data": 1 } }],
     ["ports", { ports: [{ port: 22 }] }],
     ["schedule", { schedule: "0 * * * *", port: undefined, hostname: undefined }],
+    ["grpcPort", { port: 8_080, grpcPort: 8_080 }],
     ["routes", { routes: { "/static": 8_081 } }],
     ["access: home", { access: "home" }],
     ["cache", { cache: "valkey" }],

@@ -9,4 +9,5 @@ export const ciliumDefinitions = [
     "CiliumLoadBalancerIPPool",
   ),
   ...definitions("cilium.io/v2alpha1", "Cluster", "CiliumL2AnnouncementPolicy"),
+  ...definitions("cilium.io/v2alpha1", "Namespaced", "CiliumGatewayClassConfig"),
 ];

@@ -128,6 +128,7 @@ const unread: Readonly<Record<string, string>> = {
   "passwords.generators.external-secrets.io": `${noStatus}; its PushSecret fails`,
   "secretproviderclasses.secrets-store.csi.x-k8s.io": `${noStatus}; the pod does not start`,
   "referencegrants.gateway.networking.k8s.io": `${noStatus}; the route is refused`,
+  "ciliumgatewayclassconfigs.cilium.io": "Cilium accepts each one",
   "objectstores.barmancloud.cnpg.io": "it has no conditions; the Cluster reports a failed archive",
   "prometheusrules.monitoring.coreos.com": `${noStatus}; the alert MonitorRejected reports it`,
   "deploymentruntimeconfigs.pkg.crossplane.io": `${noStatus}; its package is not healthy`,
