@@ -4,3 +4,5 @@
 copy_package github.com/cilium/cilium pkg/envoy/resource
 sed -i.orig -E -e '/upstream_codec|upstreams\/http|grpc_web|grpc_stats|tls_inspector|http\/(router|cors)\//b' \
   -e '/go-control-plane\/envoy\//d' "$package/envoy.go"
+
+if [[ $target == */gateway-translator ]]; then source gateway-translator/trim.sh; fi

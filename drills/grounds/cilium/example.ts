@@ -68,7 +68,7 @@ const documentsIn = (text: string): readonly ApiObject[] =>
   );
 
 /** Helm renders the charts of Cilium and cert-manager. The others are the lab's models. */
-async function objectsOfRelease(
+export async function objectsOfRelease(
   inputs: JsonObject,
   { cluster }: Settings,
 ): Promise<readonly ApiObject[]> {
