@@ -1,10 +1,4 @@
-import {
-  besideHostname,
-  type EntryFacts,
-  type ReadyMade,
-  trustedProxies,
-  untilStopped,
-} from "./entry";
+import { besideHostname, type EntryFacts, type ReadyMade, untilStopped } from "./entry";
 
 /* Without a database and a login, these are the settings of the first releases: an existing Gitea depends on them. */
 
@@ -41,7 +35,7 @@ function variablesOf(facts: EntryFacts): Record<string, string> {
       GITEA__server__DOMAIN: "$(HYBRID_HOSTNAME)",
       GITEA__server__SSH_DOMAIN: "$(HYBRID_HOSTNAME)",
       // The app.ini of older images trusts every address.
-      GITEA__security__REVERSE_PROXY_TRUSTED_PROXIES: trustedProxies(facts.gatewayNetworks),
+      GITEA__security__REVERSE_PROXY_TRUSTED_PROXIES: "$(HYBRID_PROXY_CIDR)",
     }),
     ...(database && {
       GITEA__database__DB_TYPE: "postgres",

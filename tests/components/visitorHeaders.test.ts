@@ -56,7 +56,6 @@ const both = "10.244.0.0/16,127.0.0.1/32";
 it.each([
   ["mcpo", { scaleToZero: true }, both],
   ["litellm", { scaleToZero: true }, both],
-  ["gitea", { database: true, login: "proxy" }, both],
   ["immich", { login: "proxy" }, both],
   ["nextcloud", { login: "proxy" }, both.replace(",", " ")],
   ["jellyfin", { login: "proxy" }, both.replace(",", ", ")],
