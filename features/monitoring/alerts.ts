@@ -2,7 +2,7 @@ import { backupNamespace, maintenanceName } from "../../config/backups/server";
 import { topologyOf } from "../../config/planning/topology";
 import type { CoreSettings } from "../../config/schema";
 import { namespace as bucketsNamespace } from "../buckets/requests";
-import { hasGalera, hasGpu, hostnameFails, tunnelMetric } from "./collection/targets";
+import { envoyUpdates, hasGalera, hasGpu, hostnameFails, tunnelMetric } from "./collection/targets";
 import { lanPeers } from "./collection/tunnelProbe";
 import { type Alert, backupFailed, backupTooOld, quorumAtRisk } from "./requests";
 
@@ -83,7 +83,21 @@ const renewal = "certmanager_certificate_renewal_timestamp_seconds";
 const expiry = "certmanager_certificate_expiration_timestamp_seconds";
 const byCertificate = (series: string): string => `max by (namespace, name) (${series})`;
 
+/** Envoy counts a rejection once, so the alert keeps itself until a later update succeeds. */
+const configRejected = (of: string): Alert => ({
+  ...critical(
+    "GatewayConfigRejected",
+    5,
+    "Envoy on {{ $labels.node }} rejects its configuration. After its next restart, all host names can fail.",
+    `max by (node) (increase(${of}_rejected[3m]) > 0 or (${of}_rejected > 0 and ${of}_success == 0)
+      or (ALERTS{alertname="GatewayConfigRejected",resource="${of}"} and on (node) last_over_time(${of}_rejected[15m]) > 0
+        unless on (node) increase(${of}_success[3m]) > 0))`,
+  ),
+  labels: { resource: of },
+});
+
 const serviceAlerts: readonly Alert[] = [
+  ...envoyUpdates.map((one) => configRejected(`envoy_${one}_update`)),
   warning(
     "VolumeFillsUp",
     60,

@@ -53,6 +53,7 @@ export const alertNames = [
   "PodRestarts",
   "WorkloadDown",
   "HostnameDown",
+  "GatewayConfigRejected",
   "GpuGone",
   "PostgresDown",
   "PostgresConnectionsHigh",

@@ -22,6 +22,7 @@ export const appName = "app.kubernetes.io/name";
 export const etcdMetricsPort = 2_381;
 export const ciliumMetricsPort = 9_962;
 export const envoyMetricsPort = 9_964;
+export const envoyUpdates = ["http_rds", "listener_manager_lds", "cluster_manager_cds"];
 export const exporterPorts = { state: 8_080, galera: 9_104, gpu: 9_835, prober: 9_115 } as const;
 
 const secured = { isTls: true, isAuthenticated: true } as const;
@@ -128,7 +129,8 @@ const platformTargets = (core: CoreSettings): readonly Target[] => [
     metrics: named(
       "envoy",
       `cluster_upstream_rq_total cluster_upstream_rq_xx cluster_upstream_rq_time_bucket
-      http_downstream_rq_xx http_downstream_cx_active`,
+      http_downstream_rq_xx http_downstream_cx_active
+      ${envoyUpdates.map((one) => `${one}_update_rejected ${one}_update_success`).join(" ")}`,
     ),
   },
   {

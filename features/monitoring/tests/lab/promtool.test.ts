@@ -39,13 +39,17 @@ const ruleOf = ({ rule: [name, part = ""], isOfWatcher }: Scenario): JsonObject 
   );
 
 /** Two hours each of health, of the incident, and of health. */
-function valuesOf([healthy, broken = healthy]: readonly [string, string?]): string {
+function valuesOf([
+  healthy,
+  broken = healthy,
+  after = healthy,
+]: Scenario["series"][string]): string {
   const phase = (value: string, index: number): string => {
     if (value === "time") return `${index * 7_200 + 1}+60x119`;
     if (value === "_") return "_x120";
     return /\d[+-]/.test(value) ? `${value}x119` : `${value}+0x119`;
   };
-  return [healthy, broken, healthy].map(phase).join(" ");
+  return [healthy, broken, after].map(phase).join(" ");
 }
 
 function testOf(scenario: Scenario) {

@@ -4,8 +4,8 @@ export interface Scenario {
   /** The name of the alert, and a part of the expression if several rules have that name. */
   readonly rule: readonly [string, string?];
   readonly isOfWatcher?: true;
-  /** A value without a second one never changes. `_` is a missing sample. `time` is the current time. */
-  readonly series: Readonly<Record<string, readonly [string, string?]>>;
+  /** A value without a second one never changes, and a third one follows the incident. `_` is a missing sample. `time` is the current time. */
+  readonly series: Readonly<Record<string, readonly [string, string?, string?]>>;
   /** The summary of the one alert that fires. */
   readonly summary: string;
 }
@@ -189,6 +189,24 @@ export const scenarios: readonly Scenario[] = [
     },
     summary: "Secret inference/clients is not synchronized with Vault, so revoked keys stay valid.",
   },
+  ...["http_rds", "listener_manager_lds", "cluster_manager_cds"].flatMap((type) =>
+    (
+      [
+        // One rejection; one in the minute of a success; one at the start of Envoy.
+        { rejected: ["0", "1", "1"], success: ["4", "4", "5"] },
+        { rejected: ["1", "2", "2"], success: ["4", "5", "6"] },
+        { rejected: ["_", "1", "1"], success: ["_", "0", "1"] },
+      ] as const
+    ).map(({ rejected, success }): Scenario => ({
+      rule: ["GatewayConfigRejected", type],
+      series: {
+        [`envoy_${type}_update_rejected{node="a"}`]: rejected,
+        [`envoy_${type}_update_success{node="a"}`]: success,
+      },
+      summary:
+        "Envoy on a rejects its configuration. After its next restart, all host names can fail.",
+    })),
+  ),
   {
     rule: ["PodRestarts"],
     series: {
