@@ -12,6 +12,8 @@ import { ciliumTunnelsWithVxlan } from "./network/ciliumTunnelsWithVxlan";
 import { ciliumVersionIsSupported } from "./network/ciliumVersionIsSupported";
 import { clusterEndpointIsKubePrism } from "./network/clusterEndpointIsKubePrism";
 import { homeApplicationsStayInTheLan } from "./network/homeApplicationsStayInTheLan";
+import { routesCanBeLoaded } from "./network/routesCanBeLoaded";
+import { routesStayLoadable } from "./network/routesStayLoadable";
 import { ingressesAreServed } from "./network/ingressesAreServed";
 import { kubeSpanEndpointsAreFiltered } from "./network/kubeSpanEndpointsAreFiltered";
 import { kubeSpanIsEnabled } from "./network/kubeSpanIsEnabled";
@@ -154,6 +156,8 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   homeApplicationsStayInTheLan,
   loadBalancersAreServed,
   ingressesAreServed,
+  routesCanBeLoaded,
+  routesStayLoadable,
   nodesReachHostPorts,
   certificatesComeFromOneAuthority,
   nameServersOwnNoDatabase,

@@ -68,6 +68,7 @@ describe("the pack's rules", () => {
       "pods-fit-their-nodes",
       "rejected-networks-are-absent",
       "rejected-storage-is-absent",
+      "routes-stay-loadable",
       "sites-are-required-not-preferred",
       "unchecked-values-are-listed",
       "volumes-are-counted",

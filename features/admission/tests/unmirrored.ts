@@ -54,6 +54,8 @@ export const unmirrored: Readonly<Record<string, readonly string[]>> = {
   ],
   "It needs another object to exist, or not to exist: an address pool, a network policy, a route.":
     ["load-balancers-are-served", "metadata-service-is-denied", "routes-have-no-other-records"],
+  "Envoy's verdict also depends on the Services and on the other routes. Tenants have stricter policies, with the same cases.":
+    ["routes-can-be-loaded"],
   "It adds up all volumes, or all costs.": [
     "hetzner-volumes-are-capped",
     "claims-per-site-are-bounded",

@@ -36,6 +36,11 @@ const object = (type: string, spec: object, metadata: object = {}) => ({
 });
 
 /** Faults of the network, DNS, certificates and secrets. */
+const weightedRoute = (...weights: readonly number[]) =>
+  object("gateway.networking.k8s.io/v1:HTTPRoute", {
+    rules: [{ backendRefs: weights.map((weight) => ({ name: "web", port: 80, weight })) }],
+  });
+
 export const serviceFaults: Readonly<Record<string, Mutation>> = {
   "bitnami-is-absent": all(
     added(release("oci://registry-1.docker.io/bitnamicharts/mariadb-galera")),
@@ -118,6 +123,8 @@ export const serviceFaults: Readonly<Record<string, Mutation>> = {
     added(object("networking.k8s.io/v1:Ingress", { rules: [{ host: "a.example.org" }] })),
     added(release("nextcloud", { ingress: { enabled: true } })),
   ),
+  "routes-can-be-loaded": added(weightedRoute(0, 0)),
+  "routes-stay-loadable": added(weightedRoute(1, 0, 0)),
   "nodes-reach-host-ports": added(
     deployment("apps", {}, { ports: [{ containerPort: 80, hostPort: 80 }] }),
   ),

@@ -1,0 +1,82 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { visitorAddress } from "../../config/kubernetes/visitorHeaders";
+import { elementReaders, formatJson, textOrEmpty, valueAt } from "../../config/values";
+import type { Report } from "../engine/rule";
+import { collectUnknowns } from "../engine/unknown";
+import { eachObject } from "./kubernetesObjects";
+
+/* All HTTPS host names share one route table, which Envoy loads or rejects as a whole. */
+
+/** Whether Envoy rejects a value, whether it may, and what is expected instead. */
+type Verdict = readonly [now: boolean, possibly: boolean, expected: string];
+
+const listAt = (value: unknown, key: string): readonly unknown[] =>
+  elementReaders(valueAt(value, key)).map((read) => read());
+const mostEqual = (list: readonly unknown[]): number =>
+  Math.max(1, ...list.map(formatJson).map((one, _, all) => all.filter((a) => a === one).length));
+
+/** Cilium drops a backend without a Service, and joins the backends of equal host names and matches. */
+function ofWeights(weights: readonly number[], copies: () => number): Verdict {
+  const sum = weights.reduce((total, one) => total + one, 0);
+  const isOdd = weights.some((one) => one === 0 || one > 1_000);
+  const now = isOdd && (sum === 0 ? weights.length * copies() > 1 : sum * copies() >= 2 ** 32);
+  return [now, isOdd, "weights from 1 to 1000"];
+}
+
+/** Estimates the instructions of RE2, of which Envoy allows 100. A literal start costs none. */
+function ofExpression(text: string): Verdict {
+  const atom = /(\[(?:\\.|[^\]])+\]|\\.|[^()*+?^$])(?:\{(?:\d+,)?(\d+),?\})?/g;
+  const size = [...text.replace(/^\^(\\\W|[\w/:-])*/, "").matchAll(atom)]
+    .map(([, one = "", count = "1"]) => Number(count) * (/^(\.|\[\^|\\[DSW])/.test(one) ? 7 : 1))
+    .reduce((total, one) => total + one, 0);
+  const isPlain = !/\||\(\?|\)\{|\\[pPx]/.test(text);
+  return [isPlain && size > 100, size > 24 || /\)\{|\\p/i.test(text), "a smaller expression"];
+}
+
+function ofText(path: string, text: string, parent: unknown): Verdict | undefined {
+  if (/Modifier\.(remove\[\d+\]|.*name)$/.test(path))
+    return [/^(host$|:|$)|[\0\r\n]/i.test(text), false, "the name of a header other than Host"];
+  if (/Modifier\..*value$/.test(path)) {
+    const rest = text.replaceAll(/%([A-Z][A-Z_]{2}\w*(\([^)]*\))?(:\d+)?)?%/g, "");
+    const hasVariable = text !== visitorAddress && text.replaceAll("%%", "") !== rest;
+    return [/[%\0\r\n]/.test(rest), hasVariable, "one line, with %% for a percent sign"];
+  }
+  if (/\.replace\w+$/.test(path)) return [/[\0\r\n]/.test(text), false, "one line"];
+  if (path.includes(".allowOrigins[") && text.includes("*"))
+    return [text.length > 110, text.length > 90, "a shorter origin"];
+  const isExpression = !path.endsWith(".name") && valueAt(parent, "type") === "RegularExpression";
+  return isExpression ? ofExpression(text) : undefined;
+}
+
+/** The check of a rule: the values of routes that Envoy rejects now, or the others that it may reject. */
+export const routeFaults =
+  (when: "now" | "possibly") =>
+  (resource: ResourceValidationArgs, _settings: unknown, report: Report): void => {
+    eachObject(resource, (route) => {
+      if (!/^gateway\.networking\.k8s\.io (HTTP|GRPC)Route$/.test(`${route.group} ${route.kind}`))
+        return;
+      const spec = valueAt(route.object, "spec");
+      const judge = (path: string, value: unknown, verdict?: Verdict): void => {
+        const [now, possibly, expected = ""] = verdict ?? [];
+        const actual = `${path} is ${formatJson(value)}`;
+        if (when === "now" ? now : possibly && !now)
+          report({ subject: route.subject, actual, expected });
+      };
+      const visit = (path: string, parent: unknown, key: string): void => {
+        // The name of a Service is often unknown, and no fault.
+        if (/backendRef(s\[\d+\]\.(name|namespace|port))?$/.test(path)) return;
+        const value: unknown = Reflect.get(Object(parent) as object, key);
+        if (typeof value !== "object")
+          return judge(path, value, ofText(path, textOrEmpty(value), parent));
+        if (key === "backendRefs") {
+          const weights = listAt(parent, key).map((one) => Number(valueAt(one, "weight") ?? 1));
+          const copies = () =>
+            mostEqual(listAt(spec, "hostnames")) * mostEqual(listAt(parent, "matches"));
+          judge(`${path}[].weight`, weights, ofWeights(weights, copies));
+        }
+        const below = (at: string) => (Array.isArray(value) ? `${path}[${at}]` : `${path}.${at}`);
+        collectUnknowns(Object.keys(value ?? {}).map((at) => () => visit(below(at), value, at)));
+      };
+      visit("spec.rules", spec, "rules");
+    });
+  };

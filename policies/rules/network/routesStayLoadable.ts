@@ -1,0 +1,14 @@
+import { resourceRule } from "../../engine/rule";
+import { routeFaults } from "../../read/routeFaults";
+
+export const routesStayLoadable = resourceRule(
+  {
+    name: "routes-stay-loadable",
+    description: "No route has a value that Envoy may reject, for example once a Service is gone.",
+    severity: "medium",
+    enforcementLevel: "advisory",
+    remediationSteps: "compare it with docs/custom-code.md#routes: Envoy may reject all routes.",
+    thresholds: {},
+  },
+  routeFaults("possibly"),
+);
