@@ -1,5 +1,6 @@
 import { backupMark } from "../../config/backups/claims";
 import type { PlannedObject } from "../../config/features/plan";
+import { visitorAddress } from "../../config/kubernetes/visitorHeaders";
 import { gatewayName, gatewayNamespace } from "../../config/planning/gatewayListeners";
 import { siteLabelKey } from "../../config/siteLabel";
 import { tenantBackupClass } from "../../config/tenantLabel";
@@ -238,7 +239,7 @@ const routes: AdmissionPolicy = {
     filters: "variables.rules.map(r, r.?filters.orValue([])).flatten()",
     headers: `variables.filters.map(f, [f.?requestHeaderModifier.?set, f.?requestHeaderModifier.?add,
       f.?responseHeaderModifier.?set, f.?responseHeaderModifier.?add].map(list, list.orValue([])).flatten()).flatten()`,
-    texts: `variables.headers.map(h, h.value) + variables.filters.map(f, [f.?urlRewrite.?path, f.?requestRedirect.?path]
+    texts: `variables.headers.map(h, h.value != '${visitorAddress}', h.value) + variables.filters.map(f, [f.?urlRewrite.?path, f.?requestRedirect.?path]
       .map(p, [p.?replaceFullPath.orValue(''), p.?replacePrefixMatch.orValue('')]).flatten()).flatten()`,
   },
   refusals: [
@@ -273,6 +274,36 @@ const routes: AdmissionPolicy = {
   ],
 };
 
+/** Refuses what only the other routes or Services make fatal. Of a stored rule, it only warns. */
+const routeTable = (isStored: boolean): AdmissionPolicy => ({
+  name: isStored ? "stored-rules" : "new-rules",
+  resources: routes.resources,
+  ...(isStored && { onlyWarns: true }),
+  variables: {
+    names: "object.spec.?hostnames.orValue([])",
+    // Each rule is new for a new host name.
+    stored: `oldObject != null && variables.names.all(name, size(variables.names.filter(n, n == name))
+      <= size(oldObject.spec.?hostnames.orValue([]).filter(n, n == name))) ? oldObject.spec.rules : []`,
+    rules: `object.spec.rules.filter(r, (r in variables.stored) == ${isStored})`,
+    odd: "variables.rules.map(r, r.?backendRefs.orValue([])).flatten().filter(b, b.weight == 0 || b.weight > 1000)",
+    bytes: `size(variables.names) * object.spec.rules.map(r, size('%s'.format([r.matches]))
+      + [1, size(r.matches)].max() * (150 + size('%s'.format([r.?filters.orValue([]) + r.?backendRefs.orValue([])])))).sum()`,
+  },
+  refusals: [
+    {
+      // Cilium joins the backends of equal matches, and drops those without a Service. Envoy needs a sum from 1 to 2^32 - 1.
+      when: "size(variables.odd) > 0",
+      message: `'backendRefs: expected a weight from 1 to 1000 for ' + variables.odd[0].name + ', got ' + string(variables.odd[0].weight)
+        + ', which can stop all host names of the Gateway. Fix: change the weight, or remove the backend'`,
+    },
+    {
+      // Cilium writes the routes of all host names into one object, which etcd limits to 1.5 MiB.
+      when: "variables.bytes > 50000 && (size(variables.rules) > 0 || size(object.spec.rules) > size(variables.stored))",
+      message: `'rules: expected at most 50000 bytes with a copy for each host name and match, got ' + string(variables.bytes) + '. Fix: use fewer host names, matches or headers'`,
+    },
+  ],
+});
+
 export const guards: readonly PlannedObject[] = [
   pods,
   objects,
@@ -281,6 +312,8 @@ export const guards: readonly PlannedObject[] = [
   services,
   secrets,
   routes,
+  routeTable(false),
+  routeTable(true),
 ].flatMap((policy) =>
   admissionPolicy({
     ...policy,
