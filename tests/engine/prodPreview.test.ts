@@ -97,6 +97,8 @@ const expectedCounts = {
   "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding": 1,
   "kubernetes:helm.sh/v3:Release": 16,
   "kubernetes:cilium.io/v2:CiliumClusterwideNetworkPolicy": 1,
+  "kubernetes:cilium.io/v2alpha1:CiliumGatewayClassConfig": 1,
+  "kubernetes:gateway.networking.k8s.io/v1:GatewayClassPatch": 1,
   "kubernetes:gateway.networking.k8s.io/v1:Gateway": 1,
   "kubernetes:gateway.networking.k8s.io/v1:HTTPRoute": 2,
   "kubernetes:node.k8s.io/v1:RuntimeClass": 1,
