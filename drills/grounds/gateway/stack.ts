@@ -26,7 +26,7 @@ export const baseSections = {
       vmId: 200,
       cores: 8,
       memoryMiB: 32_768,
-      localPathGiB: 100,
+      localPathGiB: 40,
     },
   ],
   certificates: { email: "me@example.org", environment: "production" },

@@ -76,7 +76,9 @@ export class GatewayStage implements DaemonStage {
    * @param given those of `render`, with any changes. An object replaces an earlier one of its kind and name.
    */
   public async load(given: readonly JsonObject[], backends: Backends = {}): Promise<Loaded> {
-    const objects = [...new Map(given.map((one) => [idOf(one), one])).values()];
+    const objects = [
+      ...new Map(given.map((one) => [`${textAt(one, "kind")} ${idOf(one)}`, one])).values(),
+    ];
     const dataOf = (name: string): JsonObject =>
       objectAt(named(objects, "ConfigMap", name), "data");
     const config = dataOf("cilium-config");
