@@ -11,7 +11,7 @@ const isBlog = (object: JsonObject, kind: string): boolean =>
   object["kind"] === kind && textAt(object, "metadata", "name") === "blog";
 
 /** The route with two backends of weight 0. */
-function paused(route: JsonObject): JsonObject {
+export function paused(route: JsonObject): JsonObject {
   const [rule] = objectsAt(route, "spec", "rules");
   const backend = { ...objectsAt(rule, "backendRefs")[0], weight: 0 };
   return {
