@@ -4,6 +4,7 @@ import { stringify } from "yaml";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
 import { root } from "../../../config/root";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
+import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import type { Authority } from "../../../simulation/certificates";
 import type { Sections } from "../../../tests/support/featureExamples";
@@ -21,7 +22,8 @@ export const [gatewayAddress, proxyAddress] = [`${network}.80`, `${network}.3`];
 /** It has the Gateway, its routes, and a ready pod of Envoy that no node runs. */
 export async function startCluster(objects: readonly JsonObject[]): Promise<ControlPlane> {
   const controlPlane = await startAlone(`${directory}/kubernetes`);
-  const { client, kubeconfig, adminKubeconfig } = controlPlane;
+  const { kubeconfig, adminKubeconfig } = controlPlane;
+  const client = ApiClient.fromKubeconfig(kubeconfig);
   const templates = path.join(root, ".tools", "charts", "gateway-api-crds", "templates");
   for (const kind of ["Gateway", "HTTPRoute"]) {
     const file = `${templates}/gateway.networking.k8s.io_${kind.toLowerCase()}s.yaml`;
