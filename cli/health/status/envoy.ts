@@ -29,7 +29,7 @@ async function judgeEnvoy(api: ClusterReader, pod: Json, stack: string): Promise
   if (!rejected.some(([, table]) => metrics.includes(`rds_config_reload${table} 0`)))
     return note("Envoy has rejected routes since its start, and may serve older ones");
   const cause = "Envoy rejects its route table, and answers 404 for all host names in it";
-  const next = `correct or delete the route that its log names: kubectl -n kube-system logs ${nameOf(pod)}`;
+  const next = "correct or delete the faulty route: docs/runbooks/alerts.md#gatewayconfigrejected";
   const problems = [{ kind: "route", state: "down", cause, next }] as const;
   return { objects: [{ name, source: "cluster", state: "down", problems }] };
 }
