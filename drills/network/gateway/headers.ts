@@ -21,11 +21,13 @@ const app = (name: string, keys: object): object => ({
 const sections = {
   login: {
     hostname: "login.example.org",
-    people: [{ username: "me", email: "me@example.org", groups: ["admins"] }],
+    secondFactor: "admins",
+    people: [{ username: "me", email: "me@example.org", groups: ["admins", "alice"] }],
   },
   hubble: { hostname: "hubble.example.org" },
+  dns: { ...baseSections.dns, provider: { name: "cloudflare", zones: ["example.net"] } },
   serverless: {},
-  tenants: [{ name: "alice", memoryGiB: 1, hostnames: ["*.alice.example.net"] }],
+  tenants: [{ name: "alice", memoryGiB: 1, domain: "alice.example.net" }],
   apps: [
     app("wiki", { routes: { "/static": 8_081 } }),
     app("private", { login: "proxy" }),
@@ -33,6 +35,7 @@ const sections = {
     { name: "chart", workloads: "external", port: 8_080, hostname: "chart.example.org" },
   ],
 };
+const secrets = { "hybrid:dnsToken": "dummyTokenOfAnOfflinePreview" };
 const targets = [
   ...["wiki", "private", "sleepy", "chart", "login", "hubble"].map(
     (name) => `${name}.example.org/`,
@@ -55,9 +58,9 @@ const address = "10.0.0.80";
 const setUps: Readonly<Record<string, readonly [JsonObject, number]>> = {
   "the host network": [{}, 443],
   "gateway.address": [{ address }, 443],
-  "behind nginx": [{ address, proxy: { hops: 1 } }, 8_441],
-  "behind two proxies": [{ address, proxy: { hops: 2 } }, 8_442],
-  "behind nginx, with tls: false": [{ address, proxy: { tls: false } }, 8_443],
+  "behind nginx": [{ address, proxy: { address: "10.0.0.3", hops: 1 } }, 8_441],
+  "behind two proxies": [{ address, proxy: { address: "10.0.0.3", hops: 2 } }, 8_442],
+  "behind nginx, with tls: false": [{ address, proxy: { address: "10.0.0.3", tls: false } }, 8_443],
 };
 
 /** With the settings of docs/network.md. */
@@ -162,8 +165,10 @@ export const headers: Drill<GatewayStage> = {
     await startProxies(stage);
     for (const [name, [gateway, port]] of Object.entries(setUps)) {
       await context.step(name, async () => {
-        const { objects } = await stage.render({ ...sections, gateway });
-        const all = [...objects.flatMap(servicesOf), ...objects, ...ofTenant()];
+        const { objects } = await stage.render({ ...sections, gateway }, { secrets });
+        // Knative has a kind Service too.
+        const own = objects.filter((one) => !textAt(one, "apiVersion").includes("knative"));
+        const all = [...own.flatMap(servicesOf), ...own, ...ofTenant()];
         context.check("rejections", (await stage.load(all)).rejections, []);
         context.check("wrong headers", await wrongAnswers(stage, port), []);
         const { status } = await stage.request(`https://own.alice.example.net:${port}/old`);
