@@ -51,7 +51,7 @@ const metricsIn = (expr: string): readonly string[] =>
   expr
     .replaceAll(/"[^"]*"/g, "")
     .replaceAll(/\{.*?\}|\[.*?\]|\b(by|on|group_left) \(.*?\)/g, " ")
-    .match(/\b(?!(and|or|unless)\b)[A-Za-z_]\w*\b(?!\s*\()/g) ?? [];
+    .match(/\b(?!(and|or|unless|bool)\b)[A-Za-z_]\w*\b(?!\s*\()/g) ?? [];
 
 it("names only metrics that are collected", () => {
   const ofFeatures = (settings.features ?? [])
