@@ -137,7 +137,8 @@ export const cilium = {
         {
           name: "cilium-envoy",
           resources: "envoy.resources",
-          size: size(50, 96, 256),
+          // In the drill `gateway`, 32 uploads over HTTP/2 take 820 MiB. On a node, the buffers of their sockets count too.
+          size: { ...size(50, 96, 1_280), peakMiB: 1_024 },
           ports: [9964],
         },
       ],

@@ -83,6 +83,8 @@ export function ciliumValues(
       enabled: true,
       rollOutPods: true,
       updateStrategy: oneAtATime,
+      // A request gets 503 if the pod closes an idle connection at that moment. Gunicorn does so after 2 s.
+      idleTimeoutDurationSeconds: 1,
       securityContext: {
         // NET_BIND_SERVICE for ports 80 and 443 of the host. The list replaces the chart's.
         capabilities: {

@@ -1,9 +1,8 @@
-import { once } from "node:events";
 import { createServer } from "node:http";
 import type { ClientHttp2Session } from "node:http2";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { seconds } from "../../grounds/daemons/command";
+import { seconds, until } from "../../grounds/daemons/command";
 import { listen } from "../../grounds/gateway/pods";
 import { baseSections } from "../../grounds/gateway/stack";
 import { envoyLimitMiB, type GatewayStage } from "../../grounds/gateway/stage";
@@ -13,12 +12,14 @@ import type { Drill, DrillContext } from "../../harness/drill";
 const [{ hostname }] = baseSections.apps;
 const transferCount = 32;
 /** More than Envoy and the kernel buffer for one transfer. */
-const fileMiB = 64;
+const fileMiB = 48;
+/** Where all receivers wait until the buffers are full. Envoy takes more from a sender once its receiver has read a part. */
+const pausesMiB = [0, 4];
 const mebibyte = Buffer.alloc(2 ** 20);
 
 type Direction = "upload" | "download";
 
-/** Each receiver waits until all buffers are full, and then reads its file. @returns how many files arrived whole */
+/** @returns how many files arrived whole */
 async function transfer(
   context: DrillContext<GatewayStage>,
   direction: Direction,
@@ -32,12 +33,13 @@ async function transfer(
     }
   }
   const file = (): Readable => Readable.from(chunks(), { objectMode: false });
-  const buffers = new EventTarget();
-  const full = once(buffers, "full");
+  let allowedMiB = 0;
   const receive = async (stream: AsyncIterable<Buffer>): Promise<number> => {
-    await full;
     let bytes = 0;
-    for await (const chunk of stream) bytes += chunk.length;
+    for await (const chunk of stream) {
+      bytes += chunk.length;
+      await until(() => Promise.resolve(bytes <= allowedMiB * mebibyte.length), Infinity);
+    }
     return bytes;
   };
   const pod = createServer({ requestTimeout: 0 }, (request, response) => {
@@ -56,15 +58,20 @@ async function transfer(
   await stage.load((await stage.render()).objects, { "wiki/wiki": await listen(pod) });
   const sessions = Array.from({ length: transferCount }, () => stage.http2(hostname));
   const visits = sessions.map((one) => visit(one).catch(() => 0));
-  for (let before = -1; before !== sentMiB; await seconds(3)) before = sentMiB;
-  context.measure("in buffers", `${sentMiB} MiB`);
+  for (allowedMiB of pausesMiB) {
+    for (let before = -1; before !== sentMiB; await seconds(3)) before = sentMiB;
+    context.measure(
+      `in buffers after ${allowedMiB} MiB`,
+      `${sentMiB - transferCount * allowedMiB} MiB`,
+    );
+  }
   context.check(
     "all senders wait",
     sentMiB > transferCount && sentMiB < transferCount * fileMiB,
     true,
   );
   context.check("protocols", [...new Set(sessions.map((one) => one.alpnProtocol))], ["h2"]);
-  buffers.dispatchEvent(new Event("full"));
+  allowedMiB = fileMiB;
   const sizes = await Promise.all(visits);
   for (const session of sessions) session.destroy();
   pod.close();

@@ -57,6 +57,17 @@ describe("ciliumValues", () => {
     });
   });
 
+  it("let Envoy close an idle connection before a pod does", () => {
+    expect(at("cilium", "envoy.idleTimeoutDurationSeconds")).toBe(1);
+  });
+
+  it("give Envoy the memory for 32 large transfers, without reserving it", () => {
+    expect(at("cilium", "envoy.resources")).toMatchObject({
+      requests: { memory: "96Mi" },
+      limits: { memory: "1280Mi" },
+    });
+  });
+
   it("fail without the Gateway CRDs", () => {
     expect(at("cilium", "gatewayAPI.gatewayClass.create")).toBe("true");
   });
