@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { visitorAddress } from "../../config/kubernetes/visitorHeaders";
-import { elementReaders, formatJson, textOrEmpty, valueAt } from "../../config/values";
+import { elementReaders, formatJson, valueAt } from "../../config/values";
 import type { Report } from "../engine/rule";
 import { collectUnknowns } from "../engine/unknown";
 import { eachObject } from "./kubernetesObjects";
@@ -26,11 +26,11 @@ function ofWeights(weights: readonly number[], copies: () => number): Verdict {
 /** Estimates the instructions of RE2, of which Envoy allows 100. A literal start costs none. */
 function ofExpression(text: string): Verdict {
   const atom = /(\[(?:\\.|[^\]])+\]|\\.|[^()*+?^$])(?:\{(?:\d+,)?(\d+),?\})?/g;
-  const size = [...text.replace(/^\^(\\\W|[\w/:-])*/, "").matchAll(atom)]
-    .map(([, one = "", count = "1"]) => Number(count) * (/^(\.|\[\^|\\[DSW])/.test(one) ? 7 : 1))
-    .reduce((total, one) => total + one, 0);
-  const isPlain = !/\||\(\?|\)\{|\\[pPx]/.test(text);
-  return [isPlain && size > 100, size > 24 || /\)\{|\\p/i.test(text), "a smaller expression"];
+  const atoms = [...text.replace(/^\^(\\\W|[\w/:-])*/, "").matchAll(atom)];
+  const size = (wide: RegExp, cost: number): number =>
+    atoms.reduce((sum, [one, , count = 1]) => sum + Number(count) * (wide.test(one) ? cost : 1), 0);
+  const now = !/\||\(\?|\)\{|\\[pPx]/.test(text) && size(/^(\.|\[\^|\\w)/, 2) > 100;
+  return [now, size(/^(\.|\[|\\\w)/, 4) > 50 || /\)\{|\\p/i.test(text), "a smaller expression"];
 }
 
 function ofText(path: string, text: string, parent: unknown): Verdict | undefined {
@@ -62,12 +62,12 @@ export const routeFaults =
         if (when === "now" ? now : possibly && !now)
           report({ subject: route.subject, actual, expected });
       };
-      const visit = (path: string, parent: unknown, key: string): void => {
+      const visit = (path: string, parent: unknown, key: string) => (): void => {
         // The name of a Service is often unknown, and no fault.
         if (/backendRef(s\[\d+\]\.(name|namespace|port))?$/.test(path)) return;
         const value: unknown = Reflect.get(Object(parent) as object, key);
-        if (typeof value !== "object")
-          return judge(path, value, ofText(path, textOrEmpty(value), parent));
+        if (typeof value === "string") judge(path, value, ofText(path, value, parent));
+        if (typeof value !== "object") return;
         if (key === "backendRefs") {
           const weights = listAt(parent, key).map((one) => Number(valueAt(one, "weight") ?? 1));
           const copies = () =>
@@ -75,8 +75,8 @@ export const routeFaults =
           judge(`${path}[].weight`, weights, ofWeights(weights, copies));
         }
         const below = (at: string) => (Array.isArray(value) ? `${path}[${at}]` : `${path}.${at}`);
-        collectUnknowns(Object.keys(value ?? {}).map((at) => () => visit(below(at), value, at)));
+        collectUnknowns(Object.keys(value ?? {}).map((at) => visit(below(at), value, at)));
       };
-      visit("spec.rules", spec, "rules");
+      visit("spec.rules", spec, "rules")();
     });
   };
