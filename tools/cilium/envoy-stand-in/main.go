@@ -1,5 +1,6 @@
 // A stand-in for Cilium's Envoy, which no package has. It takes listeners, routes, certificates and policies from the
 // agent, and marks its connections as Envoy does, so that the agent's BPF programs decide as for the real one.
+// It only has to find the backend: the drill `gateway` tests routes in a real Envoy.
 package main
 
 import (

@@ -48,7 +48,7 @@ func matchesPath(match *route.RouteMatch, path string) bool {
 	case *route.RouteMatch_Path:
 		return path == wanted.Path
 	}
-	return matchesWhole(match.GetSafeRegex().GetRegex(), path)
+	panic("unknown matcher: " + match.String())
 }
 
 // routeOf searches only the most specific virtual host, as Envoy does.
@@ -90,8 +90,6 @@ func balance(request *http.Request, client netip.Addr, server netip.AddrPort, me
 		return status(http.StatusNotFound)
 	case found.GetRedirect() != nil:
 		return status(http.StatusMovedPermanently)
-	case found.GetDirectResponse() != nil:
-		return status(int(found.GetDirectResponse().Status))
 	}
 	backends := backendsOf(found.GetRoute().GetCluster())
 	if backends == nil {
