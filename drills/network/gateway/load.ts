@@ -59,7 +59,11 @@ async function transfer(
   const sessions = Array.from({ length: transferCount }, () => stage.http2(hostname));
   const visits = sessions.map((one) => visit(one).catch(() => 0));
   for (allowedMiB of pausesMiB) {
-    for (let before = -1; before !== sentMiB; await seconds(3)) before = sentMiB;
+    let before: number;
+    do {
+      before = sentMiB;
+      await seconds(3);
+    } while (before !== sentMiB);
     context.measure(
       `in buffers after ${allowedMiB} MiB`,
       `${sentMiB - transferCount * allowedMiB} MiB`,
