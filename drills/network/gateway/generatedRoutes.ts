@@ -50,7 +50,7 @@ const names = [
 /** The ordinary and the odd values of a field, by the end of its path. */
 const pools: readonly (readonly [RegExp, readonly Json[], readonly Json[]])[] = [
   [/backendRefs?\.name$/, caseServices, ["none", "a/b", "web:80", "%"]],
-  [/weight$/, [1, 2, 1_000], [0, 0, 0, 1_001, 1_000_000]],
+  [/weight$/, [0, 1, 1_000], [0, 0, 0, 1_001, 1_000_000]],
   [/port$/, [80], [1, 81, 443, 65_535]],
   [/group$/, [""], ["multicluster.x-k8s.io"]],
   [/kind$/, ["Service"], ["ServiceImport"]],
@@ -110,7 +110,7 @@ export class RouteGenerator {
   #value(schema: JsonObject, path: string): Json {
     if (schema["type"] === "object") return this.#object(schema, path);
     if (schema["type"] === "array") {
-      const length = Number(this.#pick([schema["minItems"] ?? 0, 1, 1, 1, 1, 2]));
+      const length = Number(this.#pick([schema["minItems"] ?? 0, 1, 1, 1, 2, 2]));
       return Array.from({ length }, () => this.#value(objectAt(schema, "items"), path));
     }
     const ofType = { integer: [1, 100], boolean: [true, false] }[schema["type"] as string];
