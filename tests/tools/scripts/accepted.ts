@@ -28,7 +28,7 @@ const accepted: readonly Accepted[] = [
     origin: /\/(trim|skeleton|boot)\.sh$/,
     reason: "it continues another script, which sets its variables and `set -e`",
   },
-  { codes: [1091], lines: /source \S+\/trim\.sh/, reason: "each module has its own trim.sh" },
+  { codes: [1091], lines: /source \.\/trim\.sh/, reason: "each module has its own trim.sh" },
   { codes: [1091], lines: /\. \/entrypoint\.sh/, reason: "the image has this file" },
   { codes: [1087], lines: /\$bucket\[\[:space:\]\]/, reason: "a class of grep; sh has no arrays" },
   { codes: [2002], lines: /cat \S+ 2>\/dev\/null \|/, reason: "a missing file counts as empty" },
