@@ -1,4 +1,3 @@
-import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
 import { nameOf } from "../../stack/cluster/objects";
@@ -6,7 +5,7 @@ import type { ClusterReader } from "../pods/podReport";
 import type { StatusContext } from "./context";
 import type { Report } from "./report";
 
-type Verdict = Partial<Pick<Report, "objects" | "notes" | "unread">>;
+type Verdict = Partial<Pick<Report, "objects" | "notes">>;
 
 async function judgeEnvoy(api: ClusterReader, pod: Json, stack: string): Promise<Verdict> {
   const ports = objectsAt(pod, "spec", "containers").flatMap((one) => objectsAt(one, "ports"));
@@ -14,23 +13,19 @@ async function judgeEnvoy(api: ClusterReader, pod: Json, stack: string): Promise
   if (port === undefined || !nameOf(pod).startsWith("cilium-envoy") || !isReady(pod)) return {};
   const name = `Gateway on ${textAt(pod, "spec", "nodeName")}`;
   const path = `/api/v1/namespaces/kube-system/pods/${nameOf(pod)}:${numberAt(port, "containerPort")}/proxy/metrics`;
-  const verify = `hybrid verify --stack ${stack} --only https`;
-  const note = (text: string): Verdict => ({
-    notes: [{ name, kind: "route", text, next: verify }],
-  });
+  const next = `hybrid verify --stack ${stack} --only https`;
+  const note = (text: string): Verdict => ({ notes: [{ name, kind: "route", text, next }] });
   const metrics = await (api.impatient ?? api)
     .askText({ method: "GET", path, query: { filter: "rds" }, seconds: 4 })
     .catch((error: unknown) => error as Error);
-  if (metrics instanceof ApiError && metrics.status === 403)
-    return note("your role may not check whether Envoy has loaded the routes");
-  if (typeof metrics !== "string") return { unread: [`${name}: ${metrics.message}`] };
+  if (typeof metrics !== "string") return note(`its routes are not checked: ${metrics.message}`);
   const rejected = [...metrics.matchAll(/^envoy_http_rds_update_rejected(\S*) [1-9]/gm)];
   if (rejected.length === 0) return {};
   if (!rejected.some(([, table]) => metrics.includes(`rds_config_reload${table} 0`)))
     return note("Envoy has rejected routes since its start, and may serve older ones");
   const cause = "Envoy rejects its route table, and answers 404 for all host names in it";
-  const next = "correct or delete the faulty route: docs/runbooks/alerts.md#gatewayconfigrejected";
-  const problems = [{ kind: "route", state: "down", cause, next }] as const;
+  const fix = "correct or delete the faulty route: docs/runbooks/alerts.md#gatewayconfigrejected";
+  const problems = [{ kind: "route", state: "down", cause, next: fix }] as const;
   return { objects: [{ name, source: "cluster", state: "down", problems }] };
 }
 
@@ -43,6 +38,5 @@ export async function withEnvoy(
   const asked = cluster.in("kube-system", "pods").map((pod) => judgeEnvoy(api, pod, stack));
   const all = [report, ...(await Promise.all(asked))];
   const objects = all.flatMap((one) => one.objects ?? []);
-  const notes = all.flatMap((one) => one.notes ?? []);
-  return { ...report, objects, notes, unread: all.flatMap((one) => one.unread ?? []) };
+  return { ...report, objects, notes: all.flatMap((one) => one.notes ?? []) };
 }

@@ -17,8 +17,8 @@ it.each([
   ["has loaded its table", table("a", 1, 0), 0, /: healthy/],
   ["never loaded one of its tables", table("a", 1, 0) + table("b", 0, 1), 1, /answers\s+404/],
   ["has an earlier table", table("a", 0, 0) + table("b", 1, 10), 0, /older\s+ones/],
-  ["the role may not ask", 403, 0, /your role may not/],
-  ["does not answer", 503, 3, /Not checked\n +Gateway on/],
+  ["the role may not ask", 403, 0, /routes are not checked/],
+  ["does not answer", 503, 0, /routes are not checked/],
 ])("judges an Envoy that %s", async (_, answer, code, text) => {
   const api = new StatusCluster(base);
   const ports = [{ name: "envoy-metrics", containerPort: 9_964 }];
