@@ -12,6 +12,17 @@ import { settings } from "../../support/settings";
 
 const namespace = "tenant-alice";
 const { identity, recipient } = ageKeyPair("1".repeat(64));
+const group = "gateway.networking.k8s.io";
+const routesPath = `/apis/${group}/v1/namespaces/${namespace}/httproutes`;
+const weighted = (...rules: readonly (readonly number[])[]) => ({
+  metadata: { namespace, name: "web" },
+  spec: { rules: rules.map((all) => ({ backendRefs: all.map((weight) => ({ weight })) })) },
+});
+const routes = JSON.stringify({
+  apiVersion: `${group}/v1`,
+  kind: "HTTPRouteList",
+  items: [weighted([7, 3], [100, 0], [0, 0], [8_000, 2_000, 1])],
+});
 
 let fake: FakeCluster;
 let context: DataContext;
@@ -19,18 +30,18 @@ let context: DataContext;
 let downloads: string[];
 let isBucketDown: boolean;
 
-/** An empty namespace, and a backup with its Secrets `a` and `b`. */
+/** An empty namespace, and a backup with its Secrets `a` and `b` and a route. */
 beforeEach(async () => {
   fake = await FakeCluster.start();
   fake.set(`/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`, {
-    rules: [{ apiGroups: [""], resources: ["secrets"] }],
+    rules: [{ apiGroups: ["", group], resources: ["secrets", "httproutes"] }],
   });
   const items = ["a", "b"].map((name) => ({ metadata: { namespace, name } }));
   const list = JSON.stringify({ apiVersion: "v1", kind: "SecretList", items });
   const encrypter = new Encrypter();
   encrypter.addRecipient(recipient);
   const sealed = await encrypter.encrypt(
-    gzipSync(`/api/v1/namespaces/${namespace}/secrets\n${list}\n`),
+    gzipSync(`/api/v1/namespaces/${namespace}/secrets\n${list}\n${routesPath}\n${routes}\n`),
   );
   [downloads, isBucketDown] = [[], false];
   const base = fakeContext({
@@ -70,6 +81,16 @@ describe("the restore of a tenant's objects", () => {
     await restoreObjects(context, "old", "tenant-bob", true);
     await restoreObjects(context, "new", namespace, true);
     expect(downloads).toEqual(["old", "old", "new"]);
+  });
+
+  it("keeps the shares of a route, with weights that admission accepts", async () => {
+    const written: unknown[] = [];
+    fake.answer = ({ method, body }) => {
+      if (method !== "GET") written.push(body);
+      return undefined;
+    };
+    expect(await restoreObjects(context, "new", namespace, true)).toEqual([]);
+    expect(written).toMatchObject([weighted([7, 3], [100], [], [1_000, 250, 1])]);
   });
 
   it("reports an object that the cluster refuses, and creates the next", async () => {

@@ -31,6 +31,14 @@ const isTenantsOwn = (object: JsonObject): boolean =>
   !(managedLabel in objectAt(object, "metadata", "labels")) &&
   nameOf(object) !== "kube-root-ca.crt";
 
+/** A replacer for JSON. Admission refuses a weight of 0 or above 1000, which a stored route can have. */
+function validWeights(key: string, value: Json): Json {
+  if (key !== "backendRefs") return value;
+  const used = objectsAt(value).filter(({ weight }) => weight !== 0);
+  const most = Math.max(1_000, ...used.map(({ weight }) => Number(weight)));
+  return used.map((one) => ({ ...one, weight: Math.ceil((Number(one["weight"]) * 1_000) / most) }));
+}
+
 /** An administrator applies the backup, and age does not sign it. */
 export function isOfTenantsKind({ path }: Pick<Manifest, "path">, role: Json): boolean {
   const [, group = "", resource] =
@@ -91,7 +99,7 @@ export async function restoreObjects(
         path.includes(`/namespaces/${namespace}/`) && path.endsWith("/httproutes") === areRoutes,
     )
     .flatMap(([path, objects]) =>
-      objects
+      (areRoutes ? (JSON.parse(JSON.stringify(objects, validWeights)) as JsonObject[]) : objects)
         .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
         .map((object) => fitted(manifestOf(object, path.replace(/.*\//, "")), volumes)),
     );
