@@ -9,6 +9,7 @@ import { type Dependencies, dependenciesOf } from "../dependencies";
 import type { MtuChain } from "../../config/planning/mtuChain";
 import type { ClusterPlacement } from "../../config/planning/placement";
 import type { Settings } from "../../config/schema";
+import { valueAt } from "../../config/values";
 import { awaitRollouts } from "./chartRollout";
 import { installChart } from "./charts";
 import { ciliumValues } from "./ciliumValues";
@@ -85,26 +86,26 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       { parent: this, dependsOn: [cilium, ...rollouts] },
     );
     this.podNetwork = [cilium, metadataPolicy];
-    // By default, Envoy turns gRPC-Web into gRPC, also for a pod that speaks only HTTP/1.1 (cilium#31933).
-    const config = { kind: "CiliumGatewayClassConfig", name: "cilium", namespace: "kube-system" };
-    const httpOptions = { grpcWebTranslation: { enabled: false } };
-    const classConfig = operatorObject(
-      `${name}-gateway-class`,
-      { apiVersion: "cilium.io/v2alpha1", ...config, spec: { httpOptions } },
-      { parent: this, dependsOn: [cilium, ...rollouts] },
-    );
-    // The chart creates the class, and has no value for its parameters.
-    const parametersRef = { group: "cilium.io", ...config };
-    new k8s.apiextensions.CustomResourcePatch(
-      `${name}-gateway-class`,
-      {
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "GatewayClass",
-        metadata: { name: "cilium", annotations: { [fieldManagerKey]: "hybrid-gateway-class" } },
-        spec: { controllerName: "io.cilium/gateway-controller", parametersRef },
-      },
-      { parent: this, dependsOn: [classConfig] },
-    );
+    const isOff = (...keys: string[]) => String(valueAt(args.overrides, ...keys)) === "false";
+    if (!isOff("gatewayAPI", "enabled") && !isOff("gatewayAPI", "gatewayClass", "create")) {
+      // By default, Envoy turns gRPC-Web into gRPC, also for a pod that speaks only HTTP/1.1 (cilium#31933).
+      const config = { kind: "CiliumGatewayClassConfig", name: "cilium", namespace: "kube-system" };
+      const httpOptions = { grpcWebTranslation: { enabled: false } };
+      const classConfig = operatorObject(
+        `${name}-gateway-class`,
+        { apiVersion: "cilium.io/v2alpha1", ...config, spec: { httpOptions } },
+        { parent: this, dependsOn: [cilium, ...rollouts] },
+      );
+      // The chart creates the class, and has no value for its parameters.
+      const parametersRef = { group: "cilium.io", ...config };
+      const metadata = { name: "cilium", annotations: { [fieldManagerKey]: "hybrid-gateway" } };
+      const spec = { controllerName: "io.cilium/gateway-controller", parametersRef };
+      new k8s.apiextensions.CustomResourcePatch(
+        `${name}-gateway-class`,
+        { apiVersion: "gateway.networking.k8s.io/v1", kind: "GatewayClass", metadata, spec },
+        { parent: this, dependsOn: [classConfig] },
+      );
+    }
     const address = args.gateway?.address;
     const addressObjects =
       address === undefined

@@ -1,11 +1,12 @@
 import { charts } from "../../../catalog";
 import { gatewayApiVersion } from "../../../catalog/gatewayApi";
+import type { ChartValues } from "../../../catalog/values";
 import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
 import { mtuChain } from "../../../config/planning/mtuChain";
 import { record } from "../../support/record";
 import { named, releases } from "./recordings";
 
-const build = () =>
+const build = (overrides: ChartValues = {}) =>
   record(
     (opts) =>
       new ClusterNetwork(
@@ -14,6 +15,7 @@ const build = () =>
           mtu: mtuChain([1_500, 1_492]),
           gatewayApiChart: "./charts/gateway-api",
           dependsOn: [],
+          overrides,
         },
         opts,
       ),
@@ -26,6 +28,15 @@ describe("ClusterNetwork", () => {
     const cilium = named(recording, "network", "kubernetes:helm.sh/v3:Release");
     expect(cilium.dependsOn).toEqual(["network-gateway-api"]);
     expect(named(recording, "network-metadata-deny").dependsOn).toEqual(["network"]);
+  });
+
+  it.each<[ChartValues, number]>([
+    [{}, 2],
+    [{ enabled: false }, 0],
+    [{ gatewayClass: { create: "false" } }, 0],
+  ])("sets parameters only of a GatewayClass of the chart: %j", async (gatewayAPI, count) => {
+    const recording = await build({ gatewayAPI });
+    expect(recording.filter(({ type }) => type.includes("GatewayClass"))).toHaveLength(count);
   });
 
   it("is the parent of all its resources", async () => {
