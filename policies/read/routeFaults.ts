@@ -1,19 +1,18 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { visitorAddress } from "../../config/kubernetes/visitorHeaders";
-import { elementReaders, formatJson, valueAt } from "../../config/values";
+import { formatJson, valueAt } from "../../config/values";
 import type { Report } from "../engine/rule";
 import { collectUnknowns } from "../engine/unknown";
 import { eachObject } from "./kubernetesObjects";
+import { list } from "./placement";
 
 /* All HTTPS host names share one route table, which Envoy loads or rejects as a whole. */
 
 /** Whether Envoy rejects a value, whether it may, and what is expected instead. */
 type Verdict = readonly [now: boolean, possibly: boolean, expected: string];
 
-const listAt = (value: unknown, key: string): readonly unknown[] =>
-  elementReaders(valueAt(value, key)).map((read) => read());
-const mostEqual = (list: readonly unknown[]): number =>
-  Math.max(1, ...list.map(formatJson).map((one, _, all) => all.filter((a) => a === one).length));
+const mostEqual = (items: unknown): number =>
+  Math.max(1, ...[...Map.groupBy(list(items), formatJson).values()].map(({ length }) => length));
 
 /** Cilium drops a backend without a Service, and joins the backends of equal host names and matches. */
 function ofWeights(weights: readonly number[], copies: () => number): Verdict {
@@ -69,9 +68,9 @@ export const routeFaults =
         if (typeof value === "string") judge(path, value, ofText(path, value, parent));
         if (typeof value !== "object") return;
         if (key === "backendRefs") {
-          const weights = listAt(parent, key).map((one) => Number(valueAt(one, "weight") ?? 1));
+          const weights = list(value).map((one) => Number(valueAt(one, "weight") ?? 1));
           const copies = () =>
-            mostEqual(listAt(spec, "hostnames")) * mostEqual(listAt(parent, "matches"));
+            mostEqual(valueAt(spec, "hostnames")) * mostEqual(valueAt(parent, "matches"));
           judge(`${path}[].weight`, weights, ofWeights(weights, copies));
         }
         const below = (at: string) => (Array.isArray(value) ? `${path}[${at}]` : `${path}.${at}`);

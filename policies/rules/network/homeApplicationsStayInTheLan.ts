@@ -1,10 +1,11 @@
 import { homeNamespace } from "../../../config/planning/homeAccess";
 import { resourceType } from "../../../config/resourceTypes";
-import { elementReaders, formatJson, toStrings, valueAt } from "../../../config/values";
+import { formatJson, toStrings, valueAt } from "../../../config/values";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { isWithin, privateRanges } from "../../read/addresses";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
+import { list } from "../../read/placement";
 
 /** The namespaces and host names that only the LAN may reach. */
 interface Home {
@@ -14,9 +15,6 @@ interface Home {
 
 /** What an object does, and what it should do. */
 type Fault = readonly [actual: string, expected: string];
-
-const listAt = (value: unknown, ...keys: readonly string[]): readonly unknown[] =>
-  elementReaders(valueAt(value, ...keys)).map((read) => read());
 
 const isPublic = (source: string): boolean =>
   !privateRanges.some((range) => isWithin(source, range));
@@ -64,10 +62,10 @@ function policyFaults({ object, namespace }: KubernetesObject): readonly Fault[]
       namespace === homeNamespace &&
       valueAt(spec, "endpointSelector", "matchLabels", "app.kubernetes.io/name") ===
         "home-resolver";
-    return listAt(spec, "ingress").flatMap((rule) => {
+    return list(valueAt(spec, "ingress")).flatMap((rule) => {
       const hasSource = Object.keys(rule ?? {}).some((key) => key.startsWith("from"));
       const entities = toStrings(listAt(rule, "fromEntities"));
-      const sets = listAt(rule, "fromCIDRSet").map((set) => valueAt(set, "cidr"));
+      const sets = list(valueAt(rule, "fromCIDRSet")).map((set) => valueAt(set, "cidr"));
       return [
         // Ports without a source are open to all.
         ...(!hasSource && listAt(rule, "toPorts").length > 0 ? ["all"] : []),
