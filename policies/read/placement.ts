@@ -121,8 +121,8 @@ function readNodes(resources: readonly ResourceValidationArgs[]): readonly Progr
   return nodes.length > 0 ? nodes : anyNodes;
 }
 
-export function list(value: unknown): readonly unknown[] {
-  return elementReaders(value).map((read) => read());
+export function list(value: unknown, ...keys: readonly string[]): readonly unknown[] {
+  return elementReaders(valueAt(value, ...keys)).map((read) => read());
 }
 
 /** Whether a node's labels meet one requirement of a node selector term. */

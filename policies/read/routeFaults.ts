@@ -11,8 +11,8 @@ import { list } from "./placement";
 /** Whether Envoy rejects a value, whether it may, and what is expected instead. */
 type Verdict = readonly [now: boolean, possibly: boolean, expected: string];
 
-const mostEqual = (items: unknown): number =>
-  Math.max(1, ...[...Map.groupBy(list(items), formatJson).values()].map(({ length }) => length));
+const mostEqual = (items: readonly unknown[]): number =>
+  Math.max(1, ...items.map(formatJson).map((one, _, all) => all.filter((a) => a === one).length));
 
 /** Cilium drops a backend without a Service, and joins the backends of equal host names and matches. */
 function ofWeights(weights: readonly number[], copies: () => number): Verdict {
@@ -69,8 +69,8 @@ export const routeFaults =
         if (typeof value !== "object") return;
         if (key === "backendRefs") {
           const weights = list(value).map((one) => Number(valueAt(one, "weight") ?? 1));
-          const copies = () =>
-            mostEqual(valueAt(spec, "hostnames")) * mostEqual(valueAt(parent, "matches"));
+          const copies = (): number =>
+            mostEqual(list(spec, "hostnames")) * mostEqual(list(parent, "matches"));
           judge(`${path}[].weight`, weights, ofWeights(weights, copies));
         }
         const below = (at: string) => (Array.isArray(value) ? `${path}[${at}]` : `${path}.${at}`);
