@@ -11,6 +11,12 @@ export const deviceDomain = "hybrid.cluster";
 /** Label that NVIDIA's charts select. Node Feature Discovery would set it, which is not installed. */
 const nvidiaDeviceLabelKey = "feature.node.kubernetes.io/pci-10de.present";
 
+/** NVIDIA's operator installs nothing until the GPU nodes also have these labels of Node Feature Discovery. */
+export const gpuOperatorLabels = (talosVersion: string): Record<string, string> => ({
+  "feature.node.kubernetes.io/system-os_release.ID": "talos",
+  "feature.node.kubernetes.io/system-os_release.VERSION_ID": talosVersion,
+});
+
 /** Region label of home nodes. Proxmox CSI uses it to find the Proxmox cluster. */
 export const homeRegion = "home";
 

@@ -78,6 +78,9 @@ const pciId = (expected: string): z.ZodString =>
     texts(/^[\dA-Fa-f]{4}:[\dA-Fa-f]{4}$/, (text) => text.toLowerCase()),
   );
 
+/** The RTX 5090 and 5090 D. Beside another card, their memory means that the size is unknown. */
+export const defaultCard = { deviceIds: ["10de:2b85", "10de:2b87"], memoryMiB: 32_607 };
+
 const gpu = z.strictObject({
   pciPath: pciPath.describe("PCI address of the GPU on the Proxmox host, such as `0000:01:00`."),
   deviceId: pciId("vendor and device id such as '10de:2b85'").describe(
@@ -91,8 +94,10 @@ const gpu = z.strictObject({
     .int()
     .min(1_024)
     .max(1_048_576)
-    .default(32_607)
-    .describe("GPU memory as `nvidia-smi` prints it. Default: an RTX 5090."),
+    .default(defaultCard.memoryMiB)
+    .describe(
+      "GPU memory as `nvidia-smi` prints it. Set it for each card except an RTX 5090, or the preview cannot judge whether the models fit. Default: an RTX 5090.",
+    ),
   driverBranch: z
     .enum(["production", "lts"])
     .default("production")

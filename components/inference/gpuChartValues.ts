@@ -16,11 +16,10 @@ export const gpuNodeToleration = {
 /**
  * Values of the NVIDIA device plugin chart. The chart's default affinity needs the labels of Node Feature
  * Discovery, which is not installed. Do not set `config.map`: it adds containers without memory limits.
+ * Without a driver, the plugin exits and is restarted. With `failOnInitError: false`, it would idle forever.
  */
 export const devicePluginValues = () => ({
   runtimeClassName,
-  // Waits for the driver instead of failing.
-  failOnInitError: false,
   affinity: {
     nodeAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: {
@@ -37,7 +36,7 @@ const disabled = { enabled: false };
 
 /**
  * Values of the NVIDIA GPU operator chart. The Talos image contains the driver and the container toolkit.
- * Node Feature Discovery would run on every node, but the operator needs only one of its labels, which
+ * Node Feature Discovery would run on every node, but the operator needs only three of its labels, which
  * the program sets.
  */
 export function gpuOperatorValues() {

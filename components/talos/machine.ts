@@ -9,7 +9,13 @@ import {
   nodeSchematic,
   type Platform,
 } from "../schematic";
-import { gpuLabelKey, hasGpu, nodeLabels, topology } from "../../config/nodeLabels";
+import {
+  gpuLabelKey,
+  gpuOperatorLabels,
+  hasGpu,
+  nodeLabels,
+  topology,
+} from "../../config/nodeLabels";
 
 interface Taint {
   readonly key: string;
@@ -89,6 +95,7 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
   );
   const kubeletPatch = kubelet(node, sites);
   const extensions = extensionsOf(settings, node);
+  const hasOperator = hasGpu(node) && settings.inference.gpuStack === "gpu-operator";
   const modules = [
     ...(hasGpu(node) ? gpuModules : []),
     // The service of the extension waits for /dev/zfs. Without the module, the boot times out and the node reboots.
@@ -105,7 +112,10 @@ export function machinePatch(settings: Settings, node: NodeSettings): MachinePat
       // Servers and VMs boot a disk image, and use this image for upgrades only. `grubUseUKICmdline` takes the
       // kernel command line from the image; without it, BIOS machines keep the old platform.
       install: { ...installDisk(node), image, grubUseUKICmdline: true },
-      nodeLabels: nodeLabels(node, sites),
+      nodeLabels: {
+        ...nodeLabels(node, sites),
+        ...(hasOperator && gpuOperatorLabels(cluster.talosVersion)),
+      },
       ...(kubeletPatch && { kubelet: kubeletPatch }),
       ...(modules.length > 0 && { kernel: { modules: modules.map((name) => ({ name })) } }),
       ...(Object.keys(sysctls).length > 0 && { sysctls }),

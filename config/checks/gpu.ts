@@ -1,10 +1,13 @@
-import { placeholder, removalFix, settingFix } from "../fix";
+import { editFix, placeholder, removalFix, settingFix } from "../fix";
 import { hostOf } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
 import { type Check, homeNodesOf } from "./check";
 
 /** The PCI address without the function. All functions of a device are passed through together. */
 const deviceOf = (pciPath: string): string => pciPath.replace(/\.[0-7]$/, "");
+
+/** NVIDIA's open kernel modules need Turing or later. Each earlier GPU has a lower id. */
+const firstTuringId = "10de:1e00";
 
 /** Checks that each GPU of a host belongs to one VM, and that this VM is a worker without a local-path volume. */
 export const gpu: Check = (settings) => {
@@ -31,6 +34,13 @@ export const gpu: Check = (settings) => {
       const path = `${nodePath}.gpu.deviceId`;
       const message = `expected an NVIDIA device (10de:…), got ${formatValue(deviceId)}; only the NVIDIA driver is installed`;
       problems.push({ path, message, ...settingFix(path, placeholder("10de:device")) });
+    } else if (deviceId !== undefined && deviceId < firstTuringId) {
+      problems.push({
+        path: `${nodePath}.gpu.deviceId`,
+        message: `expected a GTX 16, an RTX 20 or a later card (from ${firstTuringId}), got ${formatValue(deviceId)}; NVIDIA's open kernel modules cannot run it`,
+        ...editFix("use a card of docs/inference.md#supported-cards, or remove this node"),
+        deployedAs: [[":Pci::", `${node.name ?? ""}-gpu`, deviceId]],
+      });
     }
     if (node.role === "controlplane") {
       const path = `${nodePath}.role`;

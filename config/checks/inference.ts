@@ -1,4 +1,5 @@
 import { editFix, placeholder, removalFix, settingFix } from "../fix";
+import { defaultCard } from "../nodeSchema";
 import { memoryBudget } from "../planning/modelMemory";
 import { formatValue, type Problem } from "../problem";
 import type { Settings } from "../schema";
@@ -114,6 +115,13 @@ function gpuMemoryProblems(settings: PartialSettings, gpuMiB: number): readonly 
   return [{ path, message, ...fix }];
 }
 
+const unknownMemory = (path: string, deviceId: string): Problem => ({
+  path,
+  message: `expected the memory of the card ${formatValue(deviceId)}, got the default, which is for an RTX 5090; the preview cannot judge whether the models fit. Read the value from nvidia-smi, or multiply the GB of the card's data sheet by 1000`,
+  ...settingFix(path, placeholder("number of MiB")),
+  isWarning: true,
+});
+
 /** Checks models against the GPU memory and the volume, and the host name against the Gateway. */
 export const inference: Check = (settings) => {
   const problems = [...duplicateModels(settings), ...volumeProblems(settings)];
@@ -129,8 +137,14 @@ export const inference: Check = (settings) => {
     return [...problems, { path, message, ...removalFix(path) }];
   }
   // The model server can run on each of these nodes.
-  const sizes = gpuNodes.flatMap(({ node }) => node.gpu?.memoryMiB ?? []);
-  return sizes.length < gpuNodes.length
-    ? problems
-    : [...problems, ...gpuMemoryProblems(settings, Math.min(...sizes))];
+  const sizes: number[] = [];
+  for (const { path, node } of gpuNodes) {
+    const { deviceId, memoryMiB } = node.gpu ?? {};
+    if (deviceId === undefined || memoryMiB === undefined) continue;
+    if (memoryMiB !== defaultCard.memoryMiB || defaultCard.deviceIds.includes(deviceId))
+      sizes.push(memoryMiB);
+    else if (settings.inference?.models?.length)
+      problems.push(unknownMemory(`${path}.gpu.memoryMiB`, deviceId));
+  }
+  return [...problems, ...gpuMemoryProblems(settings, Math.min(...sizes))];
 };

@@ -18,6 +18,10 @@ export interface RealController {
   readonly serviceAccount: string;
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** The path of a program that is not in `.tools/bin`. */
+  readonly file?: string;
+  /** Other files of its image: source by target. */
+  readonly mounts?: Readonly<Record<string, string>>;
 }
 
 /** Replaces the CRDs of a chart's model by those of the controller's own module. */
@@ -58,7 +62,7 @@ export async function startController(
   directory: string,
   controller: RealController,
 ): Promise<Stoppable> {
-  const { program, namespace, args, env } = controller;
+  const { program, namespace, args, env, file = programOf(program), mounts } = controller;
   const kubeconfig = cluster.adminKubeconfig();
   const { server, credentials } = accessOfText(kubeconfig);
   const token = await tokenOf(kubeconfig, controller);
@@ -70,8 +74,8 @@ export async function startController(
     writeFileSync(path.join(account, name), content, { mode: 0o600 });
   }
   const { hostname, port } = new URL(server);
-  return startConfined([programOf(program), ...args], {
-    mounts: { "/var/run/secrets/kubernetes.io/serviceaccount": account },
+  return startConfined([file, ...args], {
+    mounts: { "/var/run/secrets/kubernetes.io/serviceaccount": account, ...mounts },
     env: {
       KUBERNETES_SERVICE_HOST: hostname,
       KUBERNETES_SERVICE_PORT: port,

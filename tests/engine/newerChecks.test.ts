@@ -14,12 +14,15 @@ import { configOf, dummySecrets } from "../../simulation/engine/dummyStack";
 import { EngineProject, root } from "../support/engine";
 import { fakeStackFile } from "../support/fakeCluster";
 import { recordedText } from "../support/recordedState";
-import { settingsInput } from "../support/settings";
+import { prodNodes, settingsInput } from "../support/settings";
 
 /* Each of these settings cannot work, and an earlier release accepted it. */
 
 const own = { image: "ghcr.io/me/app:1.0", site: "home", user: 1_000 };
 const faults = {
+  nodes: Object.values(prodNodes).map((one) =>
+    one.site === "home" && one.gpu ? { ...one, gpu: { ...one.gpu, deviceId: "10de:1b80" } } : one,
+  ),
   sites: { home: { extensions: ["siderolabs/qemu-guest-agent", "siderolabs/tailscale"] } },
   dns: {
     target: "a1.cfargotunnel.com",
@@ -98,6 +101,7 @@ it("refuses each fault for a new stack and for one without it, and none that is 
     "apps[4].login",
     "dns.target",
     record,
+    "nodes[4].gpu.deviceId",
     "sharedStorage.path",
     "sites.home.extensions[1]",
     "vault.snapshots.endpoint",
