@@ -73,7 +73,7 @@ async function runSteps(context: DrillContext, started: Stoppable[]): Promise<vo
     ...objectsOf("feature:admission"),
     ...objectsIn([namespace], objectsOf("inference")),
     ...parseAllDocuments(rendered).flatMap((one) => (one.toJSON() as ApiObject | null) ?? []),
-  ] as readonly ApiObject[];
+  ] as ApiObject[];
 
   for (const one of ["log", "opt"]) mkdirSync(path.join(directory, one), { recursive: true });
   const controlPlane = await startAlone(path.join(directory, "kubernetes"));
