@@ -4,6 +4,7 @@ import { tolerateDeployed } from "../../config/checks/tolerance";
 import { type Json, objectsAt } from "../../config/json";
 import { hasGpu } from "../../config/nodeLabels";
 import { validate } from "../../config/validate";
+import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { nodesWithCards } from "../support/cards";
 import { recordedText } from "../support/recordedState";
 import { settings, settingsInput } from "../support/settings";
@@ -58,6 +59,13 @@ it("warns of a deployed old card, and refuses a second node with one", () => {
   expect(
     verdict([gtx1080, gtx1080], 2_000, JSON.parse(state) as Json).map((one) => one.split(":")[0]),
   ).toEqual(["nodes[5].gpu.deviceId", "warning nodes[4].gpu.deviceId"]);
+});
+
+it("lets the pack accept two cards with different driver branches", () => {
+  const nodes = JSON.stringify(nodesWithCards({}, { driverBranch: "lts" }));
+  expect(rulesConfiguration({ "hybrid:nodes": nodes })).toMatchObject({
+    "schematics-fit-their-nodes": { ownSchematics: ["talos-pve-gpu-1"] },
+  });
 });
 
 it("labels only the GPU nodes with their system for the operator", () => {
