@@ -82,7 +82,7 @@ export class StatusCluster implements ClusterReader {
   }
 
   /** Creates an object, or merges into it. @param key `<namespace>/<name>`, or a name */
-  public set(list: ListName | `/apis/${string}`, key: string, ...changes: readonly Json[]): void {
+  public set(list: ListName | `/api${string}`, key: string, ...changes: readonly Json[]): void {
     const path = ownValue(listPaths, list) ?? list;
     const [name = "", namespace] = key.split("/").reverse();
     const objects = this.#objects.get(path) ?? new Map<string, JsonObject>();

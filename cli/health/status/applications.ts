@@ -17,13 +17,14 @@ import {
   findNamed,
   labelOf,
   nameOf,
+  namespaceOf,
   newestBy,
 } from "../../stack/cluster/objects";
 import { hourSeconds, lastWarning, recreate, type StatusContext, up } from "./context";
 import { hostnamesIn, routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { imageCause } from "./imageCause";
 import { databaseProblems, networkProblems, storageProblems } from "./needs";
-import { firstCause } from "./placementCause";
+import { type Cause, firstCause } from "./placementCause";
 import { podCause } from "./podCause";
 import type { Problem, ServiceStatus, State } from "./report";
 import type { ListName } from "./snapshot";
@@ -146,16 +147,23 @@ function runProblem(context: StatusContext, app: App): Problem | undefined {
     const next = `during its next run: hybrid app logs ${app.name}`;
     return { ...common, cause, detail: textAt(failure, "message"), next };
   }
+  const cause = jobCause(context, last);
+  return cause && { ...cause, ...common };
+}
+
+/** Why the pod of an unfinished Job does not run. */
+export function jobCause(context: StatusContext, job: Json): Cause | undefined {
+  const { cluster } = context;
   const pods = cluster
-    .in(app.name, "pods")
-    .filter((pod) => textAt(controllerOf(pod), "name") === nameOf(last));
-  const detail = textAt(lastWarning(cluster, last, ["FailedCreate"]), "message");
+    .in(namespaceOf(job), "pods")
+    .filter((pod) => textAt(controllerOf(pod), "name") === nameOf(job));
+  const detail = textAt(lastWarning(cluster, job, ["FailedCreate"]), "message");
   if (pods.length === 0 && detail !== "") {
-    const next = `kubectl -n ${app.name} describe job ${nameOf(last)}`;
-    return { ...common, cause: "Kubernetes refuses the pod of its run", detail, next };
+    const next = `kubectl -n ${namespaceOf(job)} describe job ${nameOf(job)}`;
+    return { kind: "job", cause: "Kubernetes refuses the pod of its run", detail, next };
   }
   const cause = firstCause(pods.flatMap((pod) => podCause(context, pod) ?? []));
-  return cause === undefined || cause.kind === "starting" ? undefined : { ...cause, ...common };
+  return cause?.kind === "starting" ? undefined : cause;
 }
 
 function findJob(context: StatusContext, app: App): Found {

@@ -11,6 +11,7 @@ import { judgeNodes } from "./nodes";
 import { notesOf } from "./notes";
 import { judgePlatform } from "./platform";
 import type { Report } from "./report";
+import { judgeSetupJobs } from "./setupJobs";
 import { workloadsOf } from "./workloads";
 
 /** Compares the stack file with the objects of a cluster. The texts of the result are not yet safe to print. */
@@ -50,7 +51,9 @@ export function judge(context: StatusContext): Report {
     platform,
     applications,
     flux: judgeFlux(cluster),
-    objects: otherCertificates(context, [...platform, ...applications]),
+    objects: otherCertificates(context, [...platform, ...applications]).concat(
+      judgeSetupJobs(context),
+    ),
     disks: cluster.disks,
     ...(unmeasuredShares.length > 0 && { unmeasuredShares }),
     notes: notesOf(context).filter(({ name }) => !isOfTenant(name)),

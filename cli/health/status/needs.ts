@@ -44,7 +44,8 @@ function refusals(
   { cluster, stack }: StatusContext,
   what: string,
   object: Json,
-  statuses: readonly Json[],
+  statuses: readonly Json[] = [valueAt(object, "status") ?? null],
+  state: State = "down",
 ): readonly Problem[] {
   return statuses
     .flatMap((status) => objectsAt(status, "conditions"))
@@ -59,7 +60,7 @@ function refusals(
       state:
         cluster.secondsSince(textAt(one, "lastTransitionTime")) < settlingSeconds
           ? "starting"
-          : "down",
+          : state,
       cause: `Cilium does not accept ${what}`,
       detail: textAt(one, "message"),
       next: `hybrid verify --stack ${stack} --only https`,
@@ -72,20 +73,25 @@ function gatewayProblems(context: StatusContext, listeners: readonly string[]): 
     return [gone(context, "the Gateway")];
   const gateway = findNamed(cluster.in(gatewayNamespace, "gateways"), gatewayName);
   if (gateway === undefined) return [];
-  if (lacks(context, "gatewayClasses", "", textAt(gateway, "spec", "gatewayClassName"))) {
+  const className = textAt(gateway, "spec", "gatewayClassName");
+  if (lacks(context, "gatewayClasses", "", className)) {
     const next = deployOr(context, "helm -n kube-system rollback cilium <its last revision>");
     return [{ ...gone(context, "the GatewayClass of Cilium"), next }];
   }
   const own = (key: string): readonly Json[] =>
     objectsAt(gateway, key, "listeners").filter((one) => listeners.includes(textAt(one, "name")));
   if (own("spec").length < listeners.length) return [gone(context, "its listener of the Gateway")];
+  const gatewayClass = findNamed(cluster.lists.gatewayClasses, className) ?? null;
+  const [redirectName, redirect] = [`${gatewayName}-redirect`, "the redirect from HTTP to HTTPS"];
   const lacksRedirect =
-    terminatesTls(settings.gateway) &&
-    lacks(context, "routes", gatewayNamespace, `${gatewayName}-redirect`);
+    terminatesTls(settings.gateway) && lacks(context, "routes", gatewayNamespace, redirectName);
+  const route = findNamed(cluster.in(gatewayNamespace, "routes"), redirectName) ?? null;
   return [
-    ...refusals(context, "the Gateway", gateway, [valueAt(gateway, "status") ?? null]),
+    ...refusals(context, "the GatewayClass", gatewayClass),
+    ...refusals(context, "the Gateway", gateway),
     ...refusals(context, "its listener of the Gateway", gateway, own("status")),
-    ...(lacksRedirect ? [gone(context, "the redirect from HTTP to HTTPS", "degraded")] : []),
+    ...(lacksRedirect ? [gone(context, redirect, "degraded")] : []),
+    ...refusals(context, redirect, route, objectsAt(route, "status", "parents"), "degraded"),
   ];
 }
 

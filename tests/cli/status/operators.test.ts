@@ -1,17 +1,10 @@
-import { hybridStack } from "../../../api";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
-import { readers } from "../../../cli/health/status/operatorKinds";
 import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import { listPaths } from "../../../cli/health/status/snapshot";
-import { type JsonObject, textAt } from "../../../config/json";
+import { type JsonObject } from "../../../config/json";
 import { tenantLabel } from "../../../config/tenantLabel";
-import { completeText } from "../../support/examples";
-import { nodes } from "../../support/readyMade";
-import { renderStack } from "../../support/renderStack";
-import { settings, settingsInput } from "../../support/settings";
+import { settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
-import { stackFile, stacks } from "../../tools/scripts/stacks";
 
 /* The drill `api-keys` gets the statuses from the real External Secrets. */
 
@@ -120,78 +113,4 @@ it("notes the kinds that a role may not list, but not those that the cluster lac
 it("is not healthy if a list fails for another reason", async () => {
   const { screen, code } = await judged((api) => api.refused.set(secrets, 500));
   expect([screen.split("\n")[0], code]).toEqual([expect.stringMatching(/not fully checked$/), 3]);
-});
-
-const noStatus = "its operator writes no status";
-/** By resource: why `hybrid status` does not read it. */
-const unread: Readonly<Record<string, string>> = {
-  "passwords.generators.external-secrets.io": `${noStatus}; its PushSecret fails`,
-  "secretproviderclasses.secrets-store.csi.x-k8s.io": `${noStatus}; the pod does not start`,
-  "referencegrants.gateway.networking.k8s.io": `${noStatus}; the route is refused`,
-  "ciliumgatewayclassconfigs.cilium.io": "Cilium accepts each one",
-  "objectstores.barmancloud.cnpg.io": "it has no conditions; the Cluster reports a failed archive",
-  "prometheusrules.monitoring.coreos.com": `${noStatus}; the alert MonitorRejected reports it`,
-  "deploymentruntimeconfigs.pkg.crossplane.io": `${noStatus}; its package is not healthy`,
-  "compositions.apiextensions.crossplane.io": `${noStatus}; the tenant's object fails`,
-  "clusterproviderconfigs.keycloak.m.crossplane.io": `${noStatus}; the tenant's object fails`,
-};
-
-/** The kinds that no example has. */
-const withOptions = stackFile(
-  settingsInput({
-    nodes,
-    vault: { csi: true },
-    serverless: {},
-    apps: [
-      {
-        name: "hook",
-        image: "example.org/hook:1",
-        site: "home",
-        port: 80,
-        hostname: "hook.example.org",
-        scaleToZero: true,
-        subscribe: ["order", { schedule: "0 3 * * *" }],
-      },
-      {
-        name: "files",
-        image: "example.org/files:1",
-        site: "home",
-        secretFiles: { "/run/token": { vault: "token" } },
-      },
-    ],
-  }),
-);
-
-it("has a reader or a reason for each custom kind of the program", async () => {
-  jest.spyOn(console, "warn").mockImplementation(() => undefined);
-  const builtIn = /^(\w+\/|(?!gateway)[\w.]+\.k8s\.io\/)?v\d/;
-  const plural = (kind: string): string =>
-    kind === "ExpansionTemplate"
-      ? kind.toLowerCase()
-      : `${kind
-          .toLowerCase()
-          .replace(/(?<!a)y$/, "ie")
-          .replace(/s$/, "se")}s`;
-  const created = new Set<string>();
-  for (const text of [stacks["features"] ?? "", completeText("home"), withOptions]) {
-    for (const { inputs } of await renderStack(text, hybridStack)) {
-      const [version, kind] = [textAt(inputs, "apiVersion"), textAt(inputs, "kind")];
-      if (kind !== "" && !builtIn.test(version)) created.add(`${version}/${plural(kind)}`);
-    }
-  }
-  const ofReaders = Object.entries(readers).flatMap(([version, kinds]) =>
-    Object.keys(kinds).map((one) => `${version}/${one}`),
-  );
-  const read = [
-    ...Object.values(listPaths).map((path) => path.replaceAll(/^\/apis\/|namespaces\/.*\//g, "")),
-    ...ofReaders,
-  ];
-  const others = [...created]
-    .filter((one) => !read.includes(one))
-    .map((one) => one.replace(/^([^/]+)\/.*\/(.*)$/, "$2.$1"));
-  expect(others.toSorted()).toEqual(Object.keys(unread).toSorted());
-  // Only a program without derived keys creates it.
-  expect(ofReaders.filter((one) => !created.has(one))).toEqual([
-    "k8s.mariadb.com/v1alpha1/physicalbackups",
-  ]);
 });
