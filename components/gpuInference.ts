@@ -16,6 +16,7 @@ import {
   inferenceName,
   inferenceNamespace,
   metricsPort,
+  modelAnnotation,
   modelsClaim,
   proxyConfigMap,
   proxyPort,
@@ -160,15 +161,13 @@ export class GpuInference extends pulumi.ComponentResource {
       },
       { ...child, dependsOn: [...gpu, configuration, models, ...secrets] },
     );
-    if (inference.models.length > 0) {
-      const spec = pullSpec(inference);
+    for (const model of inference.models) {
+      const spec = pullSpec({ ...inference, models: [model] });
+      const annotations = { ...skipAwait, [modelAnnotation]: model.name };
       new k8s.batch.v1.Job(
-        `${name}-pull`,
-        // The digest creates a new job when the models change.
-        {
-          metadata: { ...metadata(`inference-pull-${digestOf(spec)}`), annotations: skipAwait },
-          spec,
-        },
+        `${name}-pull-${digestOf(model.name)}`,
+        // The digest creates a new job when the image changes.
+        { metadata: { ...metadata(`inference-pull-${digestOf(spec)}`), annotations }, spec },
         { ...child, dependsOn: [models] },
       );
     }

@@ -436,6 +436,7 @@ const rules = {
     "the installed chart would be deleted, and the GPU is unavailable until the other one runs",
     "remove the protection of the chart with `pulumi state unprotect`",
   ),
+  "inference.version": restartsModels,
   "inference.memoryMiB": restartsModels,
   "inference.models[].name": inPlace,
   "inference.models[].weightsMiB": inPlace,

@@ -128,6 +128,11 @@ export const inferenceSchema = z.strictObject({
     .describe(
       "How Kubernetes detects the GPU: with NVIDIA's device plugin alone, or with its operator.",
     ),
+  version: z
+    .string()
+    .regex(/^\d+\.\d+\.\d+(-rc\d+)?$/, "a version of Ollama, such as '0.35.1'")
+    .optional()
+    .describe("Version of Ollama, for a model that needs a newer one. Default: the pinned one."),
   memoryMiB: z.int().min(1_024).default(16_384).describe("Main memory of the model server."),
   models: z
     .array(model)

@@ -7,9 +7,10 @@ import { noEvictionTolerations } from "../platform/placement";
 import { onSite } from "../../config/siteLabel";
 import { gpuLabelKey } from "../../config/nodeLabels";
 import { gpuNodeToleration, runtimeClassName } from "./gpuChartValues";
-import { inferenceLabels, modelsClaim, modelServerPort } from "./names";
+import { inferenceLabels, modelsClaim, modelServerPort, reportMount } from "./names";
 import { images } from "../../catalog/images";
 import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { scriptFile } from "../../config/kubernetes/scriptFile";
 import { proxyContainers, proxyVolumes } from "./proxyContainer";
 
 type Inference = Settings["inference"];
@@ -64,13 +65,20 @@ const sharedVariables = {
  */
 const waitForResponses = `while grep -q ':${modelServerPort.toString(16).toUpperCase()} 01 ' /proc/net/tcp; do sleep 1; done`;
 
+const imageOf = (version: string | undefined): string =>
+  version === undefined ? images.modelServer : images.modelServer.replace(/:.*/, `:${version}`);
+
+const serveScript = scriptFile(__dirname, "serve.sh", {
+  METRIC_FILE: `${reportMount.mountPath}/gpu`,
+});
+
 function modelServer(inference: Inference): Container {
   const { memoryMiB, contextTokens, parallelRequests, modelsAtOnce, keepAliveMinutes } = inference;
   const memory = `${String(memoryMiB)}Mi`;
   return {
     name: "ollama",
-    image: images.modelServer,
-    args: ["serve"],
+    image: imageOf(inference.version),
+    command: ["/bin/sh", "-c", serveScript],
     env: variables({
       ...sharedVariables,
       OLLAMA_CONTEXT_LENGTH: String(contextTokens),
@@ -97,7 +105,7 @@ function modelServer(inference: Inference): Container {
       limits: { memory, [gpuLabelKey]: "1" },
     },
     securityContext: containerSecurityContext,
-    volumeMounts: modelMounts,
+    volumeMounts: [...modelMounts, { ...reportMount }],
   };
 }
 
@@ -134,27 +142,41 @@ const pullScript = `set -eu
 ollama serve &
 server=$!
 until ollama list >/dev/null 2>&1; do kill -0 "$server"; sleep 1; done
-for model in $MODELS; do ollama pull "$model"; done
+for model in $MODELS; do
+  { ollama pull "$model" 2>&1 || touch "$HOME/failed"; } | tail -c 2000 | sed -n '/Error: /,$p' | sed 's/.*Error: //' | tee -a "$REASON_FILE"
+done
+if rm "$HOME/failed" 2>/dev/null; then exit 1; fi
 `;
 
+/** Only one node can attach the volume, and the server gets its memory first. */
+const withServer = {
+  labelSelector: { matchLabels: { ...inferenceLabels } },
+  topologyKey: "kubernetes.io/hostname",
+};
+
 /** Job that downloads missing and changed models. */
-export function pullSpec({ models }: Pick<Inference, "models">): k8s.types.input.batch.v1.JobSpec {
+export function pullSpec({
+  models,
+  version,
+}: Pick<Inference, "models" | "version">): k8s.types.input.batch.v1.JobSpec {
   return {
-    // Allows for interruptions of the home uplink. A retry continues the download.
-    backoffLimit: 20,
+    // The kubelet tries again within five minutes, without end. A retry continues the download.
+    backoffLimit: 1_000_000,
     template: {
       spec: {
         ...sharedPodSpec,
         restartPolicy: "OnFailure",
+        affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [withServer] } },
         containers: [
           {
             name: "pull",
-            image: images.modelServer,
+            image: imageOf(version),
             command: ["/bin/sh", "-c", pullScript],
             env: variables({
               ...sharedVariables,
               // Otherwise it deletes the partial downloads of the other model server.
               OLLAMA_NOPRUNE: "1",
+              REASON_FILE: "/dev/termination-log",
               MODELS: models.map(({ name }) => name).join(" "),
             }),
             resources: resourcesOf(jobs.modelPull),

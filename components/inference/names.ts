@@ -27,3 +27,11 @@ export const modelServerPort = 11_434;
 export const modelsClaim = "inference-models";
 /** ConfigMap with the configuration of the proxy. */
 export const proxyConfigMap = "inference-proxy";
+
+/** The model of a download Job. */
+export const modelAnnotation = "hybrid.cluster/model";
+/** Ollama ignores the case of a name, and omits its own registry. */
+export const listedName = (model: string): string =>
+  model.toLowerCase().replace(/^(registry\.ollama\.ai\/)?(library\/)?/, "");
+/** The model server writes the file `gpu` there, and the proxy serves it on the metrics port. */
+export const reportMount = { name: "report", mountPath: "/run/inference-report" } as const;

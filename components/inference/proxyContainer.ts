@@ -3,7 +3,14 @@ import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import type { CoreLogin } from "../../config/features/coreLogin";
 import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { keySecrets, metricsPort, oauth2Secret, proxyConfigMap, proxyPort } from "./names";
+import {
+  keySecrets,
+  metricsPort,
+  oauth2Secret,
+  proxyConfigMap,
+  proxyPort,
+  reportMount,
+} from "./names";
 import { images } from "../../catalog/images";
 import { oauth2ProxyContainer } from "./oauth2Proxy";
 import { keyDirectories } from "./proxy/keyScript";
@@ -32,6 +39,7 @@ export const proxyVolumes = ({ kind }: Proxy, login?: CoreLogin): Volume[] => [
         secret: { secretName: keySecrets[role], defaultMode: 0o440 },
       }))),
   { name: "state", emptyDir: { sizeLimit: "1Gi" } },
+  { name: reportMount.name, emptyDir: {} },
 ];
 
 const imageAndCommand = ({ kind }: Proxy): Pick<Container, "image" | "command"> => {
@@ -77,6 +85,7 @@ export const proxyContainers = (proxy: Proxy, hostname: string, login?: CoreLogi
         readOnly: true,
       })),
       { name: "state", mountPath: directories.state },
+      { ...reportMount, readOnly: true },
     ],
   },
   ...(proxy.kind === "oauth2-proxy" ? [oauth2ProxyContainer(proxy, hostname, login)] : []),

@@ -272,6 +272,13 @@ const gpuGone = (core: CoreSettings): Alert => {
   );
 };
 
+const withoutGpu = warning(
+  "ModelServerWithoutGpu",
+  5,
+  "Ollama has found no GPU, so the models run on the processor.",
+  "max(inference_gpu_found) == 0",
+);
+
 export const heartbeatName = "Heartbeat";
 export const testName = "Test";
 
@@ -284,7 +291,7 @@ export const coreAlerts = (core: CoreSettings): readonly Alert[] => [
   ...serviceAlerts,
   ...quorumAlerts(core),
   ...backupAlerts(core),
-  ...(hasGpu(core) ? [gpuGone(core)] : []),
+  ...(hasGpu(core) ? [gpuGone(core), withoutGpu] : []),
 ];
 
 const stores = 'job=~"prometheus|alertmanager"';

@@ -55,6 +55,7 @@ export const alertNames = [
   "HostnameDown",
   "GatewayConfigRejected",
   "GpuGone",
+  "ModelServerWithoutGpu",
   "PostgresDown",
   "PostgresConnectionsHigh",
   "WalArchiveBehind",

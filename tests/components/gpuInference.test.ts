@@ -20,6 +20,7 @@ const only = (kind: string): JsonObject => {
   expect(found).toHaveLength(1);
   return (found[0]?.inputs ?? {}) as JsonObject;
 };
+const jobs = (): readonly JsonObject[] => ofKind("Job").map(({ inputs }) => inputs as JsonObject);
 const podOf = (inputs: JsonObject) =>
   valueAt(inputs, "spec", "template", "spec") as Record<string, never>;
 const containersOf = (inputs: JsonObject) => objectsAt(podOf(inputs), "containers");
@@ -80,7 +81,7 @@ describe("GpuInference", () => {
     "sets a memory limit and drops all privileges for every container with $kind",
     async (proxy) => {
       recorded = await recordInference({ proxy });
-      for (const inputs of [only("Deployment"), only("Job")]) {
+      for (const inputs of [only("Deployment"), ...jobs()]) {
         const containers = [...containersOf(inputs), ...objectsAt(podOf(inputs), "initContainers")];
         for (const container of containers) {
           expect(textAt(container, "resources", "limits", "memory")).toMatch(/^\d+Mi$/);
@@ -189,14 +190,19 @@ describe("GpuInference", () => {
     expect(textAt((claim?.inputs ?? {}) as JsonObject, "spec", "storageClassName")).toBe("proxmox");
   });
 
-  it("downloads the models with a job, which gets a new name when the models change", async () => {
-    const nameOf = (inputs: JsonObject): string => textAt(inputs, "metadata", "name");
-    const before = nameOf(only("Job"));
-    const [pull] = containersOf(only("Job"));
-    const modelsVariable = objectsAt(pull, "env").find(({ name }) => name === "MODELS");
-    expect(modelsVariable?.["value"]).toBe(models.map(({ name }) => name).join(" "));
-    recorded = await recordInference({ models: models.slice(0, 1) });
-    expect(nameOf(only("Job"))).not.toBe(before);
+  it("runs the owner's version of Ollama in the server and the downloads", async () => {
+    recorded = await recordInference({ version: "0.40.0" });
+    for (const inputs of [only("Deployment"), ...jobs()])
+      expect(textAt(containersOf(inputs)[0], "image")).toBe("docker.io/ollama/ollama:0.40.0");
+  });
+
+  it("downloads each model with a job that a change of other models leaves alone", async () => {
+    const before = jobs();
+    const variables = before.flatMap(containersOf).flatMap((one) => objectsAt(one, "env"));
+    const pulled = variables.filter(({ name }) => name === "MODELS").map(({ value }) => value);
+    expect(pulled).toEqual(models.map(({ name }) => name));
+    recorded = await recordInference({ models: models.slice(1) });
+    expect(jobs()).toEqual(before.slice(1));
     recorded = await recordInference({ models: [] });
     expect(ofKind("Job")).toEqual([]);
   });

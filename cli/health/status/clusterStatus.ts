@@ -4,6 +4,7 @@ import { runningBackups } from "../runningBackups";
 import { withBackups } from "./backups";
 import { withEnvoy } from "./envoy";
 import { judge } from "./judge";
+import { withModels } from "./models";
 import { readOperators, withOperators } from "./operators";
 import { withQuotes } from "./quotes";
 import type { Report } from "./report";
@@ -24,7 +25,8 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
-  const judged = await withEnvoy(api, context, withOperators(context, judge(context), lists));
+  const own = await withModels(api, context, judge(context));
+  const judged = await withEnvoy(api, context, withOperators(context, own, lists));
   const report = withBackups(context, judged, await runningBackups(api, cluster.lists));
   return { cluster, report: await withQuotes(api, withRestore(context, report)) };
 }

@@ -122,6 +122,11 @@ export interface ObjectStatus extends Judged {
   readonly source: "cluster" | "tenant";
 }
 
+export interface ModelStatus {
+  readonly name: string;
+  readonly state: "ready" | "downloading" | "failed" | "unknown";
+}
+
 export interface Report {
   readonly cluster: string;
   readonly nodes: readonly NodeStatus[];
@@ -129,12 +134,13 @@ export interface Report {
   readonly applications: readonly ServiceStatus[];
   /** Only the objects that are not ready. */
   readonly flux: readonly ObjectStatus[];
-  /** Only those whose operator reports a failure. */
+  /** Only those whose operator reports a failure, and unfinished Jobs. */
   readonly objects: readonly ObjectStatus[];
   /** Of the nodes that answer. Empty without the right `nodes/proxy`. */
   readonly disks: readonly DiskUse[];
   /** The shares on machines that `disks` lacks. Absent if there are none. */
   readonly unmeasuredShares?: readonly string[];
+  readonly models?: readonly ModelStatus[];
   readonly notes: readonly Note[];
   /** The lists that the API server refused, each with the reason. */
   readonly unread: readonly string[];

@@ -135,6 +135,7 @@ export const statusScreen = (report: Report, isShort = false): string =>
           table(report.nodes.map(nodeRow)),
           ...serviceTable("Platform", report.platform),
           ...serviceTable("Applications", report.applications),
+          ...titledTable("\nModels", report.models?.map((one) => [one.name, one.state]) ?? []),
           ...diskSection(report),
           ...runningSection(report),
         ]),

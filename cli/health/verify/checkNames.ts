@@ -17,6 +17,7 @@ export const checkNames = [
   "policy",
   "volumes",
   "vault",
+  "models",
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 

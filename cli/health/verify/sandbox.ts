@@ -44,7 +44,7 @@ export class Sandbox {
   public owner: JsonObject = {};
 
   public constructor(
-    private readonly context: Pick<StackContext, "cluster" | "wait" | "interruption">,
+    public readonly context: Pick<StackContext, "cluster" | "wait" | "interruption">,
     public readonly timeoutSeconds: number,
   ) {}
 

@@ -1,3 +1,4 @@
+import { reportMount } from "../names";
 import { type CaddyRoute, seconds } from "./caddyDocument";
 import { errorRoutes } from "./caddyErrors";
 import { keyTemplate } from "./caddyKeys";
@@ -62,6 +63,16 @@ export function caddyConfiguration(settings: CaddySettings, environment: CaddyEn
           ]),
           metrics: server(environment.listenMetrics, [
             { match: [{ path: ["/metrics"] }], handle: [{ handler: "metrics" }], terminal: true },
+            // Caddy's file server would follow a link from the model server to the keys.
+            ...[0, 1].map((found) => ({
+              match: [
+                {
+                  path: ["/gpu"],
+                  file: { root: reportMount.mountPath, try_files: [`gpu.${found}`] },
+                },
+              ],
+              handle: [{ handler: "static_response", body: `inference_gpu_found ${found}\n` }],
+            })),
           ]),
         },
       },

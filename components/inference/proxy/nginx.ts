@@ -1,3 +1,4 @@
+import { reportMount } from "../names";
 import { type Authentication, clientIdVariable, sessionServers } from "./nginxAuthentication";
 import { block, directive, type Directive, nginxText } from "./nginxDocument";
 import { modelsServer, originVariables } from "./nginxServer";
@@ -54,6 +55,10 @@ const metricsServer = ({ listenMetrics }: ProxyEnvironment): Directive =>
       directive("access_log", "off"),
       directive("default_type", "text/plain"),
       block(["location", "=", "/metrics"], [directive("return", "200", metricsText)]),
+      block(
+        ["location", "=", "/gpu"],
+        [directive("root", reportMount.mountPath), directive("disable_symlinks", "on")],
+      ),
       block(["location", "/"], [directive("return", "404")]),
     ],
   );

@@ -4,6 +4,7 @@ import { runtimeClassName } from "../../../components/inference/gpuChartValues";
 import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
 import { type Json, objectsAt, textAt } from "../../../config/json";
 import { gpuLabelKey } from "../../../config/nodeLabels";
+import type { Sections } from "../../../tests/support/featureExamples";
 import { settingsInput } from "../../../tests/support/settings";
 import {
   addressOf,
@@ -42,7 +43,7 @@ PARAMETER num_thread 1
     },
     entrypoint: ["ollama"],
   },
-  { name: images.nginx, debian: ["nginx", "libnginx-mod-http-js"] },
+  { name: images.nginx, debian: ["nginx", "libnginx-mod-http-js", "curl"] },
 ];
 
 /** The body of a request for a chat completion, whose answer has "Paris". */
@@ -58,9 +59,16 @@ export const answerIn = (completion: Json): Json =>
   /Paris/.exec(textAt(objectsAt(completion, "choices")[0], "message", "content"))?.[0] ??
   completion;
 
-async function deployModelServer({ stage }: Context): Promise<void> {
-  const inference = { memoryMiB: 2_048, contextTokens: 1_024, models: [] };
-  const rendered = (await renderProgram(settingsInput({ inference }))).objectsOf("inference");
+export function sectionsWith(names: readonly string[]): Sections {
+  const models = names.map((name) => ({ name, weightsMiB: 260, cacheKiBPerToken: 23 }));
+  return settingsInput({ inference: { memoryMiB: 2_048, contextTokens: 1_024, models } });
+}
+
+export async function deployModelServer(
+  { stage }: Context,
+  names: readonly string[] = [],
+): Promise<void> {
+  const rendered = (await renderProgram(sectionsWith(names))).objectsOf("inference");
   // In place of NVIDIA's device plugin and runtime.
   const capacity = JSON.stringify({ status: { capacity: { [gpuLabelKey]: "1" } } });
   await stage.kubectl("patch", "node", stage.nodes[0].name, "--subresource=status", "-p", capacity);

@@ -205,6 +205,14 @@ const inferenceTargets = (scraper: string): readonly Target[] => [
     metrics: ["inference_proxy_connections"],
   },
   {
+    job: "ollama",
+    namespace: "inference",
+    labels: { [appName]: "inference" },
+    port: 9_113,
+    path: "/gpu",
+    metrics: ["inference_gpu_found"],
+  },
+  {
     job: "gpu",
     namespace: scraper,
     labels: { [appName]: "gpu-exporter" },

@@ -11,9 +11,12 @@ import { hangSeconds } from "../../support/hang";
  * Runs the script of the job with a fake `ollama`.
  *
  * @param serve shell commands of `ollama serve`. The server is ready once the file READY exists
- * @returns the exit code and the downloaded models
+ * @returns the exit code and the downloaded models, or the reason of a failure
  */
-function pull(serve: string): { readonly status: number | null; readonly pulled: string } {
+function pull(
+  serve: string,
+  refused = "",
+): { readonly status: number | null; readonly pulled: string } {
   const directory = mkdtempSync(path.join(tmpdir(), "pull-"));
   try {
     const [pulled, ready] = [path.join(directory, "pulled"), path.join(directory, "ready")];
@@ -25,7 +28,8 @@ function pull(serve: string): { readonly status: number | null; readonly pulled:
 case "$1" in
   serve) ${serve} ;;
   list) test -e ${ready} ;;
-  pull) echo "$2" >>${pulled} ;;
+  pull) [ "$2" != "${refused}" ] || { printf 'pulling Error: 412:\\nneeds a newer Ollama\\n' >&2; exit 1; }
+    echo "$2" >>${pulled} ;;
 esac
 `.replaceAll("READY", ready),
     );
@@ -40,7 +44,7 @@ esac
     );
     const [shell = "", ...args] = (container?.["command"] ?? []) as unknown as readonly string[];
     const { status } = spawnSync(shell, args, {
-      env: { ...env, PATH: `${directory}:/usr/bin:/bin` },
+      env: { ...env, HOME: directory, REASON_FILE: pulled, PATH: `${directory}:/usr/bin:/bin` },
       stdio: "ignore",
       timeout: hangSeconds * 1_000,
       killSignal: "SIGKILL",
@@ -55,6 +59,11 @@ describe("download job", () => {
   it("waits for its model server and downloads every model", () => {
     const pulled = models.map(({ name }) => `${name}\n`).join("");
     expect(pull("sleep 0.5; touch READY")).toEqual({ status: 0, pulled });
+  });
+
+  it("fails with Ollama's reason", () => {
+    const { status, pulled } = pull("touch READY; sleep 1", models[0]?.name);
+    expect([status, pulled]).toEqual([1, expect.stringMatching(/^412:\nneeds a newer Ollama\n/)]);
   });
 
   it("fails if its model server does not start", () => {

@@ -8,6 +8,7 @@ import { gateway } from "./gateway";
 import { https } from "./https";
 import { kubeSpan } from "./kubeSpan";
 import { login } from "./login";
+import { models } from "./models";
 import { nameServers } from "./nameServers";
 import { network } from "./network";
 import { policy } from "./policy";
@@ -40,4 +41,5 @@ export const checks: Readonly<Record<CheckName, ClusterCheck>> = {
   policy,
   volumes,
   vault,
+  models,
 };

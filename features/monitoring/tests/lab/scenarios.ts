@@ -468,4 +468,9 @@ export const scenarios: readonly Scenario[] = [
     series: { 'nvidia_smi_command_exit_code{node="a"}': ["0", "15"] },
     summary: "Node a has lost its GPU.",
   },
+  {
+    rule: ["ModelServerWithoutGpu"],
+    series: { 'inference_gpu_found{job="ollama"}': fails },
+    summary: "Ollama has found no GPU, so the models run on the processor.",
+  },
 ];

@@ -1,0 +1,100 @@
+import {
+  inferenceName,
+  inferenceNamespace as namespace,
+  listedName,
+  modelAnnotation,
+} from "../../../components/inference/names";
+import { isReady } from "../../../components/kubernetes/readiness";
+import { type Json, objectsAt, textAt } from "../../../config/json";
+import { messageOf } from "../../../config/messageOf";
+import * as objects from "../../stack/cluster/objects";
+import type { ClusterReader } from "../pods/podReport";
+import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
+import { podCause, settlingSeconds } from "./podCause";
+import { type ModelStatus, type Problem, type Report, worstOf } from "./report";
+import { workloadsIn } from "./workloads";
+
+export const noGpu = {
+  kind: "device",
+  state: "degraded",
+  cause: "Ollama has found no GPU, so the models run on the processor",
+  next: `kubectl -n ${namespace} rollout restart deployment ${inferenceName} (docs/runbooks/alerts.md#modelserverwithoutgpu)`,
+} as const satisfies Problem;
+
+const containerOf = (pod?: Json): Json | undefined =>
+  objectsAt(pod, "status", "containerStatuses")[0];
+
+/** Why the server lacks a model. @param isAbsent false if its list is unknown */
+function problemOf(context: StatusContext, name: string, isAbsent: boolean): Problem | undefined {
+  const { cluster } = context;
+  const failed = (text: string, next: string, detail?: string): Problem => {
+    const cause = `the model ${name} ${text}`;
+    return { kind: "job", state: "degraded", cause, next, detail, namespace };
+  };
+  const isOwn = (one: Json): boolean => objects.annotationOf(one, modelAnnotation) === name;
+  const job = objects.newestBy(cluster.in(namespace, "jobs").filter(isOwn), objects.createdAt);
+  const end = textAt(job, "status", "completionTime");
+  if (!isAbsent && (!job || end)) return undefined;
+  if (!job) return failed("has no download", recreate(context));
+  const pull = `kubectl -n ${namespace} exec deploy/${inferenceName} -c ollama -- ollama pull ${name}`;
+  if (end && cluster.secondsSince(end) > settlingSeconds) return failed("was deleted", pull);
+  const pods = cluster.in(namespace, "pods").filter(objects.isActive);
+  const pod = pods.find((one) => objects.labelOf(one, "job-name") === objects.nameOf(job));
+  const at = (...path: readonly string[]): string => textAt(containerOf(pod), ...path);
+  const reason = at("state", "terminated", "message") || at("lastState", "terminated", "message");
+  const start = at("state", "running", "startedAt");
+  const fix = `check its name, and 'version' and 'volumeGiB' of hybrid:inference, then ${up(context)}. The cluster tries again within 5 minutes`;
+  if (reason && !(start && cluster.secondsSince(start) > settlingSeconds))
+    return failed("cannot be downloaded", fix, reason.trim());
+  const ofPod = pod && podCause(context, pod);
+  // A download waits for the server's node, and for room on it.
+  if (ofPod && ofPod.kind !== "starting" && objects.nodeNameOf(pod))
+    return failed(`cannot be downloaded: ${ofPod.cause}`, ofPod.next, ofPod.detail);
+  const wait = failed(
+    start || end ? "is downloading" : "waits for its download",
+    "wait, then hybrid status",
+    ofPod ? ofPod.cause : undefined,
+  );
+  return limited(
+    cluster,
+    { ...wait, state: "pending" },
+    objects.createdAt(job),
+    "degraded",
+    daySeconds,
+  );
+}
+
+/** Adds the models and the GPU, which components/inference/serve.sh reports in the log of the server. */
+export async function withModels(
+  api: ClusterReader,
+  context: StatusContext,
+  report: Report,
+): Promise<Report> {
+  const { cluster, settings } = context;
+  const row = report.platform.find(({ name }) => name === inferenceName);
+  if (row === undefined) return report;
+  const server = workloadsIn(cluster, namespace).find(({ name }) => name === inferenceName);
+  // A pod of the lab has no container.
+  const pod = server?.pods.find((one) => isReady(one) && textAt(containerOf(one), "containerID"));
+  const path = `/api/v1/namespaces/${namespace}/pods/${objects.nameOf(pod)}/log`;
+  const query = { container: "ollama", sinceSeconds: "60" };
+  let silence = `the server does not report them. Fix: ${up(context)}, then hybrid verify --only models`;
+  const asked = pod
+    ? (api.impatient ?? api).askText({ method: "GET", path, query, seconds: 4 })
+    : undefined;
+  const log = (await asked?.catch((error: unknown) => void (silence = messageOf(error)))) ?? "";
+  const [, gpus, list] = [...log.matchAll(/^hybrid: (?:\w+ (\d))? models (.*)/gm)].at(-1) ?? [];
+  const problems: Problem[] = [...row.problems, ...(gpus === "0" ? [noGpu] : [])];
+  const models = settings.inference.models.map(({ name }): ModelStatus => {
+    if (list?.split(" ").map(listedName).includes(listedName(name)))
+      return { name, state: "ready" };
+    const problem = problemOf(context, name, list !== undefined);
+    if (problem === undefined) return { name, state: "unknown" };
+    problems.push(problem);
+    return { name, state: problem.state === "pending" ? "downloading" : "failed" };
+  });
+  const state = worstOf([row, ...problems].map((one) => one.state));
+  const platform = report.platform.map((one) => (one === row ? { ...row, state, problems } : one));
+  const unread = [...report.unread, ...(pod && !gpus ? [`GPU and models: ${silence}`] : [])];
+  return { ...report, platform, models, unread };
+}

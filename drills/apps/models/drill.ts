@@ -1,0 +1,8 @@
+import { programDrill } from "../../harness/declaration";
+
+export default programDrill({
+  name: "models",
+  description: "real Ollama behind its proxy: a refused download, status, verify without a GPU",
+  tools: ["real-node"],
+  programs: ["drills/apps/models/main.ts"],
+});
