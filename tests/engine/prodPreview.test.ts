@@ -105,7 +105,7 @@ const expectedCounts = {
   "kubernetes:cert-manager.io/v1:ClusterIssuer": 2,
   "kubernetes:cert-manager.io/v1:Issuer": 2,
   "kubernetes:cert-manager.io/v1:Certificate": 2,
-  "kubernetes:batch/v1:Job": 2,
+  "kubernetes:batch/v1:Job": 3,
   "kubernetes:external-secrets.io/v1:ClusterSecretStore": 2,
   "kubernetes:external-secrets.io/v1:ExternalSecret": 2,
   "kubernetes:external-secrets.io/v1alpha1:PushSecret": 2,
