@@ -108,9 +108,11 @@ function evaluate(
     ...one,
     problems: withTolerance(ownProblems(one, parts, enabled), tolerates),
   }));
+  const isOfInvalidGpu = ({ path }: Problem): boolean =>
+    path === "inference.hostname" && ofSchema.some((one) => /^nodes\[\d+]\.gpu$/.test(one.path));
   const problemsOf = (settings: PartialSettings): readonly Problem[] => [
     ...ofSchema.map((one) => ofTypes.find(({ path }) => path === one.path) ?? one),
-    ...checks.flatMap((check) => check(settings)),
+    ...checks.flatMap((check) => check(settings)).filter((one) => !isOfInvalidGpu(one)),
     ...featureHelmValues(settings, enabled, features),
     ...(enabled.some(({ feature }) => feature.scrapesApps) ? [] : unreadMetrics(settings)),
     // An invalid value is not missing.

@@ -139,6 +139,8 @@ export function deploymentSpec(
 
 /** Downloads the models with a temporary model server. It fails if that server does not start. */
 const pullScript = `set -eu
+# A full volume or a kill can leave an empty record of progress, on which each later attempt fails.
+find "$OLLAMA_MODELS/blobs" -name '*-partial-*' -size 0 -mmin +1 2>/dev/null | while read -r part; do rm -f "\${part%-*}"*; done
 ollama serve &
 server=$!
 until ollama list >/dev/null 2>&1; do kill -0 "$server"; sleep 1; done

@@ -54,6 +54,14 @@ it.each<[string, readonly object[], number, readonly RegExp[]]>([
   );
 });
 
+it.each([
+  ["a list of cards", [small, small], "nodes[4].gpu"],
+  ["no card", undefined, "inference.hostname"],
+])("names one problem for a node with %s", (_, gpu, path) => {
+  const nodes = nodesWithCards({}).map((node) => ("gpu" in node ? { ...node, gpu } : node));
+  expect(validate(settingsInput({ nodes })).problems).toMatchObject([{ path }]);
+});
+
 it("warns of a deployed old card, and refuses a second node with one", () => {
   const state = recordedText("fe4f3618", "state.json").replaceAll("10de:2b85", gtx1080.deviceId);
   expect(

@@ -9,8 +9,9 @@ import { type Json, objectsAt, textAt } from "../../../config/json";
 import { messageOf } from "../../../config/messageOf";
 import * as objects from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
+import { jobCause } from "./applications";
 import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
-import { podCause, settlingSeconds } from "./podCause";
+import { settlingSeconds } from "./podCause";
 import { type ModelStatus, type Problem, type Report, worstOf } from "./report";
 import { workloadsIn } from "./workloads";
 
@@ -46,22 +47,14 @@ function problemOf(context: StatusContext, name: string, isAbsent: boolean): Pro
   const fix = `check its name, and 'version' and 'volumeGiB' of hybrid:inference, then ${up(context)}. The cluster tries again within 5 minutes`;
   if (reason && !(start && cluster.secondsSince(start) > settlingSeconds))
     return failed("cannot be downloaded", fix, reason.trim());
-  const ofPod = pod && podCause(context, pod);
+  const ofPod = jobCause(context, job);
   // A download waits for the server's node, and for room on it.
-  if (ofPod && ofPod.kind !== "starting" && objects.nodeNameOf(pod))
+  if (ofPod && (!pod || objects.nodeNameOf(pod)))
     return failed(`cannot be downloaded: ${ofPod.cause}`, ofPod.next, ofPod.detail);
-  const wait = failed(
-    start || end ? "is downloading" : "waits for its download",
-    "wait, then hybrid status",
-    ofPod ? ofPod.cause : undefined,
-  );
-  return limited(
-    cluster,
-    { ...wait, state: "pending" },
-    objects.createdAt(job),
-    "degraded",
-    daySeconds,
-  );
+  const text = start || end ? "is downloading" : "waits for its download";
+  const wait = failed(text, "wait, then hybrid status", ofPod?.cause);
+  const since = objects.createdAt(job);
+  return limited(cluster, { ...wait, state: "pending" }, since, "degraded", daySeconds);
 }
 
 /** Adds the models and the GPU, which components/inference/serve.sh reports in the log of the server. */

@@ -41,3 +41,19 @@ it.each<[string, string, JsonObject | undefined, string, number, RegExp]>([
   expect([report.models, exitCodeOfReport(report)]).toEqual([[{ name, state }], code]);
   expect(statusScreen(report)).toMatch(text);
 });
+
+it("fails at once if Kubernetes refuses the pod of a download", async () => {
+  const api = new StatusCluster(base);
+  api.set("jobs", "inference/pull", {
+    metadata: { uid: "pull", creationTimestamp: ago(5), annotations: { [modelAnnotation]: name } },
+  });
+  api.set("warnings", "inference/pull", {
+    type: "Warning",
+    reason: "FailedCreate",
+    message: "exceeded quota",
+    involvedObject: { uid: "pull" },
+  });
+  const { report } = await statusThrough(api, { stack: "main", settings: base });
+  expect(report.models).toEqual([{ name, state: "failed" }]);
+  expect(statusScreen(report)).toContain("exceeded quota");
+});

@@ -1,5 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pullSpec } from "../../../components/inference/modelServer";
@@ -16,6 +25,7 @@ import { hangSeconds } from "../../support/hang";
 function pull(
   serve: string,
   refused = "",
+  store?: string,
 ): { readonly status: number | null; readonly pulled: string } {
   const directory = mkdtempSync(path.join(tmpdir(), "pull-"));
   try {
@@ -44,7 +54,13 @@ esac
     );
     const [shell = "", ...args] = (container?.["command"] ?? []) as unknown as readonly string[];
     const { status } = spawnSync(shell, args, {
-      env: { ...env, HOME: directory, REASON_FILE: pulled, PATH: `${directory}:/usr/bin:/bin` },
+      env: {
+        ...env,
+        HOME: directory,
+        OLLAMA_MODELS: store ?? directory,
+        REASON_FILE: pulled,
+        PATH: `${directory}:/usr/bin:/bin`,
+      },
       stdio: "ignore",
       timeout: hangSeconds * 1_000,
       killSignal: "SIGKILL",
@@ -64,6 +80,21 @@ describe("download job", () => {
   it("fails with Ollama's reason", () => {
     const { status, pulled } = pull("touch READY; sleep 1", models[0]?.name);
     expect([status, pulled]).toEqual([1, expect.stringMatching(/^412:\nneeds a newer Ollama\n/)]);
+  });
+
+  it("deletes only a download whose record of progress has stayed empty", () => {
+    const store = mkdtempSync(path.join(tmpdir(), "models-"));
+    const broken = { "a-partial": "data", "a-partial-0": "{}", "a-partial-1": "" };
+    const kept = { a: "data", "b-partial": "", "b-partial-0": "{}", c: "", "new-partial-0": "" };
+    mkdirSync(`${store}/blobs`);
+    for (const [name, text] of Object.entries({ ...broken, ...kept })) {
+      writeFileSync(`${store}/blobs/${name}`, text);
+      if (!name.startsWith("new")) utimesSync(`${store}/blobs/${name}`, 1, 1);
+    }
+    pull("touch READY; sleep 1", "", store);
+    const left = readdirSync(`${store}/blobs`).sort();
+    rmSync(store, { recursive: true });
+    expect(left).toEqual(Object.keys(kept));
   });
 
   it("fails if its model server does not start", () => {
