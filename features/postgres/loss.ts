@@ -118,7 +118,8 @@ async function restore(
   // After the first upload, the plugin no longer requires an empty archive.
   // A later recovery must not end in that segment: if its download fails, PostgreSQL takes the former timeline's.
   for (let segment = 0; segment < 2; segment += 1) {
-    if (!(await archiveNow(session, cluster))) throw uploadError(cluster.name);
+    // After the failed uploads to `noFolder`, the archiver can pause for a minute.
+    if (!(await archiveNow(session, cluster, 300))) throw uploadError(cluster.name);
   }
   await applyCluster(context, cluster, own);
   await applyAgain(context, cluster);

@@ -57,11 +57,12 @@ function recoveryObjects(
 export async function archiveNow(
   session: Session,
   { name }: Pick<Cluster, "name">,
+  seconds = 120,
 ): Promise<boolean> {
   const segment = (await session.sql(name, closeSegment)).at(-1) ?? "";
   const query = `SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name = '${segment}.ready'`;
   const isArchived = async () => (await session.sql(name, [query])).join() === "0";
-  const options = { seconds: 120, tolerates: mayPass };
+  const options = { seconds, tolerates: mayPass };
   if (await session.waitFor("the upload of the newest WAL", isArchived, options)) return true;
   session.log(`  warning: the bucket lacks the newest WAL of ${name}; see 'hybrid doctor'`);
   return false;
