@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
 import type { JsonObject } from "../../../config/json";
 import { savedClaimName } from "../../../config/sharedVolume";
@@ -226,6 +226,8 @@ class Home {
     for (const place of places) {
       const directory = await this.#directoryOf(place);
       writeFileSync(`${directory}/newer`, randomUUID());
+      // As the application would write it: the Job of a restore runs as its user.
+      chownSync(`${directory}/newer`, 1_000, 1_000);
       rmSync(`${directory}/private/key`, { force: true });
       this.#expected.set(
         place,
