@@ -20,6 +20,7 @@ export const gpuNodeToleration = {
  */
 export const devicePluginValues = () => ({
   runtimeClassName,
+  failOnInitError: true,
   affinity: {
     nodeAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: {

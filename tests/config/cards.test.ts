@@ -89,5 +89,5 @@ it("labels only the GPU nodes with their system for the operator", () => {
 });
 
 it("lets the device plugin exit without a driver, so that the kubelet restarts it", () => {
-  expect(devicePluginValues()).not.toHaveProperty("failOnInitError");
+  expect(devicePluginValues().failOnInitError).toBe(true);
 });
