@@ -38,6 +38,11 @@ const needless: readonly NeedlessRead[] = [
     why: "the class in the spec counts until the update knows the former annotation for it",
   },
   {
+    rule: /^(hetzner-volumes-|claims-per-site)/,
+    kind: /:GatewayClassPatch inputs spec$/,
+    why: "a GatewayClass has no volumes, and volumes-are-counted names each unknown patch",
+  },
+  {
     rule: /^secrets-come-from-components$/,
     kind: /^kubernetes:core\/v1:Secret inputs (data|stringData)/,
     why: "an unknown value comes from a resource, not from the sources",
