@@ -72,9 +72,11 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     const gateway = shape.gateway.safeParse(section("gateway")).data;
     for (const [rule, values] of Object.entries(topologySettings({ nodes, cluster, gateway })))
       set(rule, values);
-    const ownSchematics = nodes.flatMap((node) =>
-      "extensions" in node || valueAt(node, "gpu", "driverBranch") === "lts" ? node.name : [],
+    const ltsDrivers = nodes.flatMap((node) =>
+      valueAt(node, "gpu", "driverBranch") === "lts" ? node.name : [],
     );
+    if (ltsDrivers.length > 0) set("schematics-fit-their-nodes", { ltsDrivers });
+    const ownSchematics = nodes.flatMap((node) => ("extensions" in node ? node.name : []));
     if (ownSchematics.length > 0) set("schematics-fit-their-nodes", { ownSchematics });
   }
 

@@ -72,7 +72,7 @@ it("warns of a deployed old card, and refuses a second node with one", () => {
 it("lets the pack accept two cards with different driver branches", () => {
   const nodes = JSON.stringify(nodesWithCards({}, { driverBranch: "lts" }));
   expect(rulesConfiguration({ "hybrid:nodes": nodes })).toMatchObject({
-    "schematics-fit-their-nodes": { ownSchematics: ["talos-pve-gpu-1"] },
+    "schematics-fit-their-nodes": { ltsDrivers: ["talos-pve-gpu-1"] },
   });
 });
 

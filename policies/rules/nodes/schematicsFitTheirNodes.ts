@@ -18,9 +18,12 @@ export const schematicsFitTheirNodes = programRule(
     severity: "critical",
     remediationSteps:
       "use `hcloud-installer` for VPS, `nocloud-installer` for VMs and `metal-installer` for existing machines, with one schematic for each kind of node.",
-    thresholds: { ownSchematics: nameList("Names of VMs that have extensions of their own.") },
+    thresholds: {
+      ownSchematics: nameList("Names of VMs that have extensions of their own."),
+      ltsDrivers: nameList("Names of VMs whose GPU has the driver branch lts."),
+    },
   },
-  (program, { ownSchematics }, report) => {
+  (program, { ownSchematics, ltsDrivers }, report) => {
     const schematics = new Map<string, { readonly subject: string; readonly schematic: string }>();
     collectUnknowns(
       programMachines(program).map(({ name, subject, urn, site, setting }) => () => {
@@ -37,7 +40,7 @@ export const schematicsFitTheirNodes = programRule(
         }
         // Each existing machine has the extensions for its own hardware.
         if (isOwn || ownSchematics.includes(name)) return;
-        const kind = `${place}${label("nvidia.com/gpu") === "true" ? " with a GPU" : ""}`;
+        const kind = [place, label("nvidia.com/gpu") === "true", ltsDrivers.includes(name)].join();
         const { schematic } = installer;
         const other = schematics.get(kind);
         if (other === undefined) schematics.set(kind, { subject, schematic });

@@ -95,6 +95,15 @@ describeRule(schematicsFitTheirNodes, {
       findings: ["node 'a': installs platform metal, expected nocloud on site home"],
     },
     {
+      of: "two schematics of one driver branch",
+      config: { ltsDrivers: ["b", "c"] },
+      resources: Object.entries({ a: one, b: another, c: one }).flatMap(([name, schematic]) => [
+        node(name, home),
+        installs(name, installer("v1.13.9", "nocloud", schematic), gpu),
+      ]),
+      findings: ["node 'c': installs schematic 1a1a1a1a1a1a, expected 2b2b2b2b2b2b, as node 'b'"],
+    },
+    {
       of: "two schematics of one kind",
       resources: [
         node("a"),
