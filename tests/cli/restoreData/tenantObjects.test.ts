@@ -89,7 +89,9 @@ describe("the restore of a tenant's objects", () => {
       if (method !== "GET") written.push(body);
       return undefined;
     };
-    expect(await restoreObjects(context, "new", namespace, true)).toEqual([]);
+    expect(await restoreObjects(context, "new", namespace, true)).toEqual([
+      "HTTPRoute tenant-alice/web now has weights up to 1000, and no backend of weight 0",
+    ]);
     expect(written).toMatchObject([weighted([7, 3], [100], [], [1_000, 250, 1])]);
   });
 

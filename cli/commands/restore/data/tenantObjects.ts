@@ -84,7 +84,7 @@ async function objectsOfAll(context: DataContext, file: string): Promise<SavedOb
  * Creates the objects of a tenant again: its routes, or all others.
  *
  * @param volumes the surviving disks
- * @returns a line for each that the cluster refuses
+ * @returns a line for each that is changed, or that the cluster refuses
  */
 export async function restoreObjects(
   context: DataContext,
@@ -99,7 +99,7 @@ export async function restoreObjects(
         path.includes(`/namespaces/${namespace}/`) && path.endsWith("/httproutes") === areRoutes,
     )
     .flatMap(([path, objects]) =>
-      (areRoutes ? (JSON.parse(JSON.stringify(objects, validWeights)) as JsonObject[]) : objects)
+      objects
         .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
         .map((object) => fitted(manifestOf(object, path.replace(/.*\//, "")), volumes)),
     );
@@ -107,27 +107,31 @@ export async function restoreObjects(
     method: "GET",
     path: `/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`,
   });
-  const refusals: string[] = [];
-  for (const manifest of manifests) {
+  const notes: string[] = [];
+  for (const saved of manifests) {
+    const text = JSON.stringify(saved, areRoutes ? validWeights : undefined);
+    const manifest = JSON.parse(text) as Manifest;
     const { object } = manifest;
     const title = `${textAt(object, "kind")} ${qualifiedName(object)}`;
     if (!isOfTenantsKind(manifest, role)) {
-      refusals.push(`${printable(title)} is not restored: a tenant cannot create this kind`);
+      notes.push(`${printable(title)} is not restored: a tenant cannot create this kind`);
       continue;
     }
     const isDecided = async (): Promise<boolean> => {
       try {
         // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.
         await (object["kind"] === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
+        if (text !== JSON.stringify(saved))
+          notes.push(`${title} now has weights up to 1000, and no backend of weight 0`);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
         if (isUncounted(error)) await recountQuotas(context, namespace);
         if (isEarly(error)) return false;
-        refusals.push(`${title} is not restored: ${printable(error.message)}`);
+        notes.push(`${title} is not restored: ${printable(error.message)}`);
       }
       return true;
     };
     await waitUntil(context, isDecided, `the cluster to accept ${title}`, "hybrid status");
   }
-  return refusals;
+  return notes;
 }
