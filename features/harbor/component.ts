@@ -5,12 +5,14 @@ import type { FeatureComponent } from "../../components/features/context";
 import { createSecret } from "../../components/features/secrets";
 import { loginOf } from "../login/requests";
 import { adminPasswordKey, namespace, rootsSecret, secretName } from "./chart";
+import { mirrorName } from "./mirror";
 import { client } from "./plan";
 import type { Harbor } from "./schema";
+import { rotationAnnotation, serviceKey } from "./values";
 
 /** Creates the secrets of Harbor. Those that its database depends on are the same when it is switched on again. */
 const component: FeatureComponent<Harbor> = (context) => {
-  const { name, settings, seed, opts } = context;
+  const { name, settings, seed, keys, opts } = context;
   if (seed === undefined) throw new pulumi.RunError("harbor: expected 'seed' in createFeatures");
   const derived = (use: string, length: number): pulumi.Output<string> =>
     pulumi
@@ -22,6 +24,9 @@ const component: FeatureComponent<Harbor> = (context) => {
           .replaceAll(/\W/g, "")
           .slice(0, length),
       );
+  // An administrator of the cluster can compute all that derives from `seed`.
+  const rotated =
+    keys && keys.numberOf(...serviceKey) > 1 ? keys.text(...serviceKey, 32) : undefined;
 
   const registry = new random.RandomPassword(
     `${name}-registry`,
@@ -36,8 +41,8 @@ const component: FeatureComponent<Harbor> = (context) => {
       [adminPasswordKey]: adminPassword,
       // Harbor requires this length.
       secretKey: derived("encryption", 16),
-      secret: derived("core", 16),
-      JOBSERVICE_SECRET: derived("jobservice", 16),
+      secret: rotated?.apply((text) => text.slice(0, 16)) ?? derived("core", 16),
+      JOBSERVICE_SECRET: rotated?.apply((text) => text.slice(16)) ?? derived("jobservice", 16),
       REGISTRY_PASSWD: pulumi.secret(registry.result),
       REGISTRY_HTPASSWD: pulumi.secret(
         pulumi.interpolate`harbor_registry_user:${registry.bcryptHash}`,
@@ -52,6 +57,7 @@ const component: FeatureComponent<Harbor> = (context) => {
         ? []
         : [createSecret(context, { name: rootsSecret, namespace }, { "ca.crt": roots })]),
     ],
+    podAnnotations: { [mirrorName]: rotationAnnotation(settings) },
     outputs: { adminPassword },
   };
 };

@@ -41,7 +41,7 @@ const location = (project: string): string => `
       proxy_pass http://core/v2/${project}/;
     }`;
 
-/** Variables: `CORE`, `PORT`, `SECRET` and `TMPDIR`. The secret is that of Harbor's job service, which no owner changes. */
+/** Variables: `CORE`, `PORT`, `SECRET` and `TMPDIR`. The secret is that of Harbor's job service. */
 export const proxyScript = `set -eu
 cat >"$TMPDIR/nginx.conf" <<END
 daemon off;

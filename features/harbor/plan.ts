@@ -79,7 +79,7 @@ export function planHarbor(
           { ...own, sizeGiB, storageClass: volumeClassOf(core, site) },
           site,
           login,
-          core.backup !== undefined,
+          core,
         ),
       },
     ],

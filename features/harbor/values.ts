@@ -1,6 +1,7 @@
 import type { ChartValues } from "../../catalog/chart";
 import { backupMark } from "../../config/backups/claims";
-import type { Site } from "../../config/schema";
+import { keyNumberOf } from "../../config/keys/keyNumbers";
+import type { CoreSettings, Site } from "../../config/schema";
 import { onSite } from "../../config/siteLabel";
 import type { Login } from "../login/requests";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../postgres/requests";
@@ -13,6 +14,14 @@ export const databaseAt = (site: Site): DatabaseRequest => ({
   // Twice `maxOpenConns`, by default.
   connectionPercent: 60,
   ...(site === "home" && { site }),
+});
+
+/** The key in `hybrid:keyNumbers` of the two secrets with which Harbor's services call each other. */
+export const serviceKey = ["harbor", "services"] as const;
+
+/** Restarts the pods that read these secrets. With each upgrade, the chart also replaces the key of its tokens. */
+export const rotationAnnotation = ({ keyNumbers }: CoreSettings): Record<string, string> => ({
+  "hybrid.cluster/key-number": String(keyNumberOf(keyNumbers, ...serviceKey)),
 });
 
 const image = (name: string): ChartValues => ({
@@ -47,9 +56,10 @@ export function harborValues(
   own: Harbor & { readonly sizeGiB: number; readonly storageClass: string },
   site: Site,
   login: Login | undefined,
-  hasBackups = false,
+  core: CoreSettings,
 ): ChartValues {
   const placed = { nodeSelector: onSite(site) };
+  const podAnnotations = rotationAnnotation(core);
   const { storageClass } = own;
   // Hetzner has no smaller volume.
   const smallest = site === "home" ? "2Gi" : "10Gi";
@@ -68,7 +78,7 @@ export function harborValues(
         registry: {
           storageClass,
           size: `${own.sizeGiB}Gi`,
-          ...(hasBackups && { annotations: { [backupMark]: "true" } }),
+          ...(core.backup && { annotations: { [backupMark]: "true" } }),
         },
         redis: { storageClass, size: smallest },
         trivy: { storageClass, size: "10Gi" },
@@ -93,18 +103,20 @@ export function harborValues(
     core: {
       ...placed,
       ...image("harbor-core"),
-      podAnnotations: { "reloader.stakater.com/auto": "true" },
+      podAnnotations: { ...podAnnotations, "reloader.stakater.com/auto": "true" },
       existingSecret: secretName,
       ...(login && { extraEnvVars: loginVariables(login) }),
     },
     jobservice: {
       ...placed,
       ...image("harbor-jobservice"),
+      podAnnotations,
       existingSecret: secretName,
       jobLoggers: ["database"],
     },
     registry: {
       ...placed,
+      podAnnotations,
       registry: image("registry-photon"),
       controller: image("harbor-registryctl"),
       relativeurls: true,
