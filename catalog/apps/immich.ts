@@ -67,6 +67,19 @@ ON CONFLICT (key) DO UPDATE SET value = stored.value || (
 SQL
 node -e 'fetch("http://127.0.0.1:${port}/api/server/config")'`;
 
+/**
+ * The queue is not restored, and its waiting jobs would delete restored photos again. A restored database has a new
+ * OID. A full queue refuses the SET. The image has Bash.
+ */
+const dropStaleJobs = String.raw`bash -e <<'END'
+oid=$(psql --no-psqlrc -At --command 'SELECT oid FROM pg_database WHERE datname = current_database()')
+lua="if (redis.call('GET', KEYS[1]) or '$oid') ~= '$oid' then redis.call('FLUSHALL') end redis.pcall('SET', KEYS[1], '$oid') return 1"
+exec 3<>"/dev/tcp/$REDIS_HOST/$REDIS_PORT"
+echo "EVAL \"$lua\" 1 hybrid:database" >&3
+read -r answer <&3
+[[ $answer = :1* ]] || { echo "Valkey: $answer"; exit 1; }
+END`;
+
 /** Where Immich gets our settings from. The step cannot reach a database of the owner. */
 function sourceOf({ login, relay, files, variables, own }: EntryFacts) {
   const hasOwnFile = files.includes(configFile) || configFile in Object(own["secretFiles"]);
@@ -111,6 +124,8 @@ export const immich: ReadyMade = {
   settings(facts) {
     const source = sourceOf(facts);
     const isStored = source === "database";
+    // The step must not empty a Redis of the owner.
+    const hasOurStores = !facts.variables.some((name) => /^(DB_URL$|REDIS_)/.test(name));
     const relay = isStored ? facts.relay : undefined;
     return {
       image: "ghcr.io/immich-app/immich-server:v3.4.1",
@@ -149,6 +164,7 @@ export const immich: ReadyMade = {
           script: isStored ? `${createAdministrator}\n${storeSettings}` : createAdministrator,
           mounts: isStored ? [configFile] : [],
         },
+        ...(hasOurStores ? [{ name: "queue", script: dropStaleJobs, mounts: [] }] : []),
       ],
       volumes: { "/data": 200, "/cache": 10 },
       skipBackup: ["/cache"],
