@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
 import { createSecret } from "../../components/features/secrets";
+import { keyNumberOf } from "../../config/keys/keyNumbers";
 import { loginOf } from "../login/requests";
 import { adminPasswordKey, namespace, rootsSecret, secretName } from "./chart";
 import { mirrorName } from "./mirror";
@@ -25,8 +26,11 @@ const component: FeatureComponent<Harbor> = (context) => {
           .slice(0, length),
       );
   // An administrator of the cluster can compute all that derives from `seed`.
-  const rotated =
-    keys && keys.numberOf(...serviceKey) > 1 ? keys.text(...serviceKey, 32) : undefined;
+  const isRotated = keyNumberOf(settings.keyNumbers, ...serviceKey) > 1;
+  if (isRotated && !keys) throw new pulumi.RunError("harbor: expected 'keys' in createFeatures");
+  const both = keys?.text(...serviceKey, 32);
+  const service = (use: string, start: number): pulumi.Output<string> =>
+    isRotated && both ? both.apply((text) => text.slice(start, start + 16)) : derived(use, 16);
 
   const registry = new random.RandomPassword(
     `${name}-registry`,
@@ -41,8 +45,8 @@ const component: FeatureComponent<Harbor> = (context) => {
       [adminPasswordKey]: adminPassword,
       // Harbor requires this length.
       secretKey: derived("encryption", 16),
-      secret: rotated?.apply((text) => text.slice(0, 16)) ?? derived("core", 16),
-      JOBSERVICE_SECRET: rotated?.apply((text) => text.slice(16)) ?? derived("jobservice", 16),
+      secret: service("core", 0),
+      JOBSERVICE_SECRET: service("jobservice", 16),
       REGISTRY_PASSWD: pulumi.secret(registry.result),
       REGISTRY_HTPASSWD: pulumi.secret(
         pulumi.interpolate`harbor_registry_user:${registry.bcryptHash}`,

@@ -56,6 +56,7 @@ http {
     proxy_http_version 1.1;
     proxy_buffering off;
     proxy_connect_timeout 3s;
+    proxy_read_timeout 10s;
     proxy_set_header Authorization "Harbor-Secret $SECRET";
     location / { return 404; }${registryCaches.map(({ name }) => location(name)).join("")}
   }

@@ -117,7 +117,11 @@ export function harborValues(
     registry: {
       ...placed,
       podAnnotations,
-      registry: image("registry-photon"),
+      registry: {
+        ...image("registry-photon"),
+        // Its list of blobs in Valkey would outlive a restore. Garbage collection cannot clear one in memory.
+        extraEnvVars: [{ name: "REGISTRY_STORAGE_CACHE_LAYERINFO", value: "none" }],
+      },
       controller: image("harbor-registryctl"),
       relativeurls: true,
       credentials: { existingSecret: secretName },

@@ -1,5 +1,6 @@
 import { registryMirrors } from "../../../components/talos/registries";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { deriveText } from "../../../config/keys/derive";
 import { nodeMirrors } from "../../../config/planning/readyMade";
 import type { Settings } from "../../../config/schema";
 import { validate } from "../../../config/validate";
@@ -10,6 +11,7 @@ import { login } from "../../login";
 import { postgres } from "../../postgres";
 import { harbor } from "..";
 import { harborChart, imageTag } from "../chart";
+import { proxyScript } from "../mirror";
 
 const features = { harbor, login, postgres };
 const hostname = "harbor.example.org";
@@ -60,6 +62,56 @@ it("gives each of its containers the same release, and the cache the image of Va
     .map(({ resources = "" }) => resources.replace(/resources$/, "image").split("."));
   expect(images.map((path) => textAt(values, ...path, "tag"))).toEqual(Array(8).fill(imageTag));
   expect(textAt(values, "redis", "internal", "image", "repository")).toMatch(/valkey-photon$/);
+});
+
+it("keeps no list of blobs, which would outlive a restore", () => {
+  expect(objectsAt(valuesOf(settingsWith()), "registry", "registry", "extraEnvVars")).toEqual([
+    { name: "REGISTRY_STORAGE_CACHE_LAYERINFO", value: "none" },
+  ]);
+});
+
+it("has a mirror that gives up on a silent Harbor", () => {
+  expect(proxyScript).toContain("proxy_read_timeout 10s;");
+});
+
+describe("the key harbor/services", () => {
+  const released = {
+    HARBOR_ADMIN_PASSWORD: "XmkR3CLzgJtkhxyn1rxdPFvRbegF37AM",
+    secretKey: "Mr60Wn2SaJIMjNs4",
+    secret: "g7V6vxiSS2W4gqce",
+    JOBSERVICE_SECRET: "Gj5a6uERZNH2XUIO",
+  };
+  const seed = Buffer.alloc(32, "bytes").toString("base64");
+  const text = deriveText(seed, "harbor", "services", 2, 32);
+
+  it.each([
+    [1, "keeps the released values", {}],
+    [2, "changes two secrets", { secret: text.slice(0, 16), JOBSERVICE_SECRET: text.slice(16) }],
+  ])("with the number %i %s, and marks their pods", async (number, _title, changed) => {
+    const more = { keyNumbers: { "harbor/services": number } };
+    const { requests, printed } = await recordStack(sectionsWith({}, more), features);
+    const named = (name: string) =>
+      requests
+        .map((one) => one.properties)
+        .filter((one) => textAt(one, "metadata", "name") === name);
+    expect(objectAt(named("harbor-generated")[0], "stringData", "value")).toMatchObject({
+      ...released,
+      ...changed,
+    });
+    const annotations = { "hybrid.cluster/key-number": String(number) };
+    const pods = { podAnnotations: annotations };
+    expect(valuesOf(settingsWith({}, more))).toMatchObject({
+      core: pods,
+      jobservice: pods,
+      registry: pods,
+    });
+    expect(
+      named("harbor-mirror").map((one) =>
+        objectAt(one, "spec", "template", "metadata", "annotations"),
+      ),
+    ).toContainEqual(annotations);
+    expect(printed).not.toContain("rotates nothing");
+  });
 });
 
 it("rejects a site without nodes", () => {
