@@ -38,6 +38,9 @@ async function runFor(
 
 export async function printLink(invocation: Invocation): Promise<number> {
   const { username, output, origin } = await runFor(invocation, linkScript);
+  invocation.terminal.note(
+    `Any earlier password, session or token of ${username} at Authentik has ended.`,
+  );
   invocation.terminal.note(`This link sets the password of ${username}, once and within 24 hours:`);
   invocation.terminal.print(origin + output);
   return exitCodes.success;
@@ -46,7 +49,7 @@ export async function printLink(invocation: Invocation): Promise<number> {
 export async function resetFactor(invocation: Invocation): Promise<number> {
   const { username, output, origin } = await runFor(invocation, resetFactorScript);
   invocation.terminal.print(
-    `Deleted the second factors of ${username} (${output}), and ended the sessions at Authentik.\n` +
+    `Deleted the second factors of ${username} (${output}), and ended the sessions and tokens at Authentik.\n` +
       `The password alone now logs in. Set up a new factor at once: ${origin}`,
   );
   return exitCodes.success;

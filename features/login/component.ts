@@ -4,11 +4,19 @@ import type {
   FeatureContext,
   SharedSecret,
 } from "../../components/features/context";
+import { digestAnnotation } from "../../components/features/digestAnnotation";
 import { createSecret, generatePassword } from "../../components/features/secrets";
 import { lastingSecret } from "../../components/keys/lastingSecrets";
 import type { Requests } from "../../config/features/plan";
+import { deriveText } from "../../config/keys/derive";
 import { accessBlueprint } from "./authentik/blueprint";
-import { secretNames, tokenVariable } from "./authentik/plan";
+import {
+  applier,
+  passwordVariable,
+  secretNames,
+  signingKeyId,
+  tokenVariable,
+} from "./authentik/plan";
 import { type Client, clientsOf, storedSecretOf } from "./clients";
 import { cookieKey } from "./proxy";
 import { namespace } from "./requests";
@@ -16,8 +24,10 @@ import type { LoginSettings } from "./schema";
 
 function authentikSecrets(
   clients: readonly (Client & { readonly secret: pulumi.Output<string> })[],
-  { name, opts }: Pick<FeatureContext, "name" | "opts">,
+  { name, opts, keys }: Pick<FeatureContext, "name" | "opts" | "keys">,
 ): readonly SharedSecret[] {
+  // Authentik generates this key. The call marks its number as used.
+  keys?.numberOf(...signingKeyId);
   // Its database depends on them.
   const lasting = (noun: string, length: number, key: string): pulumi.Output<string> => {
     const secret = { namespace, name: secretNames.variables, key };
@@ -29,7 +39,7 @@ function authentikSecrets(
   const variables = {
     AUTHENTIK_SECRET_KEY: lasting("secret-key", 64, "AUTHENTIK_SECRET_KEY"),
     // Without a password, the first visitor could set one. Nobody needs to know it.
-    AUTHENTIK_BOOTSTRAP_PASSWORD: lasting("first-password", 40, "AUTHENTIK_BOOTSTRAP_PASSWORD"),
+    [passwordVariable]: lasting("first-password", 40, passwordVariable),
     [tokenVariable]: token,
   };
   const byClient = Object.fromEntries(clients.map(({ login, secret }) => [login.clientId, secret]));
@@ -42,10 +52,18 @@ function authentikSecrets(
 
 /** Gives each client its secret: the stored one, or else a generated one. */
 const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) => {
-  const { own, settings, requests, secrets } = context;
+  const { own, settings, requests, secrets, keys } = context;
+  const rotated =
+    keys !== undefined && keys.numberOf("login", "clients") > 1
+      ? keys.hex("login", "clients")
+      : undefined;
+  const generated = (noun: string, length: number): pulumi.Output<string> => {
+    const first = generatePassword(context, noun, length);
+    return rotated?.apply((key) => deriveText(key, "login", noun, 1, length)) ?? first;
+  };
   const secretOf = (client: Client): pulumi.Output<string> =>
     secrets[`apps:${storedSecretOf(client)}`]?.apply((text) => text.trim()) ??
-    generatePassword(context, `client-${client.login.clientId}`, 64);
+    generated(`client-${client.login.clientId}`, 64);
 
   const clients = clientsOf(own, settings, requests)
     .filter(({ isPublic }) => !isPublic)
@@ -53,7 +71,7 @@ const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) 
   const copies = clients.flatMap(({ login, mode, secret, namespace: target }) => {
     if (target === undefined) return [];
     const cookie = mode === "proxy" && {
-      [cookieKey]: generatePassword(context, `cookie-${login.clientId}`, 32),
+      [cookieKey]: generated(`cookie-${login.clientId}`, 32),
     };
     const stringData = { [login.secret.key]: secret, ...cookie };
     return [{ namespace: target, name: login.secret.name, stringData }];
@@ -64,6 +82,9 @@ const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) 
       .filter((copy) => copy.namespace === namespace)
       .map(({ stringData, ...metadata }) => createSecret(context, metadata, stringData)),
     sharedSecrets: copies.filter((copy) => copy.namespace !== namespace),
+    ...(own.hostname !== undefined && {
+      podAnnotations: { [applier]: digestAnnotation(context, pulumi.jsonStringify(ofAuthentik)) },
+    }),
   };
 };
 

@@ -29,11 +29,7 @@ const deployedIssuers = (resources: JsonObject) =>
   );
 
 /** Warns of another issuer: clients identify a person by it. */
-export function loginConsequences(
-  own: LoginSettings,
-  _core: CoreSettings,
-  resources: JsonObject,
-): readonly string[] {
+function changedIssuer(own: LoginSettings, resources: JsonObject): readonly string[] {
   const deployed = deployedIssuers(resources);
   const changed = deployed.filter(({ client, issuer }) => issuer !== issuerOf(own, client));
   const [first] = changed;
@@ -49,3 +45,23 @@ export function loginConsequences(
     `hybrid:${path}: changes the issuer from ${formatValue(first.issuer)} to ${formatValue(issuerOf(own, first.client))}. These may then give each person a new, empty account, or refuse the login: ${clients.join(", ")}.${passkeys} To keep the accounts, undo the change`,
   ];
 }
+
+/** Warns of an address that the deployed blueprint gives to another user name. */
+function movedAddresses({ people }: LoginSettings, resources: JsonObject): readonly string[] {
+  const urn = Object.keys(resources).find((one) =>
+    /:ConfigMap::.*\/authentik-blueprint$/.test(one),
+  );
+  const blueprint = textAt(resources, urn ?? "", "outputs", "data", "blueprint.yaml");
+  const deployed = [...blueprint.matchAll(/\{"username": "([^"]+)"\}.*, "email": "([^"]+)"/g)];
+  return people.flatMap(({ username, email }, index) => {
+    const former = deployed.find((one) => one[2]?.toLowerCase() === email.toLowerCase())?.[1];
+    if (former === undefined || former === username) return [];
+    return `hybrid:login.people[${index}].email: ${formatValue(email)} moves from ${formatValue(former)} to ${formatValue(username)}, which is another account. An application that knows the address can refuse ${username}, as Harbor does, or open the account of ${former}. Fix: keep the user name, or see docs/login.md#change-a-user-name`;
+  });
+}
+
+export const loginConsequences = (
+  own: LoginSettings,
+  _core: CoreSettings,
+  resources: JsonObject,
+): readonly string[] => [...changedIssuer(own, resources), ...movedAddresses(own, resources)];

@@ -20,6 +20,8 @@ it("accepts it with a new prefix, and warns of each name that no key has", async
     "backup/repositories": 2,
     "backups/age": 1,
     "login/token": 1,
+    "login/signing-key": 2,
+    "login/clients": 2,
     "remoteAccess/server": 1,
     "monitoring/admin": 1,
   };

@@ -31,7 +31,8 @@ export const featureCommands: readonly (Command | GroupDefinition)[] = [
     ...common("login"),
     name: "login link",
     summary: "print a link that sets the password of a person",
-    details: "The link works once, and within 24 hours. Earlier links of the person stop working.",
+    details:
+      "The link works once, and within 24 hours. The person's password, sessions, tokens and earlier links at Authentik end at once.",
     arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
     examples: ["hybrid login link alice"],
     load: async () => withSection("login", (await login()).printLink),
@@ -41,7 +42,7 @@ export const featureCommands: readonly (Command | GroupDefinition)[] = [
     name: "login reset-factor",
     summary: "delete the second factors of a person who has lost one",
     details:
-      "It also ends the person's sessions at Authentik. It needs the kubeconfig, and no login.",
+      "It also ends the person's sessions and tokens at Authentik. It needs the kubeconfig, and no login.",
     arguments: [{ name: "<username>", description: "or the email address in hybrid:login.people" }],
     examples: ["hybrid login reset-factor alice"],
     load: async () => withSection("login", (await login()).resetFactor),

@@ -41,3 +41,22 @@ def log_out(user):
         delete(f"/core/authenticated_sessions/{session['uuid']}/")
     for token in listed("/oauth2/refresh_tokens/", user=user["pk"]):
         delete(f"/oauth2/refresh_tokens/{token['pk']}/")
+
+# Authentik compares neither a session nor a token with the password. Links are tokens too.
+def revoke(user, keep_links=False):
+    log_out(user)
+    for token in listed("/core/tokens/", user__username=user["username"]):
+        is_link = token["intent"] not in ("api", "app_password")
+        if token["identifier"] != "__OWN_TOKEN__" and not (keep_links and is_link):
+            delete(f"/core/tokens/{token['identifier']}/")
+
+def replace_password(user, password):
+    call("POST", f"/core/users/{user['pk']}/set_password/", {"password": password})
+    revoke(user)
+
+def delete_factors(user):
+    factors = factors_of(user)
+    for factor in factors:
+        kind = factor["type"].split(".")[1].lower().removesuffix("device")
+        call("DELETE", f"/authenticators/admin/{kind}/{factor['pk']}/")
+    return factors

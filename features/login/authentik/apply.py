@@ -1,7 +1,9 @@
 # Follows api.py, and scripts.ts has the values. Applies `blueprint.yaml` of a directory, then withdraws the people, clients
 # and access that `declared.json` lacks. The import reports its result at once, unlike a mounted blueprint.
 
-PEOPLE, REMOVED, PREFIX, KEY = __NAMES__
+import hashlib
+
+PEOPLE, REMOVED, PREFIX, FIRST_KEY, FIRST_USER = __NAMES__
 directory, deadline = sys.argv[1], time.monotonic() + float(sys.argv[2])
 
 def read(name):
@@ -9,6 +11,7 @@ def read(name):
         return file.read()
 
 declared, secrets = json.loads(read("declared.json")), json.loads(read("secrets.json"))
+key, first_password = declared["signingKey"], os.environ["AUTHENTIK_BOOTSTRAP_PASSWORD"]
 
 def wait_for(collection, query):
     while True:
@@ -29,7 +32,8 @@ def import_blueprint():
     head = 'Content-Disposition: form-data; name="file"; filename="hybrid.yaml"'
     body = f"--{boundary}\r\n{head}\r\n\r\n{text}\r\n--{boundary}--\r\n".encode()
     result = call("POST", "/managed/blueprints/import/", body, "multipart/form-data; boundary=" + boundary)
-    if result["success"] is not True:
+    # From 2026.11, `success` only means that the blueprint is valid.
+    if result["success"] is not True or result.get("imported") is False:
         events = [log["event"] for log in result["logs"] if log["log_level"] not in ("debug", "info")]
         raise Failure("the blueprint is rejected: " + "; ".join(events))
 
@@ -44,19 +48,46 @@ def withdraw_access(user):
         if token["provider"]["name"] in closed:
             delete(f"/oauth2/refresh_tokens/{token['pk']}/")
 
+# Authentik reads this password only into an empty database. An attribute records which one the account was given.
+def rotate_first_password(user):
+    digest = hashlib.sha256(first_password.encode()).hexdigest()
+    given = user["attributes"].get("hybrid-bootstrap")
+    if given == digest:
+        return
+    # Up to 0.6.0 there was no record and no second signing key. The update alone changes no password.
+    if given or key != FIRST_KEY:
+        replace_password(user, first_password)
+        delete_factors(user)
+        print("replaced the password of", FIRST_USER)
+    call("PATCH", f"/core/users/{user['pk']}/", {"attributes": {**user["attributes"], "hybrid-bootstrap": digest}})
+
+# Whoever had the former key from the database had its tokens too. They end first, so that a retry misses none.
+def create_signing_key():
+    for user in listed("/core/users/") if key != FIRST_KEY else []:
+        if user["type"] in ("internal", "external"):
+            revoke(user)
+    call("POST", "/crypto/certificatekeypairs/generate/", {"common_name": key, "validity_days": 36500, "alg": "rsa"})
+    print("created the signing key", key)
+
 def apply():
     for collection, query in __PREREQUISITES__:
         wait_for(collection, query)
-    if not listed("/crypto/certificatekeypairs/", name=KEY):
-        call("POST", "/crypto/certificatekeypairs/generate/", {"common_name": KEY, "validity_days": 36500, "alg": "rsa"})
-    # Deactivation revokes sessions and tokens. It comes first, so that a faulty blueprint does not delay it.
+    # Deactivation comes first, so that a faulty blueprint does not delay it.
     for user in listed("/core/users/", path=PEOPLE):
         if user["username"] not in declared["people"]:
             call("PATCH", f"/core/users/{user['pk']}/", {"is_active": False, "groups": [], "path": REMOVED})
+            revoke(user)
             print("deactivated", user["username"])
     for user in listed("/core/users/", path=REMOVED):
         if user["username"] in declared["people"]:
             call("PATCH", f"/core/users/{user['pk']}/", {"is_active": True, "path": PEOPLE})
+        elif user["email"] and not user["is_active"]:
+            # A login by address takes the first account that has it, active or not.
+            call("PATCH", f"/core/users/{user['pk']}/", {"email": ""})
+    for user in listed("/core/users/", username=FIRST_USER):
+        rotate_first_password(user)
+    if not listed("/crypto/certificatekeypairs/", name=key):
+        create_signing_key()
     import_blueprint()
     for user in listed("/core/users/", is_active="true", include_groups="true"):
         withdraw_access(user)
@@ -68,12 +99,15 @@ def apply():
                 call("DELETE", f"/policies/expression/{policy['pk']}/")
             call("DELETE", f"/providers/oauth2/{provider['pk']}/")
             print("deleted the client", provider["client_id"])
+    # This default sends a hash of each address to Gravatar. Another value is the owner's choice.
+    if call("GET", "/admin/settings/")["avatars"] == "gravatar,initials":
+        call("PATCH", "/admin/settings/", {"avatars": "initials"})
     print("the blueprint is applied")
 
 try:
     apply()
 except Failure as failure:
     message = str(failure)
-    for secret in secrets.values():
+    for secret in [*secrets.values(), first_password]:
         message = message.replace(secret, "<secret>")
     sys.exit(f"hybrid:login: {message[:1500]}. Fix: see docs/login.md#when-the-blueprint-fails")

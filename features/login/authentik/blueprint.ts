@@ -80,7 +80,7 @@ const redirect = (uri: string) =>
       }
     : { matching_mode: "strict", url: uri };
 
-function clientEntries(client: Client): readonly Entry[] {
+function clientEntries(client: Client, key: string): readonly Entry[] {
   const { login, title, groups, redirectUris, url, isPublic } = client;
   const { clientId } = login;
   const name = `${prefix}${clientId}`;
@@ -101,7 +101,7 @@ function clientEntries(client: Client): readonly Entry[] {
         redirect_uris: redirectUris.map(redirect),
         authorization_flow: find(flowModel, "slug", defaults.authorization),
         invalidation_flow: find(flowModel, "slug", defaults.invalidation),
-        signing_key: find("authentik_crypto.certificatekeypair", "name", signingKey),
+        signing_key: find("authentik_crypto.certificatekeypair", "name", key),
         property_mappings: [
           ...managedScopes.map((managed) => find(mappingModel, "managed", managed)),
           keyOf("scope email"),
@@ -149,13 +149,14 @@ export const blueprintOf = (
   own: LoginSettings,
   clients: readonly Client[],
   hasRelay: boolean,
+  key: string,
 ): string =>
   blueprintText("hybrid", [
     ...accounts(own, clients),
     ...passwordFlows(hasRelay),
     ...loginFlow(own),
     ...mappings(own),
-    ...clients.flatMap(clientEntries),
+    ...clients.flatMap((client) => clientEntries(client, key)),
   ]);
 
 /**

@@ -4,7 +4,8 @@ import { type Entry, find, keyOf, type Tag } from "./entries";
 export const defaults = {
   authentication: "default-authentication-flow",
   authorization: "default-provider-authorization-implicit-consent",
-  invalidation: "default-provider-invalidation-flow",
+  // Authentik's flow for providers would keep its own session.
+  invalidation: "default-invalidation-flow",
   identification: "default-authentication-identification",
   password: "default-authentication-password",
   prompt: "default-password-change-prompt",

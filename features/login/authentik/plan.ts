@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Plan, PlannedObject } from "../../../config/features/plan";
+import { keyNumberOf } from "../../../config/keys/keyNumbers";
 import { containerSecurity, nonRootPod } from "../../../config/kubernetes/containerSecurity";
 import { kubernetesObject } from "../../../config/kubernetes/object";
 import { secretVariable } from "../../../config/kubernetes/secretVariable";
@@ -13,7 +14,7 @@ import type { Client } from "../clients";
 import { ingressPolicy } from "../network";
 import { authentikPods, namespace } from "../requests";
 import type { LoginSettings } from "../schema";
-import { blueprintOf } from "./blueprint";
+import { blueprintOf, signingKey } from "./blueprint";
 import { authentik, image, serverName } from "./chart";
 import { secondFactorGroups } from "./loginFlow";
 import { applyScript } from "./scripts";
@@ -29,7 +30,9 @@ export const secretNames = {
 } as const;
 
 export const tokenVariable = "HYBRID_TOKEN";
-const applier = "authentik-blueprint";
+export const passwordVariable = "AUTHENTIK_BOOTSTRAP_PASSWORD";
+export const signingKeyId = ["login", "signing-key"] as const;
+export const applier = "authentik-blueprint";
 const applierLabels = { "app.kubernetes.io/name": applier };
 const applierSize = { requestMiB: 16, limitMiB: 96 };
 /** Authentik trusts the Gateway, which passes these on behind a proxy. A visitor must not choose the host of a mailed link. */
@@ -133,21 +136,23 @@ function valuesOf(hostname: string, core: CoreSettings) {
 
 /**
  * A pod that becomes ready when the blueprint is applied, so the run waits for it. Unlike a failed Job it tries
- * again, and a changed client secret restarts it.
+ * again. `component.ts` adds the digest of its secrets.
  */
 function applierObjects(
   own: LoginSettings,
   core: CoreSettings,
   clients: readonly Client[],
 ): readonly PlannedObject[] {
+  const keyNumber = keyNumberOf(core.keyNumbers, ...signingKeyId);
   const declared = {
+    signingKey: keyNumber === 1 ? signingKey : `${signingKey}-${keyNumber}`,
     people: own.people.map(({ username }) => username),
     clients: Object.fromEntries(clients.map(({ login, groups }) => [login.clientId, groups])),
     secondFactor: secondFactorGroups(own),
   };
   const data = {
     "apply.py": applyScript,
-    "blueprint.yaml": blueprintOf(own, clients, core.smtp !== undefined),
+    "blueprint.yaml": blueprintOf(own, clients, core.smtp !== undefined, declared.signingKey),
     "declared.json": JSON.stringify(declared),
   };
   const digest = createHash("sha256").update(JSON.stringify(data)).digest("hex");
@@ -160,6 +165,7 @@ function applierObjects(
     env: [
       { name: "HYBRID_URL", value: `http://${serverName}.${namespace}.svc` },
       secretVariable(tokenVariable, { name: secretNames.variables, key: tokenVariable }),
+      secretVariable(passwordVariable, { name: secretNames.variables, key: passwordVariable }),
     ],
     readinessProbe: { exec: { command: ["test", "-f", "/tmp/applied"] }, timeoutSeconds: 5 },
     // Pulumi prints this message.
@@ -189,7 +195,7 @@ function applierObjects(
     kubernetesObject({
       apiVersion: "apps/v1",
       kind: "Deployment",
-      metadata: { ...metadata, annotations: reload(secretNames.clients, secretNames.variables) },
+      metadata,
       spec: { selector: { matchLabels: applierLabels }, template },
     }),
   ];

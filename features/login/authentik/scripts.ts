@@ -1,8 +1,15 @@
 import { scriptFile } from "../../../config/kubernetes/scriptFile";
-import { managedScopes, peoplePath, prefix, signingKey } from "./blueprint";
+import {
+  firstAdministrator,
+  managedScopes,
+  peoplePath,
+  prefix,
+  serviceAccount,
+  signingKey,
+} from "./blueprint";
 import { defaults } from "./flows";
 
-const api = scriptFile(__dirname, "api.py");
+const api = scriptFile(__dirname, "api.py", { OWN_TOKEN: serviceAccount });
 
 /** What the blueprint refers to, as queries of the API. */
 const prerequisites = [
@@ -20,7 +27,13 @@ const prerequisites = [
 
 /** Its arguments are the directory of the blueprint, and the seconds to wait for Authentik. */
 export const applyScript = `${api}\n${scriptFile(__dirname, "apply.py", {
-  NAMES: JSON.stringify([peoplePath, `${peoplePath}-removed`, prefix, signingKey]),
+  NAMES: JSON.stringify([
+    peoplePath,
+    `${peoplePath}-removed`,
+    prefix,
+    signingKey,
+    firstAdministrator,
+  ]),
   PREREQUISITES: JSON.stringify(prerequisites),
 })}`;
 
@@ -32,23 +45,20 @@ try:
         sys.exit(f"username: expected an active user of Authentik, got {json.dumps(sys.argv[1])}. Fix: add the person to hybrid:login.people, and run 'hybrid up'")
 ${steps}
 except Failure as failure:
-    sys.exit(f"hybrid:login: {str(failure)[:500]}. Fix: run 'hybrid up'; if it fails, see docs/login.md#when-the-blueprint-fails")
+    sys.exit(f"hybrid:login: {str(failure)[:500]}. Fix: apply the blueprint (docs/login.md#changes-in-the-web-interface), and repeat this command")
 `;
 
-/** Prints the path and query of a link that sets the password. Authentik would extend an earlier link. */
+/** Prints the path and query of a link that sets the password. With the old one, a thief would log in again at once. */
 export const linkScript = forUser(`
-    for token in listed("/core/tokens/", user__username=user["username"]):
-        if token["identifier"].startswith((user["uid"] + "-password-reset", "ak-email-stage-")):
-            delete(f"/core/tokens/{token['identifier']}/")
-    link = call("POST", f"/core/users/{user['pk']}/recovery/", {"token_duration": "hours=24"})["link"]
-    parts = urllib.parse.urlsplit(link)
+    def create_link():
+        return call("POST", f"/core/users/{user['pk']}/recovery/", {"token_duration": "hours=24"})["link"]
+    create_link()  # If Authentik can create none, the password stays.
+    replace_password(user, os.urandom(32).hex())
+    parts = urllib.parse.urlsplit(create_link())
     print(parts.path + "?" + parts.query)`);
 
 /** Deletes the second factors, and prints their number. A lost device can have a session too. */
 export const resetFactorScript = forUser(`
-    factors = factors_of(user)
-    for factor in factors:
-        kind = factor["type"].split(".")[1].lower().removesuffix("device")
-        call("DELETE", f"/authenticators/admin/{kind}/{factor['pk']}/")
-    log_out(user)
+    factors = delete_factors(user)
+    revoke(user, keep_links=True)
     print(len(factors))`);

@@ -100,7 +100,7 @@ export const removal: LoginDrill = {
       const hours = Math.ceil(numberAt(body, "auth", "lease_duration") / 3_600);
       context.check("hours to which she can renew it", hours, 8);
       const page = readFileSync("docs/login.md", "utf8");
-      const [, command = "false"] = /^bao (lease revoke .*)/m.exec(page) ?? [];
+      const [, command = "false"] = /^ *bao (lease revoke .*)/m.exec(page) ?? [];
       await runStep(`vault ${command}`, { VAULT_TOKEN: await stage.vaultTokenOfAccount() });
       context.check("works after the revocation", await opensVault(valid.vaultToken), false);
     });

@@ -150,6 +150,12 @@ describe("the blueprint", () => {
     expect(hosts.filter((host) => pattern.test(`https://${host}/cb`))).toEqual([wiki.hostname]);
   });
 
+  it("ends the session at Authentik when a client logs out", () => {
+    expect(attrsOf(entries, "provider app-wiki")).toMatchObject({
+      invalidation_flow: ["authentik_flows.flow", ["slug", "default-invalidation-flow"]],
+    });
+  });
+
   it("removes the address that Authentik gives to akadmin, and no other", () => {
     expect(entries.filter((one) => valueAt(one, "attrs", "email") === "")).toMatchObject([
       {
@@ -203,4 +209,28 @@ it("shares generated secrets only in Secrets, and lets an application reach Auth
     ],
     toPorts: [{ ports: [{ port: "9000", protocol: "TCP" }] }],
   });
+});
+
+it("rotates the secrets of clients and cookies, and changes the pod that applies them", async () => {
+  const renderedWith = async (number: number) => {
+    const more = {
+      login,
+      apps: [{ ...wiki, login: "proxy" }],
+      keyNumbers: { "login/clients": number },
+    };
+    const { requests } = await recordStack(sectionsWith(more), features);
+    const secretsIn = (name: string): string => JSON.stringify(objectsIn(requests, name, "Secret"));
+    const [client, cookie] = ["client", "cookie"].map(
+      (key) => new RegExp(`"${key}-secret":"([^"]+)"`).exec(secretsIn("wiki"))?.[1],
+    );
+    expect(secretsIn(namespace)).toContain(client);
+    const pods = objectsIn(requests, namespace, "Deployment").map((one) =>
+      valueAt(one, "spec", "template"),
+    );
+    return { client, cookie, pods };
+  };
+  const [first, second] = [await renderedWith(1), await renderedWith(2)];
+  expect([first.client, first.cookie]).toEqual(["generated-password", "generated-password"]);
+  expect([second.client, second.cookie].join()).toMatch(/^\w{64},\w{32}$/);
+  expect(second.pods).not.toEqual(first.pods);
 });

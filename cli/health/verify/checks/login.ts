@@ -68,7 +68,7 @@ function noDocument({ isOwn, clientId }: Login, isUnknownPath: boolean): Diagnos
   return isUnknownPath
     ? {
         cause: `Authentik lacks the client ${clientId}`,
-        fix: "hybrid up; then docs/login.md#when-the-blueprint-fails",
+        fix: "hybrid up; if it changes nothing, docs/login.md#changes-in-the-web-interface",
       }
     : {
         cause: "Authentik is not ready, or the Gateway or a proxy responds in its place",

@@ -3,11 +3,14 @@ import { existsSync, renameSync } from "node:fs";
 import path from "node:path";
 import { parse, type Tags } from "yaml";
 import { type JsonObject, textAt } from "../../../../config/json";
+import { run } from "../../../../config/processes";
 import { root } from "../../../../config/root";
 import { minorOf } from "../../../../config/versions";
 import { accessBlueprint, firstAdministrator } from "../../authentik/blueprint";
 import { image } from "../../authentik/chart";
 import type { Entry } from "../../authentik/entries";
+import { linkScript, resetFactorScript } from "../../authentik/scripts";
+import { apply, filesWith, withApi } from "../api";
 import { planOf, settingsWith, wiki } from "../stacks";
 
 /* The request models of Authentik's own client, of the image's minor version, validate each entry of our blueprints. */
@@ -36,6 +39,13 @@ const customTags: Tags = [
   { tag: "!Context", resolve: () => "secret" },
 ];
 
+const judged = (script: string, input: readonly object[]): string =>
+  execFileSync("python3", ["-B", path.join(__dirname, script), client], {
+    input: JSON.stringify(input),
+    env: { ...process.env, PYTHONPATH: client },
+    encoding: "utf8",
+  });
+
 function faultsOf(blueprint: string): string {
   const { entries } = parse(blueprint, { customTags, version: "1.1" }) as { entries: Entry[] };
   const requests = entries.map(({ model, identifiers, attrs, state }) => ({
@@ -47,11 +57,7 @@ function faultsOf(blueprint: string): string {
       "default" in identifiers ||
       identifiers["username"] === firstAdministrator,
   }));
-  return execFileSync("python3", [path.join(__dirname, "clientModels.py"), client], {
-    input: JSON.stringify(requests),
-    env: { ...process.env, PYTHONPATH: client },
-    encoding: "utf8",
-  });
+  return judged("clientModels.py", requests);
 }
 
 function blueprintWith(more: object): string {
@@ -79,4 +85,28 @@ it("rejects an unknown field, a missing one, and a wrong value", () => {
   expect(faults).toContain("oauth2provider logout extra_forbidden");
   expect(faults).toContain("oauth2provider invalidation_flow missing");
   expect(faults).toContain("oauth2provider redirect_uris.0.matching_mode enum");
+});
+
+it("describes each request of our scripts, and none of three wrong ones", async () => {
+  const runs = await Promise.all([
+    apply({}, filesWith({ signingKey: "hybrid-tokens-2" })),
+    ...[linkScript, resetFactorScript].map((input) =>
+      withApi((env) => run("python3", ["-", "alice"], { env, input })),
+    ),
+  ]);
+  expect(runs.map(({ code }) => code)).toEqual([0, 0, 0]);
+  const wrong = [
+    { method: "POST", target: "/core/users/1/logout/", query: [], body: "" },
+    { method: "GET", target: "/core/tokens/", query: ["user"], body: "" },
+    { method: "PATCH", target: "/admin/settings/", query: [], body: '{"avatar": "none"}' },
+  ];
+  const faults = judged("clientRequests.py", [
+    ...runs.flatMap(({ requests }) => requests),
+    ...wrong,
+  ]);
+  expect(faults.trim().split("\n")).toEqual([
+    "POST /core/users/1/logout/ no operation",
+    "GET /core/tokens/ no filter user",
+    "PATCH /admin/settings/ avatar extra_forbidden",
+  ]);
 });

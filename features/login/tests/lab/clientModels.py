@@ -34,9 +34,10 @@ def validate(entry: dict[str, typing.Any]) -> None:
     request.model_validate_json(json.dumps(fields), extra="forbid")
 
 
-for entry in json.load(sys.stdin):
-    try:
-        validate(entry)
-    except pydantic.ValidationError as error:
-        for fault in error.errors():
-            print(entry["model"], ".".join(map(str, fault["loc"])), fault["type"])
+if __name__ == "__main__":
+    for entry in json.load(sys.stdin):
+        try:
+            validate(entry)
+        except pydantic.ValidationError as error:
+            for fault in error.errors():
+                print(entry["model"], ".".join(map(str, fault["loc"])), fault["type"])
