@@ -62,6 +62,7 @@ export function planHarbor(
     client,
     title: "Harbor",
     localUser: "admin",
+    isSecretInJson: true,
     url,
     redirectUris: [`${url}/c/oidc/callback`],
     scopes: ["offline_access"],

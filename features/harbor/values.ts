@@ -11,8 +11,9 @@ import type { Harbor } from "./schema";
 /** A request makes many queries, which must not cross the internet. */
 export const databaseAt = (site: Site): DatabaseRequest => ({
   namespace,
-  // Twice `maxOpenConns`, by default.
   connectionPercent: 60,
+  // Twice `maxOpenConns`.
+  peakConnections: 60,
   ...(site === "home" && { site }),
 });
 

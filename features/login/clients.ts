@@ -1,3 +1,4 @@
+import { allauthProviders } from "../../catalog/apps/allauth";
 import type { App, ResolvedApp } from "../../config/apps/app";
 import { resolvedAppsOf } from "../../config/apps/resolved";
 import { contentsOf, type Received } from "../../config/features/requests";
@@ -29,6 +30,7 @@ export interface Client {
   readonly redirectUris: readonly string[];
   readonly url: string | undefined;
   readonly isPublic: boolean;
+  readonly isSecretInJson?: boolean;
   /** Of its Secret. */
   readonly namespace: string | undefined;
 }
@@ -101,6 +103,7 @@ export function requestedClient(
           url: request.url,
           namespace: request.namespace,
           isPublic: request.isPublic === true,
+          isSecretInJson: request.isSecretInJson === true,
         };
   return clientOf({ client, title, mode, groups, ...rest }, own, core);
 }
@@ -128,7 +131,10 @@ export const clientsOf = (
   received: Received<"login">,
 ): readonly Client[] => [
   ...requestsOf(own, core, received).map((request) => requestedClient(request, own, core)),
-  ...appLoginsOf(core).map((one) => appClient(one, own, core)),
+  ...appLoginsOf(core).map((one) => ({
+    ...appClient(one, own, core),
+    isSecretInJson: Object.values(one.resolved.env).includes(allauthProviders),
+  })),
 ];
 
 /** The key below `apps:` that has the secret of a client. */

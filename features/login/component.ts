@@ -68,12 +68,13 @@ const component: FeatureComponent<LoginSettings, Requests["login"]> = (context) 
   const clients = clientsOf(own, settings, requests)
     .filter(({ isPublic }) => !isPublic)
     .map((client) => ({ ...client, secret: secretOf(client) }));
-  const copies = clients.flatMap(({ login, mode, secret, namespace: target }) => {
+  const copies = clients.flatMap(({ login, mode, secret, isSecretInJson, namespace: target }) => {
     if (target === undefined) return [];
     const cookie = mode === "proxy" && {
       [cookieKey]: generated(`cookie-${login.clientId}`, 32),
     };
-    const stringData = { [login.secret.key]: secret, ...cookie };
+    const text = isSecretInJson ? secret.apply((raw) => JSON.stringify(raw).slice(1, -1)) : secret;
+    const stringData = { [login.secret.key]: text, ...cookie };
     return [{ namespace: target, name: login.secret.name, stringData }];
   });
   const ofAuthentik = own.hostname === undefined ? [] : authentikSecrets(clients, context);

@@ -32,6 +32,8 @@ export interface ClientRequest extends Request {
   readonly namespace?: string;
   /** A client without a secret, which uses PKCE. */
   readonly isPublic?: true;
+  /** It inserts its secret into a JSON string, so its Secret has the escaped text. */
+  readonly isSecretInJson?: true;
   /** The name of its own first account, which no person can have. */
   readonly localUser?: string;
   /** The address at which people start. */

@@ -7,6 +7,7 @@ import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";
+import type { Request } from "../../../tests/support/recordProgram";
 import { login } from "../../login";
 import { postgres } from "../../postgres";
 import { harbor } from "..";
@@ -30,6 +31,9 @@ function settingsWith(...args: Parameters<typeof sectionsWith>): Settings {
 
 const valuesOf = ({ features: planned = [] }: Settings) =>
   planned.find(({ key }) => key === "harbor")?.plan.releases?.[0]?.values as JsonObject;
+
+const named = (requests: readonly Request[], name: string): readonly JsonObject[] =>
+  requests.map((one) => one.properties).filter((one) => textAt(one, "metadata", "name") === name);
 
 it("gives the nodes its proxy projects after their own mirrors, and before the upstream", () => {
   const own = { registryMirrors: { "ghcr.io": ["https://mirror.example.org"] } };
@@ -90,11 +94,7 @@ describe("the key harbor/services", () => {
   ])("with the number %i %s, and marks their pods", async (number, _title, changed) => {
     const more = { keyNumbers: { "harbor/services": number } };
     const { requests, printed } = await recordStack(sectionsWith({}, more), features);
-    const named = (name: string) =>
-      requests
-        .map((one) => one.properties)
-        .filter((one) => textAt(one, "metadata", "name") === name);
-    expect(objectAt(named("harbor-generated")[0], "stringData", "value")).toMatchObject({
+    expect(objectAt(named(requests, "harbor-generated")[0], "stringData", "value")).toMatchObject({
       ...released,
       ...changed,
     });
@@ -106,7 +106,7 @@ describe("the key harbor/services", () => {
       registry: pods,
     });
     expect(
-      named("harbor-mirror").map((one) =>
+      named(requests, "harbor-mirror").map((one) =>
         objectAt(one, "spec", "template", "metadata", "annotations"),
       ),
     ).toContainEqual(annotations);
@@ -135,10 +135,17 @@ describe("with the login", () => {
     expect(valuesOf(settingsWith())).not.toHaveProperty("core.extraEnvVars");
   });
 
-  it("gets its three Secrets before its release, and passes the pack", async () => {
-    const sections = sectionsWith({ scanner: true }, more);
+  it("gets its three Secrets, with the client secret escaped for JSON, and passes the pack", async () => {
+    const apps = ["paperless", "vaultwarden"].map((use) => ({
+      use,
+      hostname: `${use}.example.org`,
+    }));
+    const sections = sectionsWith({ scanner: true }, { ...more, apps });
+    const [raw, escaped] = [String.raw`a"client\secret`, String.raw`a\"client\\secret`];
     const { requests } = await recordStack(sections, features, undefined, {
-      "apps:login-harbor": "a-client-secret",
+      "apps:login-harbor": raw,
+      "apps:login-app-paperless": raw,
+      "apps:login-app-vaultwarden": raw,
       "apps:login-vault": "another-client-secret",
     });
     const secrets = requests.filter(
@@ -150,6 +157,10 @@ describe("with the login", () => {
     expect(secrets.map(({ properties }) => textAt(properties, "metadata", "name"))).toEqual(
       expect.arrayContaining(["database-credentials", "harbor-generated", "login-harbor"]),
     );
+    const stored = ["harbor", "app-paperless", "app-vaultwarden"].map((client) =>
+      textAt(named(requests, `login-${client}`)[0], "stringData", "value", "client-secret"),
+    );
+    expect(stored).toEqual([escaped, escaped, raw]);
     expect(await packViolations(sections, requests)).toEqual([]);
   });
 });
