@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { type ReadyMade, rewritten } from "./entry";
 import { keysOf, type MediaAddress, mediaSiblings, sharedMedia } from "./media";
 
 /** Bazarr rewrites its file, so the step edits it. An existing password and existing connections stay. */
@@ -46,6 +46,7 @@ export const bazarr: ReadyMade = {
     isReplacedByLogin: true,
     note: "Choose languages and providers under Settings.",
   },
+  limits: () => ({ files: { "/config/config/config.yaml": rewritten }, port: "BAZARR__PORT" }),
   settings: (facts) => {
     const managers = mediaSiblings(facts, "radarr", "sonarr");
     return {

@@ -24,6 +24,11 @@ export const bazelRemote: ReadyMade = {
   },
   // It takes them for the directories of its first versions.
   cleans: { directories: ["/data/ac", "/data/cas", "/data/raw"], startedMark: "/data/cas.v2" },
+  limits: () => ({
+    variables: { "BAZEL_REMOTE_(DIR|HTTP_ADDRESS)": "the arguments of its image override it" },
+    mounts: { "/data/.+": "it exits if /data has anything but its cache" },
+    minimumGiB: { "/data": 2 },
+  }),
   settings: ({ own }) => ({
     image: "docker.io/buchgr/bazel-remote-cache:v2.6.2",
     site: "home",

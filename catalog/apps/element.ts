@@ -32,6 +32,7 @@ export const element: ReadyMade = {
           },
         ],
   example: { env: { HOMESERVER_URL: "https://matrix.example.net" } },
+  limits: () => ({ user: "only user 101 can configure its nginx", port: "ELEMENT_WEB_PORT" }),
   settings: (facts) => ({
     image: "docker.io/vectorim/element-web:v1.12.32",
     site: "home",

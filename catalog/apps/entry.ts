@@ -108,6 +108,29 @@ export interface SecurityFix {
   readonly impact: string;
 }
 
+/** The overrides that an image cannot take. Each reason is a clause without a full stop. */
+export interface Limits {
+  /** Why it needs the user of its settings. If that is root, another user is refused. */
+  readonly user?: string;
+  /** Why it must not run as root. */
+  readonly root?: string | false;
+  /** Reasons by a pattern for a name, or for `<name>=<value>`. */
+  readonly variables?: Values<string>;
+  /** The same, but no warning is enough. */
+  readonly refusedVariables?: Values<string>;
+  /** Reasons by a pattern for the path of a file. */
+  readonly files?: Values<string>;
+  /** The same for any mount. */
+  readonly mounts?: Values<string>;
+  /** A pattern for the variables that name the place of its data. */
+  readonly data?: string;
+  /** The same for its HTTP port. */
+  readonly port?: string;
+  readonly minimumGiB?: Values<number>;
+}
+
+export const rewritten = "it writes that file itself, and yours is read-only";
+
 /** A ready-made application: the content of one file in this folder. */
 export interface ReadyMade {
   readonly title: string;
@@ -129,6 +152,8 @@ export interface ReadyMade {
   readonly tested?: string;
   /** Its key `database`. It switches PostgreSQL on. */
   readonly database?: "postgres" | Values<unknown>;
+  /** The most connections that one pod with this `env` opens to that database. NaN if that is unknown. */
+  peakConnections?(env: Values<unknown>): number;
   /** Whether it also works without: with `database: false`, and in TypeScript. */
   readonly isDatabaseOptional?: boolean;
   /** Whether the owner's settings name another database. It then gets none. */
@@ -174,6 +199,7 @@ export interface ReadyMade {
     readonly note?: string;
   };
   missing?(facts: EntryFacts): readonly MissingValue[];
+  limits?(facts: EntryFacts): Limits;
   /** Keys that supply the missing values, for the shared test. */
   readonly example?: Values<unknown>;
   /**

@@ -49,6 +49,7 @@ export const firecrawl: ReadyMade = {
   pinnedTogether: [queue.name, browser.name],
   openToStrangers: "fetch any page from your address",
   staysAwake: () => "its workers crawl after a request has ended",
+  limits: () => ({ port: "PORT" }),
   settings(facts) {
     const search = searxngUrl(facts);
     return {

@@ -139,6 +139,7 @@ export const gitea: ReadyMade = {
   ],
   tested: "1.25.5: push, PostgreSQL, login",
   database: "postgres",
+  peakConnections: (env) => Number(env["GITEA__database__MAX_OPEN_CONNS"]),
   isDatabaseOptional: true,
   wasReleasedWithoutDatabase: true,
   hasOwnDatabase: (facts) => hasOwnIni(facts) || setsSection(facts, "database"),
@@ -155,6 +156,12 @@ export const gitea: ReadyMade = {
     directories: ["/var/lib/gitea/tmp"],
     startedMark: "${GITEA_APP_INI:-/etc/gitea/app.ini}",
   },
+  limits: () => ({
+    root: "it refuses to run as root",
+    variables: { "USER_[UG]ID(?!=1000$)": "its rootless image takes only the key 'user'" },
+    data: "GITEA_WORK_DIR|GITEA__(repository__ROOT|server__APP_DATA_PATH|(database|lfs)__PATH)",
+    port: "GITEA__server__HTTP_PORT",
+  }),
   settings(facts) {
     const { database, login } = facts;
     const setup = [

@@ -138,6 +138,19 @@ export const gitlab: ReadyMade = {
     const edit = `add '${registry.path}: ${registry.port}' to 'routes'`;
     return [{ key: `routes["${registry.path}"]`, expected: "the port of the registry", edit }];
   },
+  limits: () => ({
+    user: "it starts its services as root",
+    variables: {
+      "GITLAB_OMNIBUS_CONFIG(?!=.*listen_https)":
+        "it replaces the settings for the Gateway; yours belong in /etc/gitlab/gitlab.rb",
+      [`GITLAB_POST_RECONFIGURE_SCRIPT(?!=.*${marker})`]:
+        "it replaces the script that closes the sign-up, so a new GitLab never becomes ready",
+    },
+  }),
+  shareRisk: (path) =>
+    path.startsWith("/var/opt/gitlab/")
+      ? { reason: "GitLab sets the owners there", edit: "keep your own files out of it" }
+      : undefined,
   settings: (facts) => ({
     image: "docker.io/gitlab/gitlab-ce:19.5.10-ce.0",
     site: "home",

@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { type ReadyMade, rewritten } from "./entry";
 
 const port = 8123;
 
@@ -46,6 +46,7 @@ export const homeAssistant: ReadyMade = {
   ],
   tested: "its owner, an automation",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
+  limits: () => ({ files: { "/config/.storage/.+": rewritten } }),
   settings: ({ homeNetwork, own }) => ({
     // The official image needs root.
     image: "ghcr.io/home-operations/home-assistant:2026.8.3",

@@ -4,7 +4,7 @@ const port = 2283;
 const administrator = "admin@example.com";
 const configFile = "/etc/immich/config.json";
 
-/** Its first visitor would become the administrator. The image has Node.js in every version. */
+/** Its first visitor would become the administrator. The page that ends the maintenance mode needs the route. */
 const createAdministrator = `node --input-type=module -e '
 const api = "http://127.0.0.1:${port}/api";
 const call = async (path, options) => {
@@ -12,7 +12,8 @@ const call = async (path, options) => {
   if (!response.ok) throw new Error(path + ": " + response.status);
   return response.json();
 };
-if (!(await call("/server/config")).isInitialized) {
+const { isInitialized, maintenanceMode } = await call("/server/config");
+if (!isInitialized && !maintenanceMode) {
   const { ADMIN_EMAIL: email, ADMIN_PASSWORD: password } = process.env;
   const body = JSON.stringify({ email, password, name: "Administrator" });
   await call("/auth/admin-sign-up", { method: "POST", headers: { "content-type": "application/json" }, body });
@@ -112,6 +113,7 @@ export const immich: ReadyMade = {
     memoryMiB: 1024,
     sizeGiB: 20,
   },
+  peakConnections: () => 20,
   login: {
     mode: "oidc",
     redirects: ["/auth/login", "/user-settings", "app.immich:///oauth-callback"],
@@ -121,6 +123,15 @@ export const immich: ReadyMade = {
     secret: "ADMIN_PASSWORD",
     note: "Change the address and the password in the account settings.",
   },
+  limits: () => ({
+    variables: {
+      UPLOAD_LOCATION: "only its compose file reads it; the photos are in /data",
+      "DB_(HOSTNAME|USERNAME|PASSWORD|DATABASE_NAME)": "DB_URL overrides it",
+      "IMMICH_ALLOW_SETUP=false": "a new Immich would get no administrator",
+    },
+    data: "IMMICH_MEDIA_LOCATION",
+    port: "IMMICH_PORT",
+  }),
   settings(facts) {
     const source = sourceOf(facts);
     const isStored = source === "database";

@@ -60,6 +60,7 @@ export const inventree: ReadyMade = {
   purpose: "inventory of parts",
   repositories: ["docker.io/inventree/inventree", "ghcr.io/inventree/inventree"],
   database: "postgres",
+  peakConnections: (env) => 4 * Number(env["INVENTREE_GUNICORN_WORKERS"]) + 6,
   login: { mode: "oidc", redirects: ["/accounts/sso/login/callback/"] },
   needsHostname: true,
   lanObstacle: () =>
@@ -70,6 +71,12 @@ export const inventree: ReadyMade = {
     directories: [`${data}/static`],
     startedMark: `\${INVENTREE_CONFIG_FILE:-${data}/config.yaml}`,
   },
+  limits: () => ({
+    user: "its Python packages are in /root",
+    variables: { "INVENTREE_(STATIC|MEDIA)_ROOT": `its file server reads only ${data}` },
+    data: "INVENTREE_BACKUP_DIR",
+    port: "INVENTREE_WEB_PORT",
+  }),
   settings: ({ login, groups, relay, variables }) => ({
     image: "docker.io/inventree/inventree:1.5.7",
     site: "home",
@@ -129,7 +136,6 @@ export const inventree: ReadyMade = {
       { name: "files", image: images.caddy, port: filesPort, memoryMiB: 32, memoryLimitMiB: 128 },
     ],
     volumes: { [data]: 10 },
-    // Its Python packages are in /root.
     podSecurity: "baseline",
     user: 0,
     memoryMiB: 512,

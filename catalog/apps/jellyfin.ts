@@ -1,5 +1,6 @@
 import { jellyfinSetup } from "../jellyfinSetup";
 import type { EntryFacts, ReadyMade } from "./entry";
+import { isWithin } from "./foreignFiles";
 
 const dataDirectory = `directory="\${JELLYFIN_DATA_DIR:-/config}"`;
 /** Exists from before the first start until the wizard is complete. Jellyfin refuses unknown files `.jellyfin-…`. */
@@ -31,9 +32,11 @@ case $status in 204 | 403) ;; *) exit 1 ;; esac
 rm ${mark}`;
 
 /** Edits the stored acceleration. Jellyfin adds the defaults to a new file. */
-const transcoding = (edit: string): string => `file=/config/config/encoding.xml
+const transcoding = (
+  edit: string,
+): string => `file=\${JELLYFIN_CONFIG_DIR:-/config/config}/encoding.xml
 tag=HardwareAccelerationType
-mkdir -p /config/config
+mkdir -p "\${file%/*}"
 [ -s $file ] || echo "<EncodingOptions><$tag>none</$tag></EncodingOptions>" >$file
 sed -i "${edit}" $file`;
 
@@ -46,10 +49,23 @@ function accelerationEdit({ gpu, graphics, devices }: EntryFacts["own"]): string
   return "s/<$tag>\\(none\\|nvenc\\)</<$tag>vaapi</;s|/dev/dri/renderD[0-9]*<|/dev/dri/renderD128<|";
 }
 
+/** Another image may lack curl, and has other paths. */
+const isOfficial = ({ image }: EntryFacts["own"]): boolean =>
+  typeof image !== "string" || image.includes("jellyfin/jellyfin");
+
+/**
+ * Jellyfin exits without 2 GiB free in /cache, before it deletes its transcodes, whose names start with an MD5 sum.
+ * A setup step would not run again after a crash.
+ */
+const start = `find /cache/transcodes -maxdepth 1 -type f -name '${"[0-9a-f]".repeat(32)}*' -delete 2>/dev/null
+exec /jellyfin/jellyfin "$@"`;
+
+const mayShareTranscodes = ({ shared, mounts }: EntryFacts["own"]): boolean =>
+  mounts !== undefined || Object.keys(shared ?? {}).some((at) => isWithin("/cache/transcodes", at));
+
 function setupSteps({ own, files }: EntryFacts) {
-  const { image, port } = own;
-  // Another image may lack curl, and has other paths.
-  if (typeof image === "string" && !image.includes("jellyfin/jellyfin")) return [];
+  if (!isOfficial(own)) return [];
+  const { port } = own;
   const script = administrator(typeof port === "number" ? port : 8096);
   const hasOwnFile = files.some((path) => path.endsWith("/encoding.xml"));
   const edit = hasOwnFile ? undefined : accelerationEdit(own);
@@ -86,17 +102,21 @@ export const jellyfin: ReadyMade = {
     directories: ["/cache", "/config/log"],
     startedMark: "${JELLYFIN_DATA_DIR:-/config}/data",
   },
+  limits: () => ({ data: "JELLYFIN_(DATA|CONFIG)_DIR", minimumGiB: { "/config": 3, "/cache": 3 } }),
   settings: (facts) => ({
     image: "ghcr.io/jellyfin/jellyfin:12.4",
     site: "home",
     port: 8096,
+    ...(isOfficial(facts.own) &&
+      !mayShareTranscodes(facts.own) && { command: ["/bin/sh", "-c", start, "jellyfin"] }),
     volumes: { "/config": 20, "/cache": 20 },
     sqlite: ["/config/data/*.db"],
     skipBackup: ["/cache"],
     user: 1000,
     memoryMiB: 1024,
     memoryLimitMiB: 8192,
-    health: "/health",
+    // During a migration, /health returns 200, and this path 503.
+    health: "/Branding/Configuration",
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
     setup: setupSteps(facts),
     ...(!facts.files.some((path) => path.endsWith("/network.xml")) && {

@@ -53,6 +53,7 @@ export const liteLlm: ReadyMade = {
   ],
   tested: "an answer; without its database",
   database: "postgres",
+  peakConnections: () => 10,
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),
   login: { mode: "oidc", redirects: ["/sso/callback"] },
   lanObstacle: besideHostname("returns each login to HTTPS"),
@@ -62,6 +63,7 @@ export const liteLlm: ReadyMade = {
     path: "/fallback/login",
     note: "Add your providers under Models, and create a key for each client under Virtual Keys.",
   },
+  limits: () => ({ user: "its migrations write to directories of user 65534" }),
   settings(facts) {
     const models = clusterModels(facts, "LOCAL_API_BASE", "LOCAL_API_KEY");
     const hasModels = models.env !== undefined || facts.variables.includes("LOCAL_API_BASE");

@@ -57,6 +57,7 @@ export const mediaManager: ReadyMade = {
   purpose: "finds and files films and series",
   repositories: ["quay.io/maxdorninger/mediamanager"],
   database: "postgres",
+  peakConnections: () => 35,
   login: { mode: "oidc", redirects: ["/api/v1/auth/oauth/callback"] },
   needsHostname: true,
   lanObstacle: besideHostname("returns each login to HTTPS"),
@@ -65,6 +66,7 @@ export const mediaManager: ReadyMade = {
     secret: "ADMIN_PASSWORD",
     note: "With your own admin_emails, the user is the first of them.",
   },
+  limits: () => ({ data: "MEDIAMANAGER_MISC__[A-Z]+_DIRECTORY", port: "PORT" }),
   settings: (facts) => {
     const services = mediaSiblings(facts, "prowlarr", "qbittorrent");
     return {
@@ -73,6 +75,8 @@ export const mediaManager: ReadyMade = {
       port: 8000,
       command: ["/bin/sh", "-ec", start],
       env: {
+        // The cache is in the home of user 1000.
+        UV_NO_CACHE: "1",
         // Only the image's script creates the default directory.
         LOG_FILE: "/tmp/media_manager.log",
         ...section("MISC", {

@@ -1,9 +1,18 @@
-import { besideHostname, type ReadyMade, type Relay, trustedProxies, untilStopped } from "./entry";
+import {
+  besideHostname,
+  type ReadyMade,
+  type Relay,
+  rewritten,
+  trustedProxies,
+  untilStopped,
+} from "./entry";
 import { systemFiles } from "./foreignFiles";
 import { rootFiles } from "./roots";
 
 const wwwData = 33;
 const occ = "php /var/www/html/occ";
+/** Exists while a start runs that found no maintenance mode. A repeated upgrade keeps the mode of the failed one. */
+const wasServing = "/var/www/html/.was-serving";
 
 /**
  * The entry point copies the program with `rsync --delete`. The function adds options to that call:
@@ -12,6 +21,7 @@ const occ = "php /var/www/html/occ";
  * - An update deletes only what the list of the previous version names. A checksum ties the list to its `version.php`.
  * - Without a list, it cannot tell old files from foreign ones inside the program's directories, and moves both aside.
  *
+ * The entry point prepares no directory that has a mount or `lost+found`. One with other files keeps its owner.
  * `config` or `data` can be on an export that refuses root.
  */
 const update = String.raw`html=/var/www/html work=$(mktemp -d)
@@ -48,11 +58,20 @@ rsync() {
     command rsync "$@" --filter "merge $work/rules" --filter 'P /*' --checksum --backup --backup-dir "$aside"
   fi
 }
+if [ -f $html/version.php ] && [ -r $html/config/config.php ]; then
+  grep -q "'maintenance' *=> *true" $html/config/config.php || touch ${wasServing} || :
+fi
 (
   export NEXTCLOUD_UPDATE=1
   set -- true
   . /entrypoint.sh
 )
+for directory in $html/config $html/data $html/custom_apps $html/themes; do
+  [ "$(stat -c %u $directory 2>/dev/null)" = "$(id -u)" ] && found=$(find $directory -mindepth 1 \( ${systemFiles.map((name) => `-name '${name}' -o`).join(" ")} -path $list -o \
+    -exec grep -qF ' {} ' /proc/self/mountinfo \; \) -prune -o -type f -size +0 -print -quit) &&
+    [ -z "$found" ] && chown -h ${wwwData}:${wwwData} $directory || :
+done
+[ -s $html/config/config.php ] || [ ! -w $html/config ] || rsync -r --ignore-existing /usr/src/nextcloud/config/ $html/config/
 cmp -s "$work/new" $list || { cp "$work/new" $list.new && mv $list.new $list; } ||
   echo "warning: $list: cannot be written, so an update moves old files aside. Fix: export its directory with no_root_squash" >&2
 rm -rf $begun "$work"`;
@@ -74,11 +93,19 @@ case $status in *'"installed":false'*)
   rm "$options"
 esac
 case $status in *'"needsDbUpgrade":true'*) ${occ} upgrade --no-interaction ;; esac
+case $status in *'"maintenance":true'*) [ ! -e ${wasServing} ] || ${occ} maintenance:mode --off ;; esac
+rm -f ${wasServing}
 index=1
 for hostname in $TRUSTED_HOSTNAMES; do
   ${occ} config:system:set trusted_domains $index --value="$hostname"
   index=$((index + 1))
 done`;
+
+/** The page returns 200 also in the maintenance mode. A failed probe shows its output. */
+const serves = `status=$(curl -fsS -m 4 --noproxy '*' "http://localhost:$0/status.php")
+case $status in *'"installed":true,"maintenance":false,"needsDbUpgrade":false'*) exit ;; esac
+echo "Nextcloud serves nobody (docs/ready-made.md#nextcloud): $status"
+exit 1`;
 
 /**
  * The app comes from Nextcloud's app store, so a failure must not stop the start. Only without `unique-uid` does the
@@ -118,6 +145,9 @@ const site = (scheme: string): string => `<VirtualHost *:80>
 </VirtualHost>
 `;
 
+/** Each worker opens a database connection. With keep-alive, idle connections of the Gateway would hold the workers. */
+const workers = "MaxRequestWorkers ${PARALLEL_REQUESTS}\nKeepAlive Off\n";
+
 export const nextcloud: ReadyMade = {
   title: "Nextcloud",
   purpose: "files, calendars and contacts",
@@ -133,6 +163,7 @@ export const nextcloud: ReadyMade = {
   // Each major version.
   requiredStops: ["31.0", "32.0", "33.0.11", "34.0.6", "35.0.3", "36.0"],
   database: "postgres",
+  peakConnections: (env) => Number(env["PARALLEL_REQUESTS"]) + 5,
   login: { mode: "oidc", redirects: ["/apps/user_oidc/code", "/index.php/apps/user_oidc/code"] },
   // It ships its own public roots.
   rootVariables: { NC_default_certificates_bundle_path: rootFiles.all },
@@ -148,6 +179,26 @@ export const nextcloud: ReadyMade = {
           edit: "keep your own files out of it (docs/ready-made.md#nextcloud); for a new Nextcloud, share /var/www/html/data",
         }
       : undefined,
+  limits: () => ({
+    user: "it starts as root, and serves as user 33",
+    refusedVariables: {
+      "NEXTCLOUD_DATA_DIR(?!=/var/www/html/data/?$)":
+        "its files stay in /var/www/html/data, which a new Nextcloud can have in 'shared'",
+    },
+    variables: {
+      "NEXTCLOUD_(ADMIN_.*|TRUSTED_DOMAINS)|(MYSQL|POSTGRES|SQLITE)_.*":
+        "its installation takes the user admin, ADMIN_PASSWORD, 'hostname' and 'database'",
+      "PUID|APACHE_RUN_USER": "its steps and jobs run as user 33",
+    },
+    files: {
+      "/var/www/html/config/config.php": `${rewritten}; it also reads own.config.php`,
+      "/var/www/html/(?!(config|custom_apps|themes)/).+": "each update writes there",
+      "/docker-entrypoint-hooks.d/.+": "a hook must be executable; 'setup' runs scripts",
+    },
+    mounts: { "/var/www/html/data/[^/]+/.+": "only its app External storage shows your files" },
+    data: "NC_datadirectory",
+    minimumGiB: { "/var/www/html": 2 },
+  }),
   settings: ({ login, relay, own, files, hasLanAddress, gatewayNetworks }) => ({
     image: "docker.io/library/nextcloud:34.0.6-apache",
     site: "home",
@@ -163,6 +214,7 @@ export const nextcloud: ReadyMade = {
       APACHE_DISABLE_REWRITE_IP: "1",
       // The default refuses a file above 1 GiB from a WebDAV client that sends no chunks.
       APACHE_BODY_LIMIT: "0",
+      PARALLEL_REQUESTS: "45",
       TRUSTED_PROXIES: trustedProxies(gatewayNetworks, " "),
       // Overrides config.php, which keeps the password of the installation.
       NC_dbpassword: "$(PGPASSWORD)",
@@ -170,11 +222,12 @@ export const nextcloud: ReadyMade = {
     },
     ...(relay && { smtp: true }),
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
-    ...(!files.some((path) => path.startsWith("/etc/apache2/sites-")) && {
-      files: {
+    files: {
+      "/etc/apache2/mods-available/mpm_prefork.conf": workers,
+      ...(!files.some((path) => path.startsWith("/etc/apache2/sites-")) && {
         "/etc/apache2/sites-available/000-default.conf": site(hasLanAddress ? "http" : "https"),
-      },
-    }),
+      }),
+    },
     setup: [
       // Copies the program into the volume, and upgrades an installation.
       { name: "update", script: update },
@@ -197,6 +250,9 @@ export const nextcloud: ReadyMade = {
     memoryLimitMiB: 2048,
     startSeconds: 900,
     health: "/status.php",
+    ...(own["health"] === undefined && {
+      healthCommand: ["/bin/sh", "-ec", serves, String(Number(own["port"] ?? 80))],
+    }),
     healthHost: hasLanAddress ? "localhost" : true,
   }),
 };

@@ -32,6 +32,8 @@ password = $(MONITOR_PASSWORD)
 upsmon secondary
 `;
 
+const unread = `the image's entry point does not run; the UPS belongs in ${upsFile}`;
+
 const hasDevice = ({ own }: EntryFacts): boolean => own["devices"] !== undefined;
 
 /** The UPS alone if its address is known; otherwise the LAN. */
@@ -67,6 +69,11 @@ export const nut: ReadyMade = {
             edit: "set 'env: {UPS_ADDRESS: 192.168.1.5}', or 'devices' for USB (docs/ready-made.md#nut-with-peanut),",
           },
         ],
+  limits: (facts) => ({
+    ...(hasDevice(facts) && { user: "only root can open the device" }),
+    variables: { "API_(USER|PASSWORD)|DRIVER|SERIAL|VENDORID|POLLINTERVAL|MAXAGE": unread },
+    files: { "/etc/nut/.+": unread },
+  }),
   settings: (facts) => ({
     image: "docker.io/instantlinux/nut-upsd:2.8.5-r1",
     site: "home",
@@ -117,7 +124,6 @@ export const nut: ReadyMade = {
       },
     ],
     egress: hasDevice(facts) ? "none" : egressOf(facts),
-    // Only root can open the device.
     user: hasDevice(facts) ? 0 : 1000,
     memoryMiB: 16,
     memoryLimitMiB: 128,

@@ -48,6 +48,7 @@ export const openWebUi: ReadyMade = {
   repositories: ["ghcr.io/open-webui/open-webui", "docker.io/openwebui/open-webui"],
   tested: "an answer, PostgreSQL, login",
   database: { extensions: ["vector"] },
+  peakConnections: (env) => ("DATABASE_POOL_SIZE" in env ? NaN : 45),
   isDatabaseOptional: true,
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),
   login: { mode: "oidc", redirects: ["/oauth/oidc/login/callback"] },
@@ -71,6 +72,7 @@ export const openWebUi: ReadyMade = {
     directories: ["/app/backend/open_webui/static"],
     startedMark: `\${DATA_DIR:-${data}}/uploads`,
   },
+  limits: () => ({ data: "DATA_DIR", port: "PORT" }),
   settings(facts) {
     const { database, login, hostname, variables } = facts;
     const models = clusterModels(facts, "OPENAI_API_BASE_URL", "OPENAI_API_KEY");
@@ -100,6 +102,8 @@ export const openWebUi: ReadyMade = {
         ENABLE_OLLAMA_API: String(variables.some((name) => name.startsWith("OLLAMA_BASE_URL"))),
         // The image's is that of root.
         HOME: data,
+        // PyTorch fails for a user without a name.
+        USER: "app",
         ...(database && { VECTOR_DB: "pgvector", PGVECTOR_CREATE_EXTENSION: "false" }),
         ...models.env,
         // Otherwise only administrators see a model, until one of them shares it.

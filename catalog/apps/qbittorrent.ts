@@ -1,4 +1,4 @@
-import type { EntryFacts, ReadyMade } from "./entry";
+import { type EntryFacts, type ReadyMade, rewritten } from "./entry";
 import { mediaDirectories, portsOf, sharedMedia } from "./media";
 
 /**
@@ -86,6 +86,7 @@ export const qbittorrent: ReadyMade = {
         ]
       : [],
   example: { vpn: { provider: "protonvpn" } },
+  limits: () => ({ files: { "/config/.*/qBittorrent.conf": rewritten }, port: "QBT_WEBUI_PORT" }),
   settings: (facts) => {
     const egress = proxyEgress(facts);
     return {

@@ -11,5 +11,6 @@ export const registry: ReadyMade = {
     note: "The user is admin. Its password is the stack output registryPassword: docs/registry.md#your-images.",
   },
   tested: "2.8.2: push, pull, the caches",
+  limits: () => ({ data: "REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY" }),
   settings: () => settings,
 };

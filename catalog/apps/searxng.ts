@@ -29,6 +29,7 @@ export const searxng: ReadyMade = {
       ? `Knative serves one port, and '${caller.name}' could not pass the login there; without 'hostname', it has no login`
       : undefined;
   },
+  limits: () => ({ root: "it changes the owner of mounted files", port: "(SEARXNG|GRANIAN)_PORT" }),
   settings: (facts) => ({
     image: "docker.io/searxng/searxng:2026.8.29-d226b78bc",
     site: "home",

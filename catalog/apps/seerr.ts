@@ -1,4 +1,4 @@
-import { type ReadyMade, siblingOf } from "./entry";
+import { type ReadyMade, rewritten, siblingOf } from "./entry";
 import { connector, keysOf, type MediaAddress, mediaSiblings } from "./media";
 
 /** A shell script that runs this code in the image's Node.js. */
@@ -71,6 +71,11 @@ export const seerr: ReadyMade = {
           },
         ],
   example: { env: { JELLYFIN_URL: "https://media.example.net" } },
+  limits: () => ({
+    files: { "/app/config/settings.json": rewritten },
+    data: "CONFIG_DIRECTORY",
+    port: "PORT",
+  }),
   settings: (facts) => {
     const managers = mediaSiblings(facts, "radarr", "sonarr");
     const jellyfin = facts.variables.includes("JELLYFIN_URL")

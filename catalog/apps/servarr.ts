@@ -1,4 +1,4 @@
-import type { EntryFacts, ReadyMade } from "./entry";
+import { type EntryFacts, type ReadyMade, rewritten } from "./entry";
 import {
   addressOf,
   connector,
@@ -16,6 +16,7 @@ type Servarr = "radarr" | "sonarr" | "prowlarr";
 export const servarrLogin = {
   login: "proxy",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", isReplacedByLogin: true },
+  limits: () => ({ files: { "/config/config.xml": rewritten }, port: "[A-Z]+__SERVER__PORT" }),
 } as const satisfies Partial<ReadyMade>;
 
 /**

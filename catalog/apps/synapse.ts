@@ -84,6 +84,7 @@ export const synapse: ReadyMade = {
   ],
   tested: "message, PostgreSQL, login",
   database: { locale: "C" },
+  peakConnections: () => 10,
   login: { mode: "oidc", redirects: ["/_synapse/client/oidc/callback"] },
   groupGap({ own }) {
     const files = JSON.stringify([own["files"], own["templates"]]);
@@ -99,6 +100,14 @@ export const synapse: ReadyMade = {
   lanObstacle: () =>
     "needs a lasting host name: it is part of each user id, and other servers connect to it",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD", note: "Log in with a Matrix client." },
+  limits: () => ({
+    root: "it becomes user 991, who cannot write to a volume of root",
+    variables: {
+      UID: "only the key 'user' sets its user",
+      SYNAPSE_SERVER_NAME: "its configuration reads SERVER_NAME",
+    },
+    files: { "/data/homeserver.yaml": "it reads only the files in /config" },
+  }),
   settings: (facts) => ({
     image: "ghcr.io/element-hq/synapse:v1.163.2",
     site: "home",

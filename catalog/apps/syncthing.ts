@@ -1,4 +1,4 @@
-import type { ReadyMade } from "./entry";
+import { type ReadyMade, rewritten } from "./entry";
 
 /** Without a password, the web interface accepts everyone. A password that the owner has changed stays. */
 const password = `grep -qs '<password>[^<]' "$STHOMEDIR/config.xml" ||
@@ -11,6 +11,11 @@ export const syncthing: ReadyMade = {
   tested: "2.0.15: a file between two",
   login: "proxy",
   firstLogin: { user: "admin", secret: "ADMIN_PASSWORD" },
+  limits: () => ({
+    root: "it becomes the user PUID, who cannot read the settings that root has created",
+    files: { "/var/syncthing/config/config.xml": rewritten },
+    data: "STHOMEDIR",
+  }),
   settings: ({ hostname, hasLanAddress = false }) => ({
     image: "docker.io/syncthing/syncthing:2.1.3",
     site: "home",

@@ -54,6 +54,7 @@ export const vaultwarden: ReadyMade = {
     path: "/admin",
     note: "Invite yourself under Users, then create your account on the first page.",
   },
+  limits: () => ({ data: "(DATA|ATTACHMENTS|SENDS)_FOLDER|DATABASE_URL", port: "ROCKET_PORT" }),
   settings: ({ login, relay, files }) => ({
     image: "docker.io/vaultwarden/server:1.37.5",
     site: "home",

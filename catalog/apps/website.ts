@@ -8,6 +8,7 @@ export const website: ReadyMade = {
     "ghcr.io/static-web-server/static-web-server",
     "docker.io/joseluisq/static-web-server",
   ],
+  limits: () => ({ port: "SERVER_PORT" }),
   settings: () => ({
     image: "ghcr.io/static-web-server/static-web-server:2.44.1",
     site: "vps",

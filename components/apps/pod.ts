@@ -8,7 +8,7 @@ import type { App } from "../../config/planning/apps";
 import { resolvedAtHome } from "../home/resolver";
 import { atHome, noEvictionTolerations, onVps } from "../platform/placement";
 import { baseContainer, commandLine, containerSecurity, memory, probes } from "./container";
-import { deploymentStrategy } from "./deployment";
+import { deploymentStrategy, pullSeconds } from "./deployment";
 import { appVolumes, volumeMounts } from "./mounts";
 import { labelsOf, pullSecret } from "./names";
 import { affinityOf, chosenNodes, gpuVariables } from "./nodes";
@@ -40,6 +40,7 @@ function mainContainer(app: App): Container {
   const ofPlugin = Object.fromEntries((app.extension?.devices ?? []).map((name) => [name, "1"]));
   const port = probedPort(app);
   const host = healthHost === true ? app.hostnames[0] : healthHost || undefined;
+  const { startupProbe, ...readiness } = probes({ ...main, port, host }, app.startSeconds);
   return {
     ...baseContainer(app, main),
     resources: {
@@ -47,7 +48,9 @@ function mainContainer(app: App): Container {
       limits: { ...limits, ...ofPlugin },
     },
     ...(port !== undefined && { ports: [{ containerPort: port }], lifecycle: drainDelay }),
-    ...probes({ ...main, port, host }, app.startSeconds),
+    // It would kill a migration that outlasts `startSeconds`.
+    ...(startupProbe && !app.migrates && { startupProbe }),
+    ...readiness,
     // Only a privileged container may open a device that it mounts.
     ...(devices.length > 0 && { securityContext: { privileged: true } }),
   };
@@ -155,6 +158,7 @@ export const deploymentSpec = (
 ): k8s.types.input.apps.v1.DeploymentSpec => ({
   replicas: isStopped(app) ? 0 : app.replicas,
   strategy: deploymentStrategy(app),
+  ...(app.migrates && { progressDeadlineSeconds: pullSeconds + app.startSeconds }),
   selector: { matchLabels: labelsOf(app.name) },
   template: templateOf(app, annotations, podSpec(app)),
 });

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
 import { helpersOf } from "../../config/planning/appContainers";
@@ -5,6 +6,9 @@ import { ownersName, volumeName } from "../../config/planning/appNames";
 import type { App } from "../../config/planning/apps";
 import { containerSecurity, memory } from "./container";
 import { volumeMounts } from "./mounts";
+
+type Container = k8s.types.input.core.v1.Container;
+type Argument = readonly [text: string, mount: k8s.types.input.core.v1.VolumeMount];
 
 /** Each argument is `<user>:<directory>`. A directory that has files or an owner stays as it is. */
 const script = `for one; do
@@ -14,12 +18,41 @@ const script = `for one; do
   chown "$user:$user" "$directory"
 done`;
 
+function step(app: App, text: string, args: readonly Argument[]): Container[] {
+  if (args.length === 0) return [];
+  return [
+    {
+      name: ownersName,
+      image: images.busybox,
+      command: ["/bin/sh", "-ec", text, "sh"],
+      args: args.map(([argument]) => argument),
+      resources: memory(16, 64),
+      securityContext: containerSecurity(app),
+      volumeMounts: args.map(([, mount]) => mount),
+    },
+  ];
+}
+
+/** The runtime would create the directories between a volume and a mount in it, and only root could write to them. */
+function parentSteps(app: App): Container[] {
+  const all = volumeMounts(app).map((mount) => ({ mount, at: mount.mountPath as string }));
+  const deepestFirst = all.toSorted((left, right) => right.at.length - left.at.length);
+  const parents = all.flatMap(({ at }, index): Argument[] => {
+    const outer = deepestFirst.find((other) => at.startsWith(`${other.at}/`));
+    const between = outer && posix.dirname(at).slice(outer.at.length);
+    const mountPath = `/mnt/${index}`;
+    return between ? [[mountPath + between, { ...outer.mount, mountPath }]] : [];
+  });
+  // A share can be read-only.
+  return step(app, 'mkdir -p "$@" || :', parents);
+}
+
 /**
  * Beside a main container that is root, another user could not write to a new volume. With `fsGroup`, the kubelet would
  * make all existing files writable for the group, which sshd and PostgreSQL refuse.
  */
-export function ownerSteps(app: App): k8s.types.input.core.v1.Container[] {
-  if (app.user !== 0 || app.setsOwners) return [];
+export function ownerSteps(app: App): Container[] {
+  if (app.user !== 0) return app.migrates ? parentSteps(app) : [];
   const claims = Object.keys(app.volumes).map(volumeName);
   const mounts = helpersOf(app)
     .flatMap(({ user = 0, ...container }) =>
@@ -27,16 +60,9 @@ export function ownerSteps(app: App): k8s.types.input.core.v1.Container[] {
     )
     .filter(({ mount }) => claims.some((claim) => claim === mount.name))
     .map(({ user, mount }, index) => ({ user, mount: { ...mount, mountPath: `/mnt/${index}` } }));
-  if (mounts.length === 0) return [];
-  return [
-    {
-      name: ownersName,
-      image: images.busybox,
-      command: ["/bin/sh", "-ec", script, "sh"],
-      args: mounts.map(({ user, mount }) => `${user}:${mount.mountPath}`),
-      resources: memory(16, 64),
-      securityContext: containerSecurity(app),
-      volumeMounts: mounts.map(({ mount }) => mount),
-    },
-  ];
+  return step(
+    app,
+    script,
+    mounts.map(({ user, mount }) => [`${user}:${mount.mountPath}`, mount]),
+  );
 }

@@ -50,8 +50,10 @@ export type App = Omit<
     readonly sharesOn?: string;
     /** Shell script of a ready-made application that runs before each start. */
     readonly setupScript?: string;
-    /** A ready-made application that starts as root, and sets the owners in its volumes. */
+    /** Without effect. */
     readonly setsOwners?: true;
+    /** A ready-made application with volumes or a database, which its start can migrate. */
+    readonly migrates?: true;
     /** The private roots that a ready-made application trusts, and the variables that name their files. */
     readonly roots?: { readonly pem: string; readonly variables: Readonly<Record<string, string>> };
     /** The share that has the directories of `shared`. */

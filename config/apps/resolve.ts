@@ -4,7 +4,7 @@ import type { AppSettings } from "../appSchema";
 import type { Feature } from "../features/feature";
 import { extensionsOf, mergedExtension } from "../planning/appExtensions";
 import { withClusterServices } from "../planning/readyMade";
-import { withReadyMade } from "../planning/readyMadeSettings";
+import { entryOf, withReadyMade } from "../planning/readyMadeSettings";
 import { isUntainted, type TopologySettings } from "../planning/topology";
 import { machineOfApp } from "../planning/volumeClasses";
 import type { CoreSettings, Settings } from "../schema";
@@ -115,6 +115,7 @@ export function resolveApp(
   const site = own.site ?? (keys.access === "home" ? "home" : undefined);
   const complete = { ...defaults, ...keys };
   const limitedCalls = (keys.calls ?? []).filter((call) => typeof call !== "string");
+  const hasData = keys.volumes !== undefined || entryOf(own)?.database !== undefined;
   const app: App = {
     ...complete,
     name: own.name,
@@ -123,7 +124,7 @@ export function resolveApp(
     hostnames: [hostname].flat(),
     calls: calledNames(complete.calls),
     ...(limitedCalls.length > 0 && { limitedCalls }),
-    ...(use !== undefined && keys.user === 0 && { setsOwners: true }),
+    ...(use !== undefined && hasData && { migrates: true }),
     memoryLimitMiB: keys.memoryLimitMiB ?? 2 * complete.memoryMiB,
     clusterNetworks: { podCidr: network.podCidr, serviceCidr: network.serviceCidr },
   };

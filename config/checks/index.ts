@@ -55,6 +55,7 @@ import { publicAddresses } from "./publicAddresses";
 import { publishedPorts } from "./publishedPorts";
 import { quorumMembers } from "./quorumMembers";
 import { readyMade } from "./readyMade";
+import { readyMadeLimits } from "./readyMadeLimits";
 import { reservedVmId } from "./reservedVmId";
 import { serverLocations } from "./serverLocations";
 import { shares } from "./shares";
@@ -121,6 +122,7 @@ const inOrder: readonly Check[] = [
   appReferences,
   appContainers,
   readyMade,
+  readyMadeLimits,
   unreadKeys,
   appSites,
   appHostnames,

@@ -286,7 +286,13 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
   const names = hostnames.filter((one) => one !== app.lanUrl && !app.hostnames.includes(one));
   const hasData = volumes.length + storesOf(services).length > 0;
   const getsDatabase = wanted.includes("database") && !services.includes("database");
+  const mounted = (before.mounts ?? []).filter(({ claim }) => claim !== "").map(({ path }) => path);
+  const hidden = Object.keys({ ...app.volumes, ...app.shared })
+    .filter((at) => !app.mounts && ![...mounted, ...(app.replacedVolumes ?? [])].includes(at))
+    .filter((at) => mounted.some((outer) => isWithin(at, outer)));
   return [
+    hidden.length > 0 &&
+      `gets a mount at ${hidden.join(", ")}, which hides any files that it has there. To keep using them, remove that path, and enlarge the volume around it.`,
     unused.length > 0 &&
       uncopiedOf(before.volumes, app).length === 0 &&
       `no longer mounts all of its volumes. ${isReplaced ? "It reads the shared directory instead" : "A new path starts empty"}.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,

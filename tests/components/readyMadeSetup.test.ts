@@ -112,12 +112,12 @@ describe("Jellyfin", () => {
     return Object.fromEntries(fs.readdirSync(directory).map((name) => [name, read(name)]));
   }
 
-  it("sets itself up with its own image and volumes, and keeps its entry point", () => {
+  it("sets itself up with its own image and volumes, and is not ready during a migration", () => {
     const [main = {}] = objectsAt(pod, "containers");
     const { image, volumeMounts, securityContext } = main;
     const step = { image, volumeMounts, securityContext };
     expect(pod["initContainers"]).toMatchObject([step, step]);
-    expect(main).not.toHaveProperty("command");
+    expect(main).toHaveProperty("readinessProbe.httpGet.path", "/Branding/Configuration");
   });
 
   it.each<[string, string | Buffer | undefined, string]>([
@@ -163,6 +163,9 @@ describe("Jellyfin", () => {
   it("does not edit the owner's read-only file", async () => {
     const files = { "/config/config/network.xml": seeded };
     const { initContainers } = await podOf({ ...jellyfin, files });
-    expect(initContainers).toMatchObject([{ name: "installation" }]);
+    expect(initContainers).toMatchObject([
+      { args: [expect.stringMatching(/^\/mnt\/\d\/config$/)] },
+      { name: "installation" },
+    ]);
   });
 });

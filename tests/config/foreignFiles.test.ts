@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import {
+  chmodSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -89,6 +90,19 @@ it("adds no step for a share that no program cleans", () => {
   );
 });
 
+it("deletes only Jellyfin's transcodes before it starts, and none in a share", () => {
+  const commandWith = (shared: Record<string, string>) =>
+    withReadyMade<Partial<AppSettings>>({ use: "jellyfin", shared }, {}).command;
+  const segment = `${"0f".repeat(16)}12.mp4`;
+  const files = [segment, "film.mkv", `films/${segment}`].map((one) => `/cache/transcodes/${one}`);
+  for (const file of files) write(file);
+  const script = commandWith({ "/media": "media" })?.[2] ?? "";
+  spawnSync("/bin/sh", ["-c", belowRoot(script).replace("exec ", "echo ")]);
+  expect(files.map((file) => existsSync(root + file))).toEqual([false, true, true]);
+  for (const at of ["/cache", "/cache/transcodes"])
+    expect(commandWith({ [at]: "a" })).toBeUndefined();
+});
+
 describe("Nextcloud's copy of its program", () => {
   const html = "/var/www/html";
   /** A model of the image's entry point, with real rsync. */
@@ -102,11 +116,21 @@ exec "$@"`;
 
   function startVersion(version: string) {
     rmSync(`${root}/usr`, { recursive: true, force: true });
-    for (const file of ["version.php", "index.html", `apps/v${version}/[id].php`]) {
+    for (const file of [
+      "version.php",
+      "index.html",
+      "config/redis.config.php",
+      `apps/v${version}/[id].php`,
+    ]) {
       write(`/usr/src/nextcloud/${file}`, version);
     }
     write("/entrypoint.sh", belowRoot(entryPoint));
-    write("/proc/self/mountinfo", `2 1 0:1 / ${root}${html}/apps/mounted rw\n`);
+    write(
+      "/proc/self/mountinfo",
+      ["apps/mounted", "config/own.config.php"]
+        .map((at) => `2 1 0:1 / ${root}${html}/${at} rw\n`)
+        .join(""),
+    );
     write(`${html}/data/letter.txt`);
     return start({ use: "nextcloud" });
   }
@@ -156,6 +180,35 @@ exec "$@"`;
     expect(startVersion("2").status).toBe(0);
     expect(existsSync(`${root}${html}/apps/v1`)).toBe(false);
     expect(setAside("apps/v1/a.php")).toEqual(["1"]);
+  });
+
+  it("prepares directories that have only mounts, and keeps the owner of one with files", () => {
+    write("/bin/chown", '#!/bin/sh\necho "$@"');
+    chmodSync(`${root}/bin/chown`, 0o755);
+    for (const file of ["config/own.config.php", "themes/@eaDir/index"]) write(`${html}/${file}`);
+    expect(startVersion("1").stdout).toBe(
+      `-h 33:33 ${root}${html}/config\n-h 33:33 ${root}${html}/themes\n`,
+    );
+    expect(read(`${html}/config/redis.config.php`)).toBe("1");
+  });
+
+  it.each([
+    ["ends the maintenance mode of a failed upgrade", false],
+    ["keeps the owner's maintenance mode", true],
+  ])("%s", (_title, wasOn) => {
+    startVersion("1");
+    for (const isOn of [wasOn, true]) {
+      write(`${html}/config/config.php`, `  'maintenance' => ${isOn},`);
+      startVersion("2");
+    }
+    const php = `php() { echo "$2" '"maintenance":true,"needsDbUpgrade":true'; }`;
+    const script = withReadyMade<Partial<AppSettings>>({ use: "nextcloud" }, {}).setup?.[1]?.script;
+    const endsMode = (): boolean =>
+      spawnSync("/bin/sh", ["-ec", belowRoot(`${php}\n${script}`)]).stdout.includes(
+        "maintenance:mode",
+      );
+    expect([endsMode(), endsMode()]).toEqual([!wasOn, false]);
+    expect(existsSync(`${root}${html}/config/redis.config.php`)).toBe(true);
   });
 
   it("continues an interrupted first start", () => {

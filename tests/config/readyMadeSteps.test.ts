@@ -32,10 +32,14 @@ it.each([
   const step = steps.find(({ name }) => name === "install");
   const php =
     'php() { [ $1 != -d ] || shift 2; if [ "$2" = status ]; then echo "$STATUS"; else echo "$2"; fi; }';
-  const output = execFileSync("/bin/sh", ["-ec", `${php}\n${step?.script ?? ""}`], {
-    env: { STATUS: JSON.stringify(status), TRUSTED_HOSTNAMES: "app.example.org" },
-    encoding: "utf8",
-  });
+  const output = execFileSync(
+    "/bin/sh",
+    ["-ec", `${php}\n${step?.script.replaceAll("/var/www", "/nonexistent") ?? ""}`],
+    {
+      env: { STATUS: JSON.stringify(status), TRUSTED_HOSTNAMES: "app.example.org" },
+      encoding: "utf8",
+    },
+  );
   expect(output.trim().split("\n")).toEqual([...commands, "config:system:set"]);
 });
 

@@ -131,7 +131,9 @@ async function waitForPods(
         : (containers.map(containerObstacle).find(Boolean) ??
           `${fresh.length - waiting.length} of ${Math.max(count, fresh.length)} new pods are ready`);
     progress.status(printable(state));
-    const limit = baseSeconds + Math.max(1, count) * Math.max(0, ...pods.map(startSecondsOf));
+    const stated = numberAt(app.workload, "spec", "progressDeadlineSeconds") - baseSeconds;
+    const limit =
+      baseSeconds + Math.max(1, count) * Math.max(0, stated, ...pods.map(startSecondsOf));
     if (wait.clock.milliseconds() - start <= 1_000 * limit) return new NotYet();
     throw new Error(
       `${app.name}: is not ready after ${limit} s: ${printable(state)}. Fix: 'hybrid status' names the cause`,

@@ -1,0 +1,80 @@
+import type { Limits } from "../../catalog/apps/entry";
+import { isWithin } from "../../catalog/apps/foreignFiles";
+import type { ResolvedApp } from "../apps/app";
+import { imageNameOf, repositoryOf } from "../apps/imageName";
+import { isFileKey, pathKeys, pathsOf } from "../planning/appPaths";
+import { entryOf, factsOf } from "../planning/readyMadeSettings";
+import { formatValue, type Problem } from "../problem";
+import { appProblem, completeAppsOf } from "./appEntries";
+import type { Check, PartialSettings } from "./check";
+
+const matches = (text: string, pattern = "$"): boolean =>
+  RegExp(`^(${pattern})(=|$)`, "s").test(text);
+const reasonIn = (reasons: Limits["files"], text: string): string | undefined =>
+  Object.entries(reasons ?? {}).find(([pattern]) => matches(text, pattern))?.[1];
+
+function problemsOf({ path, entry, app }: ResolvedApp, settings: PartialSettings): Problem[] {
+  const readyMade = entryOf(entry);
+  const keys = ["user", "env", "secrets", ...pathKeys];
+  if (readyMade === undefined || !keys.some((key) => key in entry)) return [];
+  const facts = factsOf(entry, settings);
+  const { image, user, volumes = {} } = readyMade.settings(facts);
+  // Another image has another entry point.
+  if (!repositoryOf(app.image).endsWith(imageNameOf(image).repository)) return [];
+  const limits = readyMade.limits?.(facts) ?? {};
+  const problems: Problem[] = [];
+  /** Without `deployed`, which is in the inputs of such a Deployment, it is a warning. */
+  const add = (key: string, got: string, reason: unknown, edit: string, deployed?: RegExp) => {
+    if (typeof reason !== "string") return;
+    problems.push({
+      ...appProblem(path, key, `${readyMade.title} does not support ${got}: ${reason}`, edit),
+      ...(deployed ? { deployedAs: [[":App$", app.name, deployed]] } : { isWarning: true }),
+    });
+  };
+  if (app.user !== user) {
+    const deployed = user === 0 ? RegExp(`"fsGroup":${app.user}\\b`) : undefined;
+    const reason = app.user === 0 ? limits.root : limits.user;
+    add("user", `user ${app.user}`, reason, "remove 'user'", deployed);
+  }
+  const isKept = (directory: string): boolean =>
+    Object.keys({ ...app.volumes, ...app.shared }).some((one) => isWithin(directory, one));
+  const lost = "that path is in no volume, so a restart loses its files";
+  for (const name of facts.variables) {
+    const [key, value] = [name in app.env ? "env" : "secrets", String(app.env[name] ?? "")];
+    const [text, edit] = [`${name}=${value}`, `remove ${name} from '${key}'`];
+    add(key, name, reasonIn(limits.refusedVariables, text), edit, RegExp(`"${name}"`));
+    add(key, name, reasonIn(limits.variables, text), edit);
+    if (matches(name, limits.data) && value.startsWith("/") && !isKept(value))
+      add(
+        key,
+        `${name} ${formatValue(value)}`,
+        lost,
+        `name a path in 'volumes' or 'shared', or ${edit}`,
+      );
+    if (!/^\d+$/.test(value)) continue;
+    if (matches(name, limits.port) && Number(value) !== app.port)
+      add(key, text, `requests and probes go to port ${app.port}`, edit);
+    if (matches(name, "PUID|USERMAP_UID") && app.user !== 0 && Number(value) !== app.user)
+      add(key, text, "only the key 'user' sets its user", edit);
+  }
+  for (const { key, path: at } of pathsOf(app)) {
+    const reason = reasonIn({ ...limits.mounts, ...(isFileKey(key) && limits.files) }, at);
+    add(key, at, reason, `remove it from '${key}'`);
+  }
+  for (const [at, size] of Object.entries(volumes as Readonly<Record<string, number>>)) {
+    const [own, least = 1] = [app.volumes[at], limits.minimumGiB?.[at]];
+    const edit = `write '${at}: ${size}' in 'volumes'`;
+    if (own !== undefined && own < least)
+      add("volumes", `${at} with ${own} GiB`, `it needs at least ${least}`, edit);
+    const isElsewhere =
+      facts.files.some((file) => isWithin(file, at)) ||
+      facts.variables.some((name) => matches(name, limits.data));
+    if (!isKept(at) && !isElsewhere && !app.skipBackup?.includes(at))
+      add("volumes", `a list without ${at}`, "a restart loses the files there", edit);
+  }
+  return problems;
+}
+
+/** Names the overrides that the image of a ready-made application cannot take. */
+export const readyMadeLimits: Check = (settings) =>
+  completeAppsOf(settings).flatMap((app) => problemsOf(app, settings));
