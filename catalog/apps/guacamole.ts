@@ -18,6 +18,7 @@ export const guacamole: ReadyMade = {
   repositories: ["docker.io/guacamole/guacamole"],
   releasedTogether: ["guacd"],
   database: "postgres",
+  peakConnections: () => 10,
   // Its OIDC extension has only the implicit flow, and its header extension no groups.
   login: "proxy",
   lanObstacle: besideHostname("believes the X-Forwarded-For of each private address"),

@@ -101,9 +101,15 @@ for hostname in $TRUSTED_HOSTNAMES; do
   index=$((index + 1))
 done`;
 
-/** The page returns 200 also in the maintenance mode. A failed probe shows its output. */
-const serves = `status=$(curl -fsS -m 4 --noproxy '*' "http://localhost:$0/status.php")
-case $status in *'"installed":true,"maintenance":false,"needsDbUpgrade":false'*) exit ;; esac
+/**
+ * The page returns 200 also in the maintenance mode. A failed probe shows its output. In a burst, the probe waits
+ * for a worker too, so after a timeout its last answer counts for five minutes.
+ */
+const serves = `served=\${TMPDIR:-/tmp}/nextcloud-served
+status=$(curl -fsS -m 3 --noproxy '*' "http://localhost:$0/status.php") ||
+  [ $? != 28 ] || [ -z "$(find "$served" -mmin -5)" ] || exit 0
+case $status in *'"installed":true,"maintenance":false,"needsDbUpgrade":false'*) touch "$served" || :; exit ;; esac
+rm -f "$served"
 echo "Nextcloud serves nobody (docs/ready-made.md#nextcloud): $status"
 exit 1`;
 

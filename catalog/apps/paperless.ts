@@ -22,6 +22,27 @@ for name in [admins, os.environ["OIDC_USER_GROUP"], *os.environ["OIDC_ALLOWED_GR
         group.permissions.set(Permission.objects.all() if name == admins else [*of_users, *to_share])
 '`;
 
+/**
+ * Each request opens a database connection, so requests take turns, and probes have their own. No variable does that:
+ * uploads deadlock in Django's pool, and Granian's backpressure also holds back probes and WebSockets.
+ */
+const queuedSettings = `import asyncio, os
+from asgiref.sync import sync_to_async
+from django.db import connections
+from paperless.settings import *
+def take_turns(get_response):
+    visitors, probes = asyncio.Semaphore(int(os.environ["PARALLEL_REQUESTS"])), asyncio.Semaphore(2)
+    async def middleware(request):
+        async with probes if "kube-probe" in request.headers.get("User-Agent", "") else visitors:
+            try:
+                return await get_response(request)
+            finally:
+                await sync_to_async(connections.close_all)()
+    return middleware
+take_turns.async_capable, take_turns.sync_capable = True, False
+MIDDLEWARE = [f"{__name__}.take_turns", *MIDDLEWARE]
+`;
+
 export const paperless: ReadyMade = {
   title: "Paperless-ngx",
   purpose: "archive of scanned documents",
@@ -34,6 +55,8 @@ export const paperless: ReadyMade = {
     },
   ],
   database: "postgres",
+  peakConnections: (env) =>
+    (Number(env["PARALLEL_REQUESTS"]) + 3) * Number(env["PAPERLESS_WEBSERVER_WORKERS"] ?? 1) + 7,
   login: { mode: "oidc", redirects: ["/accounts/oidc/sso/login/callback/"] },
   // Its step creates the allowed groups, but admits others too.
   groupGap: () => ({ reason: "Paperless-ngx gives each of them an account" }),
@@ -64,6 +87,9 @@ export const paperless: ReadyMade = {
         PAPERLESS_DBNAME: "$(PGDATABASE)",
         PAPERLESS_DBUSER: "$(PGUSER)",
         PAPERLESS_DBPASS: "$(PGPASSWORD)",
+        // Only the web server reads it: other containers need not mount the files.
+        ...(own["mounts"] === undefined && { GRANIAN_ENV_FILES: "/etc/granian.env" }),
+        PARALLEL_REQUESTS: "10",
         // Without an account, the first visitor could sign up as the superuser.
         PAPERLESS_ADMIN_USER: "admin",
         // The image sets it only for root.
@@ -93,6 +119,10 @@ export const paperless: ReadyMade = {
       secrets: {
         PAPERLESS_SECRET_KEY: { generate: 64 },
         PAPERLESS_ADMIN_PASSWORD: { generate: 24 },
+      },
+      files: {
+        "/etc/granian.env": "DJANGO_SETTINGS_MODULE=paperless.queued_settings\n",
+        [`${home}/src/paperless/queued_settings.py`]: queuedSettings,
       },
       ...(login && { setup: [{ name: "groups", when: "beforeRoute", script: groups }] }),
       volumes: { [`${home}/data`]: 5, [`${home}/media`]: 50 },

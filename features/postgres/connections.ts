@@ -1,3 +1,5 @@
+import { editFix } from "../../config/fix";
+import type { Problem } from "../../config/problem";
 import { type Database, majorVersionOf } from "./databases";
 import type { Postgres } from "./schema";
 
@@ -9,12 +11,11 @@ interface Shared {
 
 /** `superuser_reserved_connections`, for the operator. */
 const superuserConnections = 3;
-/** The exporter of metrics and a restore are no superusers. */
-const maintenanceConnections = 5;
+/** Also for the exporter of metrics and for a restore, which are no superusers. */
+const withheld = superuserConnections + 5;
 
 /** The most that one user can get. */
-export const highestLimit = (maxConnections: number): number =>
-  maxConnections - superuserConnections - maintenanceConnections;
+export const highestLimit = (maxConnections: number): number => maxConnections - withheld;
 
 /** The limits do not add up to `maxConnections`: most applications need few connections most of the time. */
 export function connectionLimit(
@@ -26,6 +27,21 @@ export function connectionLimit(
   if (databases.length === 1) return highestLimit(maxConnections);
   return Math.floor((maxConnections * connectionPercent) / 100);
 }
+
+/** The fix keeps each user's share, so that none can take the connections of the others. */
+export const burstWarnings = (cluster: Shared, own: Postgres): readonly Problem[] =>
+  cluster.databases.flatMap((database) => {
+    const { app, path, connections, connectionPercent = 50, peakConnections: peak = 0 } = database;
+    const limit = connectionLimit(database, cluster, own);
+    if (peak <= limit) return [];
+    const total = cluster.databases.length > 1 ? (peak * 100) / connectionPercent : peak + withheld;
+    const edits = [
+      connections !== undefined && `remove hybrid:${path}.connections`,
+      total > own.maxConnections && `set hybrid:postgres.maxConnections to at least ${total}`,
+    ];
+    const message = `'${app}' opens up to ${peak} database connections, and its limit is ${limit}: a burst of requests can fail (docs/postgres.md#connections)`;
+    return { path, message, ...editFix(edits.filter(Boolean).join(", and ")) };
+  });
 
 /** The last free connections, which only users with `hasPriority` get. */
 export function reservedConnections({ image, databases }: Shared, own: Postgres): number {

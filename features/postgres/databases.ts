@@ -1,6 +1,7 @@
 import type { App } from "../../config/apps/app";
 import { resolvedAppsOf } from "../../config/apps/resolved";
 import { receivedBy } from "../../config/features/requests";
+import { entryOf } from "../../config/planning/readyMadeSettings";
 import type { CoreSettings, Settings } from "../../config/schema";
 import type { ValidParts } from "../../config/validParts";
 import {
@@ -70,7 +71,13 @@ export function appDatabase(
 
 /** The databases of the applications with a valid name and a valid key `database`. */
 export const appDatabases = (core: ValidParts<Pick<CoreSettings, "apps">>): readonly Database[] =>
-  resolvedAppsOf<DatabaseKey>(core).flatMap(({ app, path }) => appDatabase(app, path) ?? []);
+  resolvedAppsOf<DatabaseKey>(core).flatMap(({ app, entry, path }) => {
+    const database = appDatabase(app, path);
+    const ofPod = entryOf(entry)?.peakConnections?.(app.env);
+    return database && ofPod
+      ? { ...database, peakConnections: ofPod * app.replicas }
+      : (database ?? []);
+  });
 
 /** The databases of the features that ask for one, and those of the applications. */
 export const databasesOf = (

@@ -19,7 +19,7 @@ import { monitored } from "../monitoring/requests";
 import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
 import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./chart";
 import { appOf, type Cluster, clusterObject, clustersOf, networkPolicy } from "./clusters";
-import { roleConnections } from "./connections";
+import { burstWarnings, roleConnections } from "./connections";
 import {
   appDatabase,
   cnpgApi,
@@ -214,6 +214,7 @@ export function planPostgres(
     asks: monitored(monitoringOf(own, core, clusters), enabled),
     operatorPods: clusters.map((cluster) => podsOf(cluster, own)),
     fixedSettings: clusters.flatMap((cluster) => fixedSettingsOf(cluster, own)),
+    warnings: clusters.flatMap((cluster) => burstWarnings(cluster, own)),
     summary: [
       ...clusters.flatMap((cluster) => summaryOf(cluster, core)),
       ...(backup && clusters.length > 0 && !hasAlerts ? [unwatchedWal] : []),

@@ -94,6 +94,8 @@ export interface DatabaseRequest extends DatabaseOptions {
   readonly namespace: string;
   /** Its limit in a cluster with other databases, as a part of `maxConnections`. Default: 50. */
   readonly connectionPercent?: number;
+  /** The most connections that its pods open. A lower limit gets a warning. */
+  readonly peakConnections?: number;
   /** It still gets connections when the others have taken all that they can. */
   readonly hasPriority?: true;
 }

@@ -1,9 +1,9 @@
-import { type JsonObject, objectsAt, textAt } from "../../../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../../config/json";
 import { databaseSecret } from "../../../../features/postgres/requests";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
 import type { Image } from "../images";
 
-/* One plain server stands in for CloudNativePG. It has the rendered address, users, databases and locales. */
+/* One plain server stands in for CloudNativePG. It has the rendered address, users, limits, databases and locales. */
 
 export const postgresImage: Image = {
   name: "postgres:drill",
@@ -91,12 +91,16 @@ export async function createDatabases(
     const database = objects.find(
       (one) => one["kind"] === "Database" && textAt(one, "spec", "name") === name,
     );
+    const role = objects.find(
+      (one) => one["kind"] === "DatabaseRole" && textAt(one, "spec", "name") === user,
+    );
+    const limit = Number(valueAt(role, "spec", "connectionLimit"));
     const option = (key: string): string => `${key} '${textAt(database, "spec", key)}'`;
     const options = ["owner", "template", "encoding", "locale"].map(option).join(" ");
     await query(
       context,
       "",
-      `CREATE ROLE "${user}" LOGIN PASSWORD '${value("password")}';\nCREATE DATABASE "${name}" ${options};`,
+      `CREATE ROLE "${user}" LOGIN PASSWORD '${value("password")}';\nALTER ROLE "${user}" CONNECTION LIMIT ${limit};\nCREATE DATABASE "${name}" ${options};`,
     );
     for (const extension of objectsAt(database, "spec", "extensions")) {
       await query(context, app, `CREATE EXTENSION IF NOT EXISTS "${textAt(extension, "name")}";`);
