@@ -37,8 +37,8 @@ const transcoding = (
 ): string => `file=\${JELLYFIN_CONFIG_DIR:-/config/config}/encoding.xml
 tag=HardwareAccelerationType
 mkdir -p "\${file%/*}"
-[ -s $file ] || echo "<EncodingOptions><$tag>none</$tag></EncodingOptions>" >$file
-sed -i "${edit}" $file`;
+[ -s "$file" ] || echo "<EncodingOptions><$tag>none</$tag></EncodingOptions>" >"$file"
+sed -i "${edit}" "$file"`;
 
 /** Replaces no acceleration, and one whose hardware the pod lacks. */
 function accelerationEdit({ gpu, graphics, devices }: EntryFacts["own"]): string | undefined {

@@ -67,9 +67,9 @@ fi
   . /entrypoint.sh
 )
 for directory in $html/config $html/data $html/custom_apps $html/themes; do
-  [ "$(stat -c %u $directory 2>/dev/null)" = "$(id -u)" ] && found=$(find $directory -mindepth 1 \( ${systemFiles.map((name) => `-name '${name}' -o`).join(" ")} -path $list -o \
+  [ "$(stat -c %u "$directory" 2>/dev/null)" = "$(id -u)" ] && found=$(find "$directory" -mindepth 1 \( ${systemFiles.map((name) => `-name '${name}' -o`).join(" ")} -path $list -o \
     -exec grep -qF ' {} ' /proc/self/mountinfo \; \) -prune -o -type f -size +0 -print -quit) &&
-    [ -z "$found" ] && chown -h ${wwwData}:${wwwData} $directory || :
+    [ -z "$found" ] && chown -h ${wwwData}:${wwwData} "$directory" || :
 done
 [ -s $html/config/config.php ] || [ ! -w $html/config ] || rsync -r --ignore-existing /usr/src/nextcloud/config/ $html/config/
 cmp -s "$work/new" $list || { cp "$work/new" $list.new && mv $list.new $list; } ||

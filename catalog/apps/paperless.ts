@@ -2,6 +2,7 @@ import { allauthProviders } from "./allauth";
 import { podProxy, type ReadyMade } from "./entry";
 
 const home = "/usr/src/paperless";
+const inbox = `${home}/consume`;
 
 /**
  * A person without permissions cannot open the first page, and only groups that exist are synchronized. The web
@@ -63,10 +64,17 @@ export const paperless: ReadyMade = {
   firstLogin: { user: "admin", secret: "PAPERLESS_ADMIN_PASSWORD" },
   // A start that finds no current search index empties its directory.
   cleans: { directories: [`${home}/data/index`], startedMark: `${home}/data/migration_lock` },
+  limits: ({ own, sharedStorage }) => ({
+    root: (sharedStorage || "shared" in own) && "it changes the owner of the files in its shares",
+    variables: own["user"] === 0 ? {} : { PAPERLESS_OCR_LANGUAGES: "only root installs languages" },
+    data: "PAPERLESS_(DATA_DIR|MEDIA_ROOT|CONSUMPTION_DIR)",
+    port: "PAPERLESS_PORT",
+  }),
   settings({ login, sharedStorage, own, variables, ...facts }) {
     const proxies = facts.gatewayNetworks.includes(podProxy) ? "2" : "1";
     const relay = variables.includes("PAPERLESS_EMAIL_HOST") ? undefined : facts.relay;
     const hasInbox = sharedStorage && own["site"] !== "vps";
+    const mounted = JSON.stringify([own["shared"] ?? (hasInbox && inbox), own["volumes"]]);
     return {
       image: "ghcr.io/paperless-ngx/paperless-ngx:3.5.1",
       site: "home",
@@ -95,7 +103,7 @@ export const paperless: ReadyMade = {
         // The image sets it only for root.
         HOME: home,
         // NFS reports no changes.
-        ...(hasInbox && { PAPERLESS_CONSUMER_POLLING_INTERVAL: "30" }),
+        ...((hasInbox || "shared" in own) && { PAPERLESS_CONSUMER_POLLING_INTERVAL: "30" }),
         ...(login && {
           PAPERLESS_APPS: "allauth.socialaccount.providers.openid_connect",
           PAPERLESS_SOCIALACCOUNT_PROVIDERS: allauthProviders,
@@ -126,7 +134,9 @@ export const paperless: ReadyMade = {
       },
       ...(login && { setup: [{ name: "groups", when: "beforeRoute", script: groups }] }),
       volumes: { [`${home}/data`]: 5, [`${home}/media`]: 50 },
-      ...(hasInbox && { shared: { [`${home}/consume`]: "paperless" } }),
+      ...(hasInbox && { shared: { [inbox]: "paperless" } }),
+      // It exits without a writable inbox, and the image's belongs to user 1000.
+      ...("user" in own && !mounted.includes(`"${inbox}"`) && { scratch: [inbox] }),
       user: 1000,
       memoryMiB: 1024,
       memoryLimitMiB: 3072,

@@ -78,6 +78,14 @@ it("gives a data volume to Nextcloud's user, and warns if it hides deployed file
   expect(warningsAfter(html, `${html}/data`)).toEqual([]);
 });
 
+it("gives Paperless a writable inbox with another user, and polls a shared one", () => {
+  const inbox = "/usr/src/paperless/consume";
+  expect(appOf("paperless", { user: 1_026 }).scratch).toEqual([inbox]);
+  const { scratch, env } = appOf("paperless", { user: 1_026, shared: { [inbox]: "nas:scans" } });
+  expect([scratch, env["PAPERLESS_CONSUMER_POLLING_INTERVAL"]]).toEqual([undefined, "30"]);
+  expect(problemsOf("paperless", { user: 0, shared: { [inbox]: "scans" } })).toHaveLength(1);
+});
+
 it("needs no home directory for MediaManager", () => {
   expect(appOf("mediamanager").env).toMatchObject({ UV_NO_CACHE: "1" });
 });

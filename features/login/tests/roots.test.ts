@@ -55,7 +55,7 @@ it("gives each container of each ready-made application the cluster's roots befo
           !objectsAt(one, "volumeMounts").some(({ mountPath }) => mountPath === rootsDirectory),
       )
       .map((one) => textAt(one, "name"))
-      .filter((name) => !["valkey", `${use}-setup`].includes(name));
+      .filter((name) => !["valkey", "volume-owners", `${use}-setup`].includes(name));
     expect({ use, untrusting }).toEqual({ use, untrusting: [] });
   }
 });
