@@ -15,7 +15,8 @@ const html = "/var/www/html";
 const own = (use: string, keys: object = {}) =>
   ({ use, name: use, hostname: "app.example.org", ...keys }) as AppSettings;
 const appOf = (use: string, keys?: object): App => resolveApp(own(use, keys), { nodes: [] }).app;
-const containers = (app: App, key = "containers") => objectsAt(podSpec(app) as JsonObject, key);
+const containers = (app: App, key = "containers") =>
+  objectsAt(podSpec(app) as unknown as JsonObject, key);
 const problemsOf = (use: string, keys: object) => readyMadeLimits({ apps: [own(use, keys)] });
 
 it.each([
@@ -61,9 +62,9 @@ it.each([
     expect.stringContaining("does not support"),
   ]);
   const isToleratedIn = (app: App): boolean =>
-    tolerateDeployed(() => [{ urn: "hybrid:app:App$", inputs: podSpec(app) as JsonObject }])(
-      problemsOf(use, keys)[0]?.deployedAs ?? [],
-    );
+    tolerateDeployed(() => [
+      { urn: "hybrid:app:App$", inputs: podSpec(app) as unknown as JsonObject },
+    ])(problemsOf(use, keys)[0]?.deployedAs ?? []);
   expect([appOf(use), appOf(use, keys)].map(isToleratedIn)).toEqual([false, true]);
 });
 

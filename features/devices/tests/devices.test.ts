@@ -340,11 +340,11 @@ describe("Jellyfin", () => {
     expect(result).toBe(expected);
   });
 
-  it("keeps the script that is deployed with `gpu`, so that its pod does not restart", () => {
+  it("selects NVENC with `gpu`", () => {
     const apps = [{ use: "jellyfin", gpu: true }];
     const [jellyfin] = appsIn(validate(settingsInput({ apps }), features).settings ?? {});
     expect(jellyfin?.setup?.[0]?.script).toMatch(
-      /\nsed -i "s\|<\$tag>none<\|<\$tag>nvenc<\|" \$file$/,
+      /\nsed -i "s\|<\$tag>none<\|<\$tag>nvenc<\|" "\$file"$/,
     );
   });
 
