@@ -103,14 +103,15 @@ export const capabilitiesOf = ({ written }: Service): readonly string[] =>
 /** Compose sets no limit, and a pod needs one. The limits on a VPS count against its memory. */
 export const defaultLimitMiB = (site: string): number => (site === "home" ? 2_048 : 1_024);
 
+export const writtenLimitOf = ({ written }: Pick<Service, "written">): number | undefined =>
+  mebibytes(written["mem_limit"] ?? valueAt(written, "deploy", "resources", "limits", "memory"));
+
 export function memoryOf({ site }: AppDraft, { written }: Service): Entries {
   const resources = valueAt(written, "deploy", "resources");
   const request = mebibytes(
     written["mem_reservation"] ?? valueAt(resources, "reservations", "memory"),
   );
-  const limit =
-    mebibytes(written["mem_limit"] ?? valueAt(resources, "limits", "memory")) ??
-    Math.max(defaultLimitMiB(site), 2 * (request ?? 0));
+  const limit = writtenLimitOf({ written }) ?? Math.max(defaultLimitMiB(site), 2 * (request ?? 0));
   return {
     memoryMiB: request ?? Math.max(8, Math.min(256, Math.ceil(limit / 2))),
     memoryLimitMiB: limit,

@@ -22,6 +22,7 @@ export const importCommand = defineCommand({
       description: "variables for ${…}; default: .env beside the compose file",
     },
     profile: { value: "name", repeats: true, description: "also import the services of a profile" },
+    keepPostgres: { description: "keep PostgreSQL as an application, with its superuser" },
     offline: { description: "contact no registry" },
     write: {
       description: "add the entries to the stack file, and store the old secrets encrypted",

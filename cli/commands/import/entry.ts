@@ -11,12 +11,13 @@ import {
   programOf,
   seconds,
   userOf,
+  writtenLimitOf,
 } from "./container";
 import { devicesOf } from "./devices";
 import type { AppDraft } from "./draft";
 import { environmentOf } from "./environment";
 import { fillStepOf, handedOverBy } from "./imageFiles";
-import { toDnsLabel, membersOf, servicesOfPod, takeName } from "./pods";
+import { toDnsLabel, membersOf, servicesOfPod, takeName, waitsForEnd } from "./pods";
 import { clashesOf, portsOf, routesOf } from "./ports";
 import { isBackend, isPgvector, tunnelPortsOf } from "./roles";
 import { type Service, textIn } from "./service";
@@ -34,14 +35,40 @@ function mountsOf({ mounts }: StorageKeys, service: Service): unknown {
   return own.length === all.size ? undefined : own.map(([target]) => target);
 }
 
+/** The containers that the main one or a step waits for. Sidecars start first, so none may wait for a later one. */
+export function sidecarsOf(draft: AppDraft): readonly Service[] {
+  const { main, steps, containers } = draft.pod;
+  return containers.reduce<Service[]>((earlier, service) => {
+    const needs = (one: Service): boolean => one.dependsOn.has(service.name);
+    // A server may wait for the migration of its image without `depends_on`.
+    const waits = (one: Service): boolean =>
+      service.dependsOn.has(one.name) ||
+      (steps.includes(one) && one.image === service.image && !steps.some(needs));
+    const isFirst = servicesOfPod(draft.pod).every((one) => earlier.includes(one) || !waits(one));
+    // A sidecar would start before its volumes are filled.
+    const isFilled = handedOverBy(draft, service).length === 0;
+    return isFirst && isFilled && [main, ...steps].some(needs) ? [...earlier, service] : earlier;
+  }, []);
+}
+
+const stepQuestion =
+  "Docker did not always restart it. If it ends, as a migration does, write beforeStart. Otherwise move it to 'containers', without this key";
+
 function noteReplaced(draft: AppDraft): void {
   const { database, cache, hostnames, port, main, callees, containers, vpn } = draft.pod;
   if (database?.mounts.some(({ target }) => target.startsWith("/docker-entrypoint-initdb.d"))) {
     const fix = "Name extensions in 'database', and run SQL in a 'setup' step";
     draft.note(database, "volumes", `its initialization scripts do not run. ${fix}`);
   }
-  if (database !== undefined && database.command.length > 0) {
-    draft.note(database, "command", "the settings of hybrid:postgres apply (docs/postgres.md)");
+  if (database !== undefined) {
+    const fix =
+      "If the program needs one, such as to alter extensions, import with --keep-postgres";
+    draft.note(database, "", `unlike POSTGRES_USER, the new user is no superuser. ${fix}`);
+  }
+  if (containers.length > 0) {
+    const names = [main, ...containers].map(({ name }) => name).join(", ");
+    const fix = "Where a program has one as its default, configure 127.0.0.1";
+    draft.note(main, "", `the names ${names} no longer resolve. ${fix}`);
   }
   if (cache?.mounts.some(({ target }) => /^\/(data|bitnami)/.test(target))) {
     draft.note(cache, "volumes", "'cache' is empty in each new pod, so queued jobs are lost");
@@ -141,15 +168,14 @@ export function entryOf(draft: AppDraft): Entries {
     user: otherUserOf(service),
     mounts: mountsOf(storage, service),
   });
+  const sidecars = sidecarsOf(draft);
   const containers = pod.containers.map((service) => ({
     ...helper(service),
     capabilities: capabilitiesOf(service),
     ...memoryOf(draft, service),
     port: clashes.get(service),
     ...probeOf(draft, service, undefined),
-    // A sidecar would start before its volumes are filled.
-    sidecar:
-      (main.dependsOn.has(service.name) && handedOverBy(draft, service).length === 0) || undefined,
+    sidecar: sidecars.includes(service) || undefined,
   }));
   const fillSteps = [main, ...pod.containers].flatMap((service) => {
     const step = fillStepOf(draft, storage, service, users.get(service) === 0);
@@ -157,7 +183,11 @@ export function entryOf(draft: AppDraft): Entries {
     const name = takeName(`${toDnsLabel(service.name)}-files`, names);
     return { name, image: entryImage(draft, service), user: otherUserOf(service), ...step };
   });
-  const setup = [...fillSteps, ...pod.steps.map(helper)];
+  const steps = pod.steps.map((service) => ({
+    ...helper(service),
+    memoryLimitMiB: writtenLimitOf(service),
+    when: programs.some((one) => waitsForEnd(one, service)) ? undefined : marked(stepQuestion),
+  }));
   const probe = probeOf(draft, main, pod.port);
   const { vpn, moved = [] } = pod.vpn === undefined ? {} : vpnOf(draft, pod.vpn);
   noteReplaced(draft);
@@ -208,6 +238,6 @@ export function entryOf(draft: AppDraft): Entries {
     startSeconds: startSeconds > 300 ? Math.min(startSeconds, 3_600) : undefined,
     stopSeconds: stopSeconds > 30 ? Math.min(stopSeconds, 600) : undefined,
     containers,
-    setup,
+    setup: [...fillSteps, ...steps],
   };
 }

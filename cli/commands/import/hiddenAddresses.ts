@@ -43,7 +43,7 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
   const isNeeded = (service: Service): boolean => {
     // A worker waits for the main container of the same image, without a connection.
     const waiting = programs.filter(
-      (one) => one.dependsOn.has(service.name) && one.image !== service.image,
+      (one) => one.dependsOn.has(service.name) && (one === pod.main || one.image !== service.image),
     );
     if ([pod.main, ...pod.containers].includes(service)) return waiting.includes(program);
     const users = waiting.length > 0 ? waiting : [pod.main];

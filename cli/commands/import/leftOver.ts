@@ -1,27 +1,42 @@
 import { ownValue } from "../../../config/json";
 import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
-import type { ComposeFile } from "./composeFile";
+import { asMap, type ComposeFile, type Entries } from "./composeFile";
+import { capabilitiesOf, seconds } from "./container";
 import type { AppDraft } from "./draft";
-import { asList, envFilesOf, grantsOf, type Service, textIn } from "./service";
+import { sidecarsOf } from "./entry";
+import { isOfHost, servicesOfPod } from "./pods";
+import {
+  asList,
+  envFilesOf,
+  grantsOf,
+  hasFileName,
+  restartsAlways,
+  type Service,
+  textIn,
+} from "./service";
 import { unsetIn, withTilde } from "./variables";
 import { hasProxyRules } from "./web";
 
 /* Every key is carried over, has a counterpart that needs no setting, or is reported here. */
 
-const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+const words = (text: string): string[] => text.trim().split(/\s+/);
 
 const carried = words(`
-  cap_add command configs container_name depends_on entrypoint env_file environment expose healthcheck hostname
-  image links mem_limit mem_reservation ports profiles secrets shm_size stop_grace_period tmpfs user volumes
+  cap_add command configs container_name depends_on entrypoint env_file environment expose healthcheck
+  image links mem_limit mem_reservation ports profiles secrets shm_size stop_grace_period user volumes
   deploy.replicas deploy.resources.limits.memory deploy.resources.reservations.memory`);
 
-/** The cluster restarts, isolates and confines each pod, and keeps its log. */
-const managed = words(`
-  build cap_drop deploy.mode deploy.restart_policy deploy.update_config init labels logging networks platform
-  pull_policy restart stdin_open tty`);
+const restarts =
+  "the cluster restarts it whenever it ends. If it should end, make it a step in 'setup', or give it a 'schedule'";
 
 const reasons: Readonly<Record<string, string>> = {
+  build: "the nodes build nothing, so its image must be in a registry",
+  cap_add: "a step gets no capabilities",
+  cap_drop: "with this 'podSecurity', it keeps the default capabilities",
   cpus: "applications have no CPU limit. 'cpuCores' reserves a share",
+  "deploy.replicas": "'replicas' applies to all containers of the application",
+  "deploy.restart_policy": restarts,
+  "deploy.update_config": "'hybrid up' replaces the pods in its own way (docs/updates.md)",
   "deploy.resources.limits.cpus": "applications have no CPU limit",
   "deploy.resources.reservations.cpus": "set 'cpuCores'",
   "deploy.resources.reservations.devices": "set 'gpu: true' if a node has a GPU",
@@ -30,26 +45,42 @@ const reasons: Readonly<Record<string, string>> = {
   extends: "it is in another file. Import the output of 'docker compose config'",
   extra_hosts: "use the address itself, and list it in 'egress'",
   gpus: "set 'gpu: true' if a node has a GPU",
+  healthcheck: "a probe has 5 seconds for each answer, and 'startSeconds' for its first success",
+  hostname: "the pod has another host name, which changes with each new pod",
+  init: "no init process forwards signals and reaps processes. If the image has one, start it in 'command'",
+  labels: "only host names and ports are imported from them",
+  links: "its aliases do not resolve. Use the name of the service, and import again",
+  logging: "the node keeps the log for 'hybrid app logs', and no driver applies",
+  networks:
+    "a pod has no fixed address, joins no network of Docker, and reaches the internet. See 'calls' and 'egress'",
   network_mode:
-    "a pod has its own network. List its ports in 'port' and 'ports', and the hosts of your LAN that it calls in 'egress'. It gets no broadcasts",
+    "a pod has its own network. List its ports in 'port' and 'ports', and the hosts of your LAN that it calls in 'egress'. It gets no broadcasts, and reaches the internet unless you set 'egress: none'",
+  platform: "the nodes run only images for linux/amd64",
+  pull_policy:
+    "a node pulls a missing image from its registry. 'hybrid app update' gets a newer one",
   privileged: "set the 'capabilities' or 'devices' that it needs, with 'podSecurity: privileged'",
   read_only: "the root file system stays writable",
+  restart: restarts,
   runtime: "set 'gpu: true' if a node has a GPU",
+  scale: "set 'replicas'",
   security_opt: "the Pod Security Standard of 'podSecurity' applies",
+  stdin_open: "its input is closed, so a shell or a console ends at once",
+  stop_grace_period: "'stopSeconds' of the application applies",
+  tmpfs: "'scratch' is on the disk of the node, and has no options",
+  tty: "it gets no terminal",
   sysctls: "kernel settings belong to the node: see hybrid:talosPatches",
   ulimits: "the limits of the node apply",
+  volumes:
+    "a volume is writable in each container, and has no options. For 'subpath', use 'mounts'",
   volumes_from: "name the volumes in each service, and import again",
   working_dir: "the directory of the image applies. Change it in 'command'",
 };
-
-const isKnown = (key: string): boolean =>
-  carried.includes(key) || managed.includes(key) || Object.hasOwn(reasons, key);
 
 const keysOf = (value: unknown, prefix = ""): readonly string[] =>
   Object.entries(isRecord(value) ? value : {}).flatMap(([name, child]) => {
     const key = prefix + name;
     if (name.startsWith("x-")) return [];
-    return !isKnown(key) && key.startsWith("deploy") && isRecord(child)
+    return !Object.hasOwn(reasons, key) && key.startsWith("deploy") && isRecord(child)
       ? keysOf(child, `${key}.`)
       : key;
   });
@@ -81,30 +112,109 @@ function notePaths(draft: AppDraft, service: Service): void {
   }
 }
 
-/** @returns the keys that the cluster makes unnecessary */
-export function noteLeftOver(draft: AppDraft, service: Service): readonly string[] {
-  const { written } = service;
-  const isInPod = /^(service:|bridge$)/.test(textOrEmpty(written["network_mode"]));
-  const isConfined = asList(written["security_opt"]).every((option) =>
-    textOrEmpty(option).startsWith("no-new-privileges"),
+/** Whether a network has an effect besides connecting the services of the file. */
+const specialNetwork =
+  /"(ex|in)ternal":(?!"false")|"driver":"(?!bridge)|"(subnet|\w+_(address|opts|ips|ipv6|name))":/;
+
+/** For each key of which that depends on the value or the service: whether the entry has its effect. */
+function keptEffects(
+  { compose, pod }: AppDraft,
+  service: Service,
+  entry: Entries,
+): Readonly<Record<string, boolean>> {
+  const { written, mounts } = service;
+  const text = (key: string): string => textIn(written, ...key.split("."));
+  const has = (key: string, pattern: RegExp): boolean =>
+    pattern.test(JSON.stringify([written[key]]));
+  const fits = (key: string, limit: unknown): boolean => seconds(text(key)) <= Number(limit);
+  const isStep = pod.steps.includes(service);
+  const networks = Object.entries(asMap(written["networks"] ?? ["default"])).map(([name, own]) => [
+    own,
+    valueAt(compose.content, "networks", name),
+  ]);
+  const switches = words("init privileged read_only stdin_open tty");
+  return {
+    ...Object.fromEntries(switches.map((key) => [key, /^(false|no|off)$/i.test(text(key))])),
+    cap_add: !isStep,
+    cap_drop: entry["podSecurity"] === undefined,
+    "deploy.mode": text("deploy.mode") === "replicated",
+    "deploy.replicas": service === pod.main,
+    "deploy.restart_policy": restartsAlways(service) && !has("deploy", /"max_attempts"/),
+    healthcheck:
+      fits("healthcheck.timeout", 5) &&
+      fits("healthcheck.start_period", entry["startSeconds"] ?? 300),
+    links: !has("links", /"([^":]+):(?!\1")/),
+    logging: /^(json-file|local|)$/.test(text("logging.driver")),
+    network_mode: /^(service:|bridge$)/.test(text("network_mode")),
+    networks: !specialNetwork.test(JSON.stringify(networks)),
+    platform: /^linux(\/(amd64|x86_64))?$/.test(text("platform")),
+    pull_policy: /^(missing|if_not_present)$/.test(text("pull_policy")),
+    restart: restartsAlways(service),
+    security_opt:
+      !capabilitiesOf(service).includes("SYS_ADMIN") &&
+      asList(written["security_opt"]).every((one) =>
+        /^no-new-privileges(.true)?$/.test(textOrEmpty(one)),
+      ),
+    stop_grace_period: fits("stop_grace_period", entry["stopSeconds"] ?? 30),
+    volumes:
+      !has("volumes", /"(subpath|propagation|tmpfs|image)"|[:,]r?(shared|slave)\b/) &&
+      !mounts.some((one) => one.isReadOnly && !hasFileName(one.target) && !isOfHost(one)),
+  };
+}
+
+/** Only sidecars and steps start in an order. */
+function noteOrder(draft: AppDraft, service: Service): void {
+  const order = [...sidecarsOf(draft), ...draft.pod.steps, service];
+  const earlier = order.slice(0, order.indexOf(service));
+  for (const other of draft.pods.flatMap(servicesOfPod)) {
+    if (!service.dependsOn.has(other.name) || earlier.includes(other)) continue;
+    draft.note(service, "depends_on", `it may start before ${other.name}`);
+  }
+}
+
+/** @returns each key that is not carried over, and whether the cluster makes it unnecessary */
+export function noteLeftOver(
+  draft: AppDraft,
+  service: Service,
+  entry: Entries,
+): ReadonlyMap<string, boolean> {
+  const { pod, pods } = draft;
+  const kept = keptEffects(draft, service, entry);
+  const keys = new Set(keysOf(service.written));
+  const verdicts = new Map(
+    [...keys].filter((key) => !carried.includes(key)).map((key) => [key, kept[key] === true]),
   );
-  const isManaged = (key: string): boolean =>
-    managed.includes(key) ||
-    (key === "network_mode" && isInPod) ||
-    (key === "security_opt" && isConfined) ||
-    (key === "privileged" && valueAt(written, key) === "false");
-  const keys = keysOf(written);
-  const isCarried = (key: string): boolean =>
-    carried.includes(key) || (key === "devices" && service === draft.pod.main);
-  for (const key of keys.filter((one) => !isCarried(one) && !isManaged(one))) {
+  if (!servicesOfPod(pod).includes(service)) {
+    const read = words(
+      "container_name depends_on env_file environment expose healthcheck restart secrets volumes",
+    );
+    if (service === pod.vpn) read.push("cap_add", "devices", "labels", "ports");
+    const lost = [...keys].filter((key) => !read.includes(key) && !verdicts.get(key));
+    if (lost.length > 0)
+      draft.note(service, "", `the cluster's own settings replace its ${lost.join(", ")}`);
+    return new Map(lost.map((key) => [key, false]));
+  }
+  // These have an effect also where the service omits them.
+  keys.add("networks");
+  if (pods.flatMap(servicesOfPod).some(restartsAlways)) keys.add("restart");
+  if (pod.steps.includes(service))
+    for (const key of ["restart", "deploy.restart_policy"]) keys.delete(key);
+  if (service === pod.main) keys.delete("devices");
+  for (const key of keys) {
+    if (ownValue(kept, key) ?? carried.includes(key)) continue;
     draft.note(service, key, ownValue(reasons, key) ?? "an application has no such setting");
   }
+  for (const key of ["configs", "env_file", "secrets"]) {
+    const option = /"(uid|gid|mode|format)":/.exec(JSON.stringify([service.written[key]]))?.[1];
+    if (option) draft.note(service, key, `options such as '${option}' do not apply`);
+  }
+  noteOrder(draft, service);
   notePaths(draft, service);
   if (hasProxyRules(service)) {
     const fix = "For a login, set 'login: proxy'; for the LAN only, 'access: home'";
     draft.note(service, "labels", `the rules of the proxy do not apply. ${fix}`);
   }
-  return keys.filter(isManaged);
+  return verdicts;
 }
 
 /** What the compose file has besides its services. */

@@ -1,9 +1,16 @@
-import { textOrEmpty } from "../../../config/values";
+import { textOrEmpty, valueAt } from "../../../config/values";
 import { type ServiceAddress, allAddressesOf } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";
 import { endsTls, isBackend, isCache, isGluetun, isPostgres, usualPortOf } from "./roles";
-import { asList, hasFileName, isConfiguration, type Mount, type Service } from "./service";
+import {
+  asList,
+  hasFileName,
+  isConfiguration,
+  type Mount,
+  restartsAlways,
+  type Service,
+} from "./service";
 import {
   hasProxyRules,
   entryHostnames,
@@ -19,7 +26,7 @@ export interface Pod {
   readonly main: Service;
   /** The other services that keep running. */
   readonly containers: readonly Service[];
-  /** The services whose end another one waits for. */
+  /** The services whose end another one waits for, or that seem to end. */
   readonly steps: readonly Service[];
   readonly database: Service | undefined;
   readonly cache: Service | undefined;
@@ -108,7 +115,7 @@ export const sharesVolume = (one: Service, other: Service): boolean =>
       ),
   );
 
-const waitsForEnd = ({ dependsOn }: Service, { name }: Service): boolean =>
+export const waitsForEnd = ({ dependsOn }: Service, { name }: Service): boolean =>
   dependsOn.get(name) === "service_completed_successfully";
 
 function calleesOf(
@@ -188,13 +195,20 @@ export function groupIntoPods(
   // The best sign of the file that browsers reach a service. Without any, it may be each one that is not called.
   const hasVisitors = [isPublished, proxyOf, isOnHost].find((sign) => services.some(sign));
 
+  const seemsToEnd = (one: Service): boolean =>
+    !restartsAlways(one) &&
+    services.some((other) => restartsAlways(other) && !isBackend(other)) &&
+    !(isBackend(one) || isPublished(one) || valueAt(one.written, "healthcheck", "test")) &&
+    one.ports.length + addressesOf(one, callers).length === 0;
+
   const taken = new Set<string>();
   return groupsOf(services, callees).map((group) => {
     const hasUser = group.some((service) => !isPostgres(service) && !isCache(service));
     const [database, cache] = hasUser ? [group.find(isPostgres), group.find(isCache)] : [];
     const vpn = group.length > 1 ? group.find(isGluetun) : undefined;
     const programs = group.filter((service) => ![database, cache, vpn].includes(service));
-    const isStep = (service: Service): boolean => programs.some((one) => waitsForEnd(one, service));
+    const isStep = (service: Service): boolean =>
+      seemsToEnd(service) || programs.some((one) => waitsForEnd(one, service));
     const rank = (service: Service): number =>
       [
         routedNamesOf(service).length > 0,

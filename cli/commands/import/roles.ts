@@ -15,9 +15,9 @@ const isOneOf =
 export const isPgvector = isOneOf(/\/pgvector$/);
 
 /** Images with other extensions, such as PostGIS, stay applications. */
-export const isPostgres = isOneOf(
-  /\/(library\/postgres|bitnami(legacy)?\/postgresql|pgautoupgrade|pgvector)$/,
-);
+export const isPostgres = (service: Service): boolean =>
+  !service.keepsPostgres &&
+  isOneOf(/\/(library\/postgres|bitnami(legacy)?\/postgresql|pgautoupgrade|pgvector)$/)(service);
 
 export const isCache = isOneOf(/\/(redis|valkey|keydb)$/);
 

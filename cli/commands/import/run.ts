@@ -23,6 +23,7 @@ interface Options {
   readonly site: string | undefined;
   readonly envFile: string | undefined;
   readonly profile: readonly string[];
+  readonly keepPostgres: boolean;
   readonly offline: boolean;
   readonly write: boolean;
   readonly yes: boolean;
@@ -140,7 +141,10 @@ export async function run(invocation: Import): Promise<number> {
     .map(({ absolute }) => absolute)
     .filter((one) => !sources.read.includes(one));
   await allow(invocation, sources, envFiles);
-  const services = started.map(([name, written]) => serviceOf(compose, name, written));
+  const services = started.map(([name, written]) => ({
+    ...serviceOf(compose, name, written),
+    keepsPostgres: options.keepPostgres,
+  }));
   const secretFiles = stack
     ? await secretFilesOf(invocation, compose, services)
     : new Map<string, string>();

@@ -43,6 +43,8 @@ export interface Service {
   readonly missingEnvFiles: readonly string[];
   /** The texts of the configuration files that it mounts. */
   readonly configurations: readonly string[];
+  /** Set if `database` must not replace it. */
+  readonly keepsPostgres?: boolean;
 }
 
 export const asList = (value: unknown): readonly unknown[] =>
@@ -53,6 +55,12 @@ export const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(textO
 /** The text at a path; empty for any other value. */
 export const textIn = (value: unknown, ...keys: readonly string[]): string =>
   textOrEmpty(valueAt(value, ...keys));
+
+/** Whether Docker starts it again after it has ended without an error, as the cluster does. */
+export const restartsAlways = ({ written }: Service): boolean =>
+  isRecord(valueAt(written, "deploy", "restart_policy"))
+    ? /^(any)?$/.test(textIn(written, "deploy", "restart_policy", "condition"))
+    : /^(always|unless-stopped)$/.test(textIn(written, "restart"));
 
 /** The variables of a service, then the words of its command line, which have no name. */
 export const namedTextsOf = ({ env, entrypoint, command }: Service) => [

@@ -62,7 +62,7 @@ export function translate(
   const omitted = new Map([...replaced, ...options.optional]);
   const pods = groupIntoPods(kept, { ...options, project, proxies });
   const secrets = new Secrets(pods, { ...options, variables: compose.variables });
-  const managedKeys = new Set<string>();
+  const [managedKeys, lostKeys] = [new Set<string>(), new Set<string>()];
 
   const appOf = (pod: Pod): ImportedApp => {
     const notes = new Set<string>();
@@ -78,8 +78,9 @@ export function translate(
       note: ({ name }, key, reason) => notes.add(`${name}${key && `.${key}`}: ${reason}`),
     };
     const entry = entryOf(draft);
-    for (const service of servicesOfPod(pod)) {
-      for (const key of noteLeftOver(draft, service)) managedKeys.add(key);
+    for (const service of membersOf(pod)) {
+      for (const [key, isManaged] of noteLeftOver(draft, service, entry))
+        (isManaged ? managedKeys : lostKeys).add(key);
     }
     const own = [...secrets.of(pod)];
     return {
@@ -107,6 +108,6 @@ export function translate(
       ...[...omitted].map(([name, reason]) => `${name}: ${reason}`),
     ],
     secrets: secrets.values,
-    managedKeys: [...managedKeys].toSorted(),
+    managedKeys: [...managedKeys].filter((key) => !lostKeys.has(key)).toSorted(),
   };
 }
