@@ -1,5 +1,5 @@
 import { RunError } from "./pulumi/runError";
-import { printedFix, printsCommand } from "./printedFix";
+import { printedEdit, printedFix, printsCommand } from "./printedFix";
 import { type Problem, remedyOf } from "./problem";
 import { withRenamedKeys } from "./renamedKeys";
 import type { ParsedStackFile } from "./stackText";
@@ -7,18 +7,39 @@ import { isInCode, keyName } from "./pulumi/wording";
 import { isDecrypted, secretMask, withoutDecrypted } from "./messages/decrypted";
 
 /** Formats a problem with its fix. */
-export function formatProblem(problem: Problem, stack?: string, file?: ParsedStackFile): string {
+export function formatProblem(
+  problem: Problem,
+  stack?: string,
+  file?: ParsedStackFile,
+  asEdit = false,
+): string {
   const message = withoutDecrypted(problem.message);
+  const edit = asEdit ? printedEdit(problem, stack, file) : undefined;
   // The usual fix can contain the corrected value, and would store it in clear.
   const fix =
     isDecrypted(problem.path) && message.includes(secretMask)
       ? `pulumi config set${stack ? ` --stack ${stack}` : ""} --secret --path 'hybrid:${problem.path}'`
-      : withoutDecrypted(printedFix(problem, stack, file));
+      : withoutDecrypted(edit ?? printedFix(problem, stack, file));
   return `${problem.label ?? keyName(problem.path)}: ${message}\n    fix: ${fix}`;
 }
 
 const editFirst =
   "Edit the file before you run a command of Pulumi: it writes all values again as it has read them.";
+
+const lastFirst = "Edit from the end of the file: a removal changes later lines and indices.";
+
+/** The entry of a list whose removal is the whole fix. */
+function removedEntry(problem: Problem): string | undefined {
+  const remedy = remedyOf(problem);
+  const [change, other] = remedy.kind === "changes" && !remedy.alternative ? remedy.changes : [];
+  return !other && change?.value === undefined ? change?.path.match(/.*\d\]$/)?.[0] : undefined;
+}
+
+/** Whether a fix may give other entries of a list, or other records of a zone file, another place. */
+const shifts = (problem: Problem): boolean =>
+  removedEntry(problem) !== undefined ||
+  (remedyOf(problem).kind === "edit" && /\d\](\.name)?$/.test(problem.path)) ||
+  /^dns\.zones\[\d+\]\.file$/.test(problem.path);
 
 /** All problems of a stack file in one message. Pulumi prints a RunError without a stack trace. */
 export class ConfigError extends RunError {
@@ -33,7 +54,10 @@ export class ConfigError extends RunError {
     const name = stack === undefined ? "The stack file" : `Pulumi.${stack}.yaml`;
     const subject = isInCode() ? "The settings have" : `${name} has`;
     const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-    const lines = problems.map((problem) => `  ${formatProblem(problem, stack, file)}`);
+    // After such a fix, the index in a command would name another entry.
+    const asEdits = file !== undefined && problems.length > 1 && problems.some(shifts);
+    const lines = problems.map((problem) => `  ${formatProblem(problem, stack, file, asEdits)}`);
+    if (asEdits) lines.push(lastFirst);
     const isAtRisk =
       problems.some(({ isMisread }) => isMisread) &&
       problems.some((one) => printsCommand(remedyOf(one), file));
@@ -73,7 +97,15 @@ export function joinProblems(
   for (const problem of all) if (problem.isWarning) warn(formatProblem(problem, stack, file));
   const visible = all.filter(({ isWarning }) => !isWarning);
   const errors = file === undefined ? visible : withRenamedKeys(visible, stack, file);
+  // A second fix for a removed entry would change the entry after it.
+  const removals = new Map(errors.toReversed().map((one) => [removedEntry(one), one]));
+  const isRemoved = (one: Problem): boolean =>
+    [...one.path.matchAll(/\]/g)].some(
+      ({ index }) => (removals.get(one.path.slice(0, index + 1)) ?? one) !== one,
+    );
   return errors.filter(
-    (one) => one.line !== undefined || !errors.some((other) => followsFrom(one, other)),
+    (one) =>
+      one.line !== undefined ||
+      !(isRemoved(one) || errors.some((other) => followsFrom(one, other))),
   );
 }

@@ -15,6 +15,7 @@ export interface ZoneSource {
   readonly records: readonly FileRecord[];
   /** Those of the syntax. */
   readonly problems: readonly ZoneFileProblem[];
+  readonly namingLines?: readonly number[];
 }
 
 /** The file of another zone has a problem in each line. */
@@ -43,14 +44,17 @@ function originOf(path: string, sources: readonly ZoneSource[]): Origin | undefi
 }
 
 /** A fix for the stack file as an edit of the zone file. */
-function editOf(remedy: Remedy, { record, key, isNew }: Origin): string {
+function editOf(remedy: Remedy, { source, record, line, key, isNew }: Origin): string {
   if (key === "ttlSeconds") return "write a TTL within these limits";
-  if (remedy.kind === "edit") return remedy.edit;
+  const lines = key === undefined ? record.lines : [line];
+  const heir = lines.some((one) => source.namingLines?.includes(one))
+    ? "; first copy its name to the indented records below it"
+    : "";
+  if (remedy.kind === "edit") return remedy.edit + heir;
   const [change] = remedy.kind === "changes" ? remedy.changes : [];
   if (change === undefined) return remedyText(remedy);
   if (change.value === undefined) {
-    const isSet = key === undefined && record.lines.length > 1;
-    return `remove the record${isSet ? `s of the lines ${record.lines.join(", ")}` : ""}`;
+    return `remove the record${lines.length > 1 ? `s of the lines ${lines.join(", ")}` : ""}${heir}`;
   }
   const text = String(change.value);
   const value =

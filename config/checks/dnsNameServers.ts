@@ -72,7 +72,12 @@ export const dnsNameServers: Check = (settings) => {
       const first = seen.get(`${key} ${value}`);
       if (first !== undefined) {
         const message = `expected another ${key}, got ${formatValue(value)}, which hybrid:${first} uses`;
-        problems.push({ path, message, ...removalFix(`dns.nameServers[${index}]`) });
+        const other = key === "node" ? unused.shift() : placeholder("another host name");
+        const fix =
+          other === undefined || nameServers.length > galeraNodes.length
+            ? removalFix(`dns.nameServers[${index}]`)
+            : settingFix(path, other);
+        problems.push({ path, message, ...fix });
       } else if (key === "node" && galeraNodes.length > 0 && !galeraNodes.includes(value)) {
         const message = `expected a VPS with a Galera node (${galeraNodes.join(", ")}), got ${formatValue(value)}`;
         const fix = settingFix(path, unused.shift() ?? placeholder("name of a VPS"));

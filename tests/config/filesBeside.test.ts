@@ -177,7 +177,6 @@ far NS ns.example.net.
 
   it.each([
     ["b A 192.0.2.300", /an IPv4 address, got "192\.0\.2\.300"/],
-    ["a A 192.0.2.1", /each value once, .* also line 1 of a\.zone\n.*remove the record$/],
     ["a CNAME example.net.", /no other record at the CNAME a\.example\.org, got line 1 of a\.zone/],
     ["b CNAME example.net", /a trailing dot.*\n.*write the value example\.net\.$/],
     ["b.example.org A 192.0.2.1", /a trailing dot.*\n.*write the name b\.example\.org\.$/],

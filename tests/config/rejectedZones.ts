@@ -135,8 +135,12 @@ export const rejectedZones: readonly Rejection[] = [
     zone(record("blog", "CNAME", "a.example.net.", "b.example.net."), record("blog", "TXT", "x")),
     [
       `${records}[0]: expected no other record at the CNAME blog.example.org, got hybrid:${records}[1] (TXT)`,
-      `${records}[0].values: expected one value for the CNAME blog.example.org, got 2`,
     ],
+  ],
+  [
+    "a CNAME with two values",
+    zone(record("blog", "CNAME", "a.example.net.", "b.example.net.")),
+    [`${records}[0].values[1]: expected one value for the CNAME blog.example.org, got 2`],
   ],
   [
     "two entries of the same name and type in different spelling",

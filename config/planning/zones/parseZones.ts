@@ -148,7 +148,10 @@ export function parseZones(dns: DnsSettings): ParsedZones {
     const first = named.find((other) => other.name === name.value);
     if (first !== undefined) {
       const message = `expected each zone once, got ${formatValue(zone.name)}, which is also hybrid:${first.path}`;
-      problems.push({ path: `${path}.name`, message, ...removalFix(path) });
+      const fix = zone.records?.length
+        ? editFix(`move its records to hybrid:${first.path}.records, then remove this entry`)
+        : removalFix(path);
+      problems.push({ path: `${path}.name`, message, ...fix });
       continue;
     }
     const { dnssec = false, records = [] } = zone;

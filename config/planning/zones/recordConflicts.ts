@@ -8,6 +8,8 @@ export type { GatewayNames };
 
 interface Context extends ParsedZones {
   readonly gateway: GatewayNames;
+  /** The zones without the records and values that already have a fix. */
+  readonly rest: readonly ParsedZone[];
 }
 
 /** Finds one kind of conflict between the records of a zone. */
@@ -17,8 +19,8 @@ const isAddress = ({ type }: ParsedRecord): boolean => type === "A" || type === 
 const isDelegation = ({ type, name }: ParsedRecord, zone: ParsedZone): boolean =>
   type === "NS" && name !== zone.name;
 
-/** A problem of a whole record that has to be removed. */
-const surplus = ({ path }: ParsedRecord, message: string): Problem => ({
+/** A problem of a record or a value that has to be removed. */
+const surplus = ({ path }: Pick<ParsedRecord, "path">, message: string): Problem => ({
   path,
   message,
   ...removalFix(path),
@@ -95,33 +97,25 @@ const cnameRecords: Rule = (zone) =>
           .map((other) => `hybrid:${other.path} (${other.type})`),
         ...zone.glue.filter(({ host }) => host === name).map((server) => `hybrid:${server.path}`),
       ];
-      const problems: Problem[] = [];
       if (others.length > 0) {
         const message = `expected no other record at the CNAME ${name}, got ${others.join(", ")}`;
-        problems.push(surplus(record, message));
+        return [surplus(record, message)];
       }
-      if (values.length > 1) {
-        const message = `expected one value for the CNAME ${name}, got ${values.length}`;
-        const fix = removalFix(`${path}.values[1]`);
-        problems.push({ path: `${path}.values`, message, ...fix });
-      }
-      return problems;
+      const message = `expected one value for the CNAME ${name}, got ${values.length}`;
+      return values.slice(1).map((value) => surplus(value, message));
     });
 
 /** MX, NS and SRV records must not point to a CNAME (RFC 2181, 10.3). */
-const cnameTargets: Rule = ({ records }, { zones }) => {
-  const cnames = zones.flatMap((zone) => zone.records).filter(({ type }) => type === "CNAME");
+const cnameTargets: Rule = ({ records }, { rest }) => {
+  const cnames = rest.flatMap((zone) => zone.records).filter(({ type }) => type === "CNAME");
   return records
     .filter(({ type }) => type !== "CNAME")
     .flatMap(({ type, values }) =>
       values.flatMap(({ path, content, target }): Problem[] => {
         const cname = cnames.find(({ name }) => name === target);
-        if (cname === undefined) return [];
+        if (cname?.values[0] === undefined) return [];
         const message = `expected a name with address records, got ${formatValue(target)}, which is a CNAME (hybrid:${cname.path}); ${type} records must not point to one`;
-        const fix = settingFix(
-          path,
-          content.replace(/\S+$/, cname.values[0]?.content ?? "<host name>"),
-        );
+        const fix = settingFix(path, content.replace(/\S+$/, cname.values[0].content));
         return [{ path, message, ...fix }];
       }),
     );
@@ -203,7 +197,9 @@ const hiddenRecords: Rule = (zone, { zones }) => {
         },
       ];
     }
-    const delegation = delegations.find((other) => other !== record && isWithin(name, other.name));
+    const delegation = delegations.find(
+      (other) => isWithin(name, other.name) && (type !== "NS" || name !== other.name),
+    );
     if (delegation === undefined) return [];
     const isGlue =
       isAddress(record) &&
@@ -224,23 +220,34 @@ const wildcardDelegations: Rule = (zone) =>
       ),
     );
 
+/** Those that remove whole records come first. */
 const rules: readonly Rule[] = [
+  nameServerRecords,
+  wildcardDelegations,
+  hiddenRecords,
+  cnameRecords,
   duplicateRecords,
   duplicateValues,
-  nameServerRecords,
-  cnameRecords,
-  cnameTargets,
   missingTrailingDots,
+  cnameTargets,
   missingGlue,
-  hiddenRecords,
-  wildcardDelegations,
 ];
 
-/** Finds all conflicts between the valid records, zone by zone. */
+/** Finds the conflicts between the valid records. What one fix changes causes no second fix, so all can be applied. */
 export function recordConflicts(zones: ParsedZones, gateway: GatewayNames): readonly Problem[] {
-  const context = { ...zones, gateway };
-  return [
-    ...zones.zones.flatMap((zone) => rules.flatMap((rule) => rule(zone, context))),
-    ...gatewayConflicts(zones, gateway),
-  ];
+  return rules.reduce(
+    (found, rule) => {
+      const errors = found.filter(({ isWarning, deployedAs }) => !isWarning && !deployedAs);
+      const fixed = new Set(errors.map(({ path }) => path));
+      const stays = ({ path }: Pick<ParsedRecord, "path">): boolean => !fixed.has(path);
+      const rest = zones.zones.map((zone) => ({
+        ...zone,
+        records: zone.records
+          .filter(stays)
+          .map((one) => ({ ...one, values: one.values.filter(stays) })),
+      }));
+      return [...found, ...rest.flatMap((zone) => rule(zone, { ...zones, gateway, rest }))];
+    },
+    gatewayConflicts(zones, gateway),
+  );
 }

@@ -1,7 +1,7 @@
 import { recordTypes } from "../../dnsSchema";
 import { formatValue } from "../../problem";
 import { isValid, parseRecordName } from "./names";
-import type { RecordType } from "./recordValues";
+import { parseRecordValue, type RecordType } from "./recordValues";
 import {
   type Entry,
   type Field,
@@ -22,6 +22,8 @@ export interface FileRecord {
 interface ZoneFile {
   readonly records: readonly FileRecord[];
   readonly problems: readonly ZoneFileProblem[];
+  /** The lines whose name the next record inherits. */
+  readonly namingLines?: readonly number[];
 }
 
 /** The default of `ttlSeconds`, and what Cloudflare means by the TTL 1 in its exports. */
@@ -53,6 +55,7 @@ const isRecordType = (type: string): type is RecordType => recordTypes.some((one
 class ZoneReader {
   public readonly records = new Map<string, FileRecord>();
   public readonly problems: ZoneFileProblem[] = [];
+  readonly #values = new Set<string>();
   readonly #zone: string;
   /** In lower case, with a trailing dot. */
   #origin: string;
@@ -216,6 +219,11 @@ class ZoneReader {
       this.#warn(message, `write the same TTL as in line ${record.lines[0]}`);
       record.ttlSeconds = Math.min(ttl, record.ttlSeconds);
     }
+    // Equal records are one record (RFC 2181, 5).
+    const parsed = parseRecordValue(first.type, value, this.#zone);
+    const identity = isValid(parsed) ? `${key} ${parsed.value.content}` : String(this.#line);
+    if (this.#values.has(identity)) return;
+    this.#values.add(identity);
     record.values.push(value);
     record.lines.push(this.#line);
   }
@@ -236,5 +244,8 @@ export function parseZoneFile(text: string, zone: string): ZoneFile {
   }
   const reader = new ZoneReader(zone);
   for (const entry of entries) reader.read(entry);
-  return { records: [...reader.records.values()], problems: reader.problems };
+  const namingLines = entries
+    .filter(({ fields }) => !fields[0]?.text.startsWith("$"))
+    .flatMap((one, index, all) => (!one.isIndented && all[index + 1]?.isIndented ? one.line : []));
+  return { records: [...reader.records.values()], problems: reader.problems, namingLines };
 }
