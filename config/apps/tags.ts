@@ -47,11 +47,15 @@ export function releaseOf(tag: string): Release | undefined {
 export const compareTexts = (one: string, other: string): number =>
   one.localeCompare(other, "en", { numeric: true });
 
+/** A tag with the number of its build never moves: `25.12-ls237` is `25.12.0`. */
+export const isOneBuild = ({ build = "" }: Release): boolean => /-(ls|r)\d/.test(build);
+
 /** Negative if `one` is older. `1.27` stands for each `1.27.x`, so it equals them. */
 export function compareReleases(one: Release, other: Release): number {
-  for (const [index, number] of one.numbers.entries()) {
-    const difference = number - (other.numbers[index] ?? number);
-    if (difference !== 0) return difference;
+  const missing = isOneBuild(one) && isOneBuild(other) ? 0 : Number.NaN;
+  for (let index = 0; index < Math.max(one.numbers.length, other.numbers.length); index += 1) {
+    const difference = (one.numbers[index] ?? missing) - (other.numbers[index] ?? missing);
+    if (difference) return difference;
   }
   if (one.prerelease === other.prerelease)
     return one.revision && other.revision && one.variant === other.variant

@@ -111,7 +111,10 @@ it.each([
   ["1.27.0-alpine3.19", "1.29.1-alpine3.22"],
   ["2025-01-15", "2025-09-30"],
   ["2025-12-31", "2026-01-02"],
-  ["0.14.1", "0.17.0"],
+  ["0.14.1", "0.14.3"],
+  ["v25.12-ls237", "v25.12.9-ls251"],
+  ["v25.11.6-ls236", "v25.12-ls237"],
+  ["1.2-r5", "1.2.1-r0"],
   ["8u452-b09-jre", "8u502-b07-jre"],
   ["16.4.0-debian-12-r9", "16.4.0-debian-12-r10"],
   ["1.2.3-20250428", "1.2.3-20260803"],
@@ -119,4 +122,20 @@ it.each([
   const tags = `${older} ${newer}`;
   expect(await choiceOf(`me/web:${older}`, tags)).toMatchObject({ newer, next: `me/web:${newer}` });
   expect(await choiceOf(`me/web:${newer}`, tags)).toEqual({ state: "current" });
+});
+
+it("takes each 0.x for a major version, which only an update by name writes", async () => {
+  expect(await choiceOf("headscale/headscale:v0.26.1", "v0.27.1 v0.28.0 v0.29.2")).toEqual({
+    state: "outdated",
+    majors: ["v0.27.1", "v0.28.0", "v0.29.2"],
+    next: "headscale/headscale:v0.27.1",
+  });
+});
+
+it("takes the newest numbered build, whatever its precision", async () => {
+  const choice = await choiceOf(
+    "linuxserver/bookstack:v25.05-ls207",
+    "v25.12-ls237 v25.12.9-ls251",
+  );
+  expect(choice.newer).toBe("v25.12.9-ls251");
 });

@@ -1,7 +1,13 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
 import { repositoryOf } from "../../../config/apps/imageName";
-import { compareReleases, compareTexts, type Release, releaseOf } from "../../../config/apps/tags";
+import {
+  compareReleases,
+  compareTexts,
+  isOneBuild,
+  type Release,
+  releaseOf,
+} from "../../../config/apps/tags";
 import { isOlder, lineOf, majorOf, skippedStop } from "../../../config/apps/updatePath";
 
 /* What a list of tags tells about the successors of a release. */
@@ -23,18 +29,22 @@ export const successorsOf = (current: Release, all: readonly Release[]): readonl
 
 /**
  * The newest successor of the same major version, and that of each later one in ascending order. They have the
- * precision of `current`.
+ * precision of `current`, if they can move. Each `0.x` is a major version.
  *
  * @param series how many numbers are the major version of a database server
  */
 export function newestOf(current: Release, later: readonly Release[], series?: number) {
   const major = (one: Release): string =>
-    String(series === undefined ? majorOf(one) : one.numbers.slice(0, series));
+    String(
+      series === undefined && firstOf(one) > 0 ? majorOf(one) : one.numbers.slice(0, series ?? 2),
+    );
   const precision = current.numbers.length;
   const newest = (wanted: string): Release | undefined => {
     const withPrecision = (length: number): Release | undefined =>
       later
-        .filter((one) => major(one) === wanted && one.numbers.length === length)
+        .filter(
+          (one) => major(one) === wanted && (one.numbers.length === length || isOneBuild(one)),
+        )
         .toSorted(compareReleases)
         .at(-1);
     // A new major version may drop a number, as in 10.11.11 and 12.0.
