@@ -7,7 +7,7 @@ import { formatValue, type Problem } from "../problem";
 import type { AnyShare } from "../sharedStorageSchema";
 import type { ValidParts } from "../validParts";
 import { completeAppsOf, duplicates } from "./appEntries";
-import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "./check";
+import { type Check, hasValidRoles, homeNodesOf, nodesOf, type PartialSettings } from "./check";
 
 /** The machines that can have a share. */
 export const shareNodesOf = (settings: PartialSettings): readonly string[] =>
@@ -25,6 +25,17 @@ function smbProblem(path: string, value: string, settings: PartialSettings): Pro
     ...fix,
     deployedAs: [isMounted ? [":PersistentVolume::", value] : [":HybridCluster::"]],
   };
+}
+
+/** A warning, because an extension or a pod can serve NFS there. */
+function ownServer(path: string, server: string, settings: PartialSettings): readonly Problem[] {
+  const { name } = homeNodesOf(settings).find(({ node }) => node.address === server)?.node ?? {};
+  if (name === undefined) return [];
+  const message = `expected an NFS server, got ${formatValue(server)}, the address of the node ${name}; Talos serves no NFS`;
+  const fix = shareNodesOf(settings).includes(name)
+    ? editFix(`replace 'server' and 'path' by 'node: ${name}', for a share on that machine`)
+    : settingFix(path, placeholder("address of the NFS server"));
+  return [{ path, message, ...fix, isWarning: true }];
 }
 
 /** A share is on a machine or an NFS export. */
@@ -57,6 +68,7 @@ function formProblems(
     return [missing("node", "the machine that has the files", fix)];
   }
   if (share.path?.match(/^\/\/[^/]+\//)) return [smbProblem(`${path}.path`, share.path, settings)];
+  if (share.server && share.path) return ownServer(`${path}.server`, share.server, settings);
   return Object.entries(ofNfs)
     .filter(([key]) => !written.includes(key))
     .map(([key, text]) =>

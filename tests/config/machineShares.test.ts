@@ -297,3 +297,15 @@ describe("another disk for a deployed share", () => {
     expect(volumeProblems(deployed, completeAppsOf(after), after)).toEqual([]);
   });
 });
+
+it.each([
+  [twoMachines, "192.168.1.11", ["'node: home-1'"]],
+  [withVm, "192.168.1.11", ["<address of the NFS server>"]],
+  [twoMachines, "192.168.1.12", []],
+])("warns of a node as the NFS server (%#)", (nodes, server, fixes) => {
+  const share = { server, path: "/tank" };
+  const { warnings } = checked({ ...nodes, sharedStorage: share, shares: { films: share } });
+  expect(warnings.filter(({ path }) => path.endsWith(".server")).map(({ fix }) => fix)).toEqual(
+    [...fixes, ...fixes].map((text): unknown => expect.stringContaining(text)),
+  );
+});
