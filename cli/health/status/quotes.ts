@@ -56,6 +56,11 @@ async function quoteOf(
 
 /** Words of a log, with the keys of an entry that may mend it. */
 const hints: readonly (readonly [RegExp, string])[] = [
+  // Linux reports this limit as ENOSPC too.
+  [
+    /number of file watchers|inotify.*(watch limit|no space left|ENOSPC)|ENOSPC.*, watch |watch \S+ ENOSPC/i,
+    "the node has too few file watches: raise the sysctl fs.inotify.max_user_watches in hybrid:talosPatches, or watch fewer files in",
+  ],
   // The kubelet measures no volume of a pod whose containers have all ended.
   [
     /no space left|ENOSPC|disk is full/i,

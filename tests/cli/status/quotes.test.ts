@@ -203,6 +203,8 @@ describe("words of a log", () => {
     ['ERROR: permission denied to create extension "vector"', "'database.extensions'"],
     ["exec /app: exec format error", "linux/amd64"],
     ["mkdir /run/x: permission denied", "'scratch' or 'volumes'"],
+    ["ENOSPC: System limit for number of file watchers reached", "max_user_watches"],
+    ["inotify_add_watch /data: no space left on device", "max_user_watches"],
     ["write /data/x: no space left on device", "a volume is full"],
   ])("give only a guess: %s", async (log, advice) => {
     const { screen } = await judged(crash(log));
