@@ -38,9 +38,7 @@ async function runFor(
 
 export async function printLink(invocation: Invocation): Promise<number> {
   const { username, output, origin } = await runFor(invocation, linkScript);
-  invocation.terminal.note(
-    `Any earlier password, session or token of ${username} at Authentik has ended.`,
-  );
+  invocation.terminal.note("Any earlier password, session or token at Authentik has ended.");
   invocation.terminal.note(`This link sets the password of ${username}, once and within 24 hours:`);
   invocation.terminal.print(origin + output);
   return exitCodes.success;

@@ -67,7 +67,7 @@ export function summaryOf(
     provider === undefined
       ? [
           `Authentik at https://${hostname}; people: ${people.length}; clients: ${ids}`,
-          `A link that sets a password: hybrid login link ${people[0]?.username ?? firstAdministrator}`,
+          `A link for a new password, which ends the old one: hybrid login link ${people[0]?.username ?? firstAdministrator}`,
         ]
       : [
           `Create these clients at ${provider.issuer}, with RS256 and the claim '${provider.groupsClaim}' in the ID token and the user info:`,

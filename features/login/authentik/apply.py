@@ -76,13 +76,13 @@ def apply():
     for user in listed("/core/users/", path=PEOPLE):
         if user["username"] not in declared["people"]:
             call("PATCH", f"/core/users/{user['pk']}/", {"is_active": False, "groups": [], "path": REMOVED})
-            revoke(user)
             print("deactivated", user["username"])
     for user in listed("/core/users/", path=REMOVED):
         if user["username"] in declared["people"]:
             call("PATCH", f"/core/users/{user['pk']}/", {"is_active": True, "path": PEOPLE})
         elif user["email"] and not user["is_active"]:
-            # A login by address takes the first account that has it, active or not.
+            revoke(user)
+            # A login by address takes the first account that has it, active or not. Last, so that a retry revokes again.
             call("PATCH", f"/core/users/{user['pk']}/", {"email": ""})
     for user in listed("/core/users/", username=FIRST_USER):
         rotate_first_password(user)

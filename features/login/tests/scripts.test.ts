@@ -44,6 +44,13 @@ describe("the script that applies the blueprint", () => {
     expect(code).toBe(0);
   });
 
+  it("repeats the revocation of a removed person after a refusal", async () => {
+    const stored = collections();
+    const rejected = "/core/authenticated_sessions/bob/";
+    expect(await apply({ stored, rejected })).toMatchObject({ code: 1 });
+    expect((await apply({ stored })).changes).toEqual(expect.arrayContaining(loginsOfBob));
+  });
+
   it("fails with the reason of a rejection, which has the status 200, and prints no secret", async () => {
     const logs = [{ log_level: "warning", event: "Entry invalid: hunter2 is too short" }];
     const { code, stderr } = await apply({
