@@ -17,7 +17,14 @@ import { devicesOf } from "./devices";
 import type { AppDraft } from "./draft";
 import { environmentOf } from "./environment";
 import { fillStepOf, handedOverBy } from "./imageFiles";
-import { toDnsLabel, membersOf, servicesOfPod, takeName, waitsForEnd } from "./pods";
+import {
+  toDnsLabel,
+  membersOf,
+  servicesOfPod,
+  takeName,
+  waitsForEnd,
+  withDependencies,
+} from "./pods";
 import { clashesOf, portsOf, routesOf } from "./ports";
 import { isBackend, isPgvector, tunnelPortsOf } from "./roles";
 import { type Service, textIn } from "./service";
@@ -39,7 +46,7 @@ function mountsOf({ mounts }: StorageKeys, service: Service): unknown {
 export function sidecarsOf(draft: AppDraft): readonly Service[] {
   const { main, steps, containers } = draft.pod;
   return containers.reduce<Service[]>((earlier, service) => {
-    const needs = (one: Service): boolean => one.dependsOn.has(service.name);
+    const needs = (one: Service): boolean => withDependencies(one, containers).has(service);
     // A server may wait for the migration of its image without `depends_on`.
     const waits = (one: Service): boolean =>
       service.dependsOn.has(one.name) ||
@@ -51,8 +58,13 @@ export function sidecarsOf(draft: AppDraft): readonly Service[] {
   }, []);
 }
 
-const stepQuestion =
-  "Docker did not always restart it. If it ends, as a migration does, write beforeStart. Otherwise move it to 'containers', without this key";
+/** Undefined for a step that certainly ends before the main container starts. */
+function whenOf({ pod }: AppDraft, step: Service): string | undefined {
+  const isLate = withDependencies(step, servicesOfPod(pod)).has(pod.main);
+  if (!isLate && servicesOfPod(pod).some((one) => waitsForEnd(one, step))) return undefined;
+  const when = isLate ? "beforeRoute, and its command as 'script'" : "beforeStart";
+  return marked(`if it ends, write ${when}. Otherwise move it to 'containers', without this key`);
+}
 
 function noteReplaced(draft: AppDraft): void {
   const { database, cache, hostnames, port, main, callees, containers, vpn } = draft.pod;
@@ -61,8 +73,7 @@ function noteReplaced(draft: AppDraft): void {
     draft.note(database, "volumes", `its initialization scripts do not run. ${fix}`);
   }
   if (database !== undefined) {
-    const fix =
-      "If the program needs one, such as to alter extensions, import with --keep-postgres";
+    const fix = "If the program needs one, such as for extensions, import with --keep-postgres";
     draft.note(database, "", `unlike POSTGRES_USER, the new user is no superuser. ${fix}`);
   }
   if (containers.length > 0) {
@@ -186,7 +197,7 @@ export function entryOf(draft: AppDraft): Entries {
   const steps = pod.steps.map((service) => ({
     ...helper(service),
     memoryLimitMiB: writtenLimitOf(service),
-    when: programs.some((one) => waitsForEnd(one, service)) ? undefined : marked(stepQuestion),
+    when: whenOf(draft, service),
   }));
   const probe = probeOf(draft, main, pod.port);
   const { vpn, moved = [] } = pod.vpn === undefined ? {} : vpnOf(draft, pod.vpn);

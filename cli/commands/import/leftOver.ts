@@ -50,9 +50,9 @@ const reasons: Readonly<Record<string, string>> = {
   init: "no init process forwards signals and reaps processes. If the image has one, start it in 'command'",
   labels: "only host names and ports are imported from them",
   links: "its aliases do not resolve. Use the name of the service, and import again",
-  logging: "the node keeps the log for 'hybrid app logs', and no driver applies",
+  logging: "the node rotates the log of 'hybrid app logs', and no driver or option applies",
   networks:
-    "a pod has no fixed address, joins no network of Docker, and reaches the internet. See 'calls' and 'egress'",
+    "a pod has no fixed address or alias, joins no network of Docker, and reaches the internet. See 'calls' and 'egress'",
   network_mode:
     "a pod has its own network. List its ports in 'port' and 'ports', and the hosts of your LAN that it calls in 'egress'. It gets no broadcasts, and reaches the internet unless you set 'egress: none'",
   platform: "the nodes run only images for linux/amd64",
@@ -114,7 +114,7 @@ function notePaths(draft: AppDraft, service: Service): void {
 
 /** Whether a network has an effect besides connecting the services of the file. */
 const specialNetwork =
-  /"(ex|in)ternal":(?!"false")|"driver":"(?!bridge)|"(subnet|\w+_(address|opts|ips|ipv6|name))":/;
+  /"(ex|in)ternal":(?!"false")|"driver":"(?!bridge)|"(aliases|subnet|\w+_(address|opts|ips|ipv6|name))":/;
 
 /** For each key of which that depends on the value or the service: whether the entry has its effect. */
 function keptEffects(
@@ -139,12 +139,12 @@ function keptEffects(
     cap_drop: entry["podSecurity"] === undefined,
     "deploy.mode": text("deploy.mode") === "replicated",
     "deploy.replicas": service === pod.main,
-    "deploy.restart_policy": restartsAlways(service) && !has("deploy", /"max_attempts"/),
+    "deploy.restart_policy": restartsAlways(service) && !has("deploy", /"(max_attempts|delay)"/),
     healthcheck:
       fits("healthcheck.timeout", 5) &&
       fits("healthcheck.start_period", entry["startSeconds"] ?? 300),
     links: !has("links", /"([^":]+):(?!\1")/),
-    logging: /^(json-file|local|)$/.test(text("logging.driver")),
+    logging: !has("logging", /"options"|"driver":"(?!json-file"|local")/),
     network_mode: /^(service:|bridge$)/.test(text("network_mode")),
     networks: !specialNetwork.test(JSON.stringify(networks)),
     platform: /^linux(\/(amd64|x86_64))?$/.test(text("platform")),

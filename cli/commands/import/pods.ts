@@ -118,6 +118,14 @@ export const sharesVolume = (one: Service, other: Service): boolean =>
 export const waitsForEnd = ({ dependsOn }: Service, { name }: Service): boolean =>
   dependsOn.get(name) === "service_completed_successfully";
 
+/** A service, and those of `all` that it waits for, also indirectly. */
+export function withDependencies(service: Service, all: readonly Service[]): ReadonlySet<Service> {
+  const found = new Set([service]);
+  for (const { dependsOn } of found)
+    for (const one of all) if (dependsOn.has(one.name)) found.add(one);
+  return found;
+}
+
 function calleesOf(
   caller: Service,
   addresses: readonly ServiceAddress[],
@@ -220,7 +228,8 @@ export function groupIntoPods(
         true,
       ].indexOf(true);
     const main = programs.reduce((best, one) => (rank(one) < rank(best) ? one : best));
-    const others = programs.filter((service) => service !== main);
+    const depth = (service: Service): number => withDependencies(service, programs).size;
+    const others = programs.filter((one) => one !== main).toSorted((a, b) => depth(a) - depth(b));
 
     const outside = services.filter((service) => !group.includes(service));
     const isCalled = (service: Service): boolean =>

@@ -10,6 +10,9 @@ it.each<[key: string, lost: string, kept?: string]>([
   ["cap_drop", "[ALL], user: 0", "[ALL], user: 1000"],
   ["deploy", "{ mode: global }", "{ mode: replicated }"],
   ["deploy", "{ restart_policy: { condition: none } }", "{ restart_policy: { condition: any } }"],
+  ["deploy", "{ restart_policy: { delay: 1h } }"],
+  ["logging", "{ options: { max-file: 100 } }"],
+  ["networks", "{ back: { aliases: [api] } }"],
   ["deploy", "{ update_config: { order: stop-first } }"],
   ["healthcheck", "{ test: ready, timeout: 30s }"],
   ["hostname", "rabbit"],
@@ -82,6 +85,25 @@ it.each([
   ],
 ])("starts a sidecar only if it waits for no step (%#)", async (init, api, isSidecar) => {
   expect((await desk(init, api)).text.includes("sidecar: true")).toBe(isSidecar);
+});
+
+it("starts steps and sidecars in the order of depends_on, and no step before a server that it needs", async () => {
+  const { apps } = await imported({
+    "compose.yaml": `
+x-app: &app { restart: always, volumes: ["data:/data"] }
+x-end: &end { condition: service_completed_successfully }
+services:
+  web: { <<: *app, image: "me/web:1", ports: ["8080:8080"], depends_on: { seed: *end } }
+  seed: { <<: *app, image: "me/seed:1", depends_on: { migrate: *end } }
+  migrate: { <<: *app, image: "me/migrate:1", depends_on: [api] }
+  api: { <<: *app, image: "me/api:1", depends_on: [store] }
+  store: { <<: *app, image: "me/store:1" }
+  install: { <<: *app, image: "me/cli:1", restart: no, depends_on: [web] }`,
+  });
+  expect(apps[0]).toMatchObject({
+    containers: ["store", "api"].map((name) => ({ name, sidecar: true })),
+    setup: [{ name: "migrate" }, { name: "seed" }, { name: "install", when: mark("beforeRoute") }],
+  });
 });
 
 it("names the lost superuser, and keeps PostgreSQL with the offered option", async () => {
