@@ -77,9 +77,15 @@ export function printedEdit(
       : `in line ${problem.line ?? file.yaml.lineOf(file.documentPath(parsePath(path))) ?? 1} of ${name}`;
   if (remedy.kind === "edit") return `${place(problem.path)}, ${remedy.edit}`;
   if (remedy.kind !== "changes" || remedy.changes.length === 0) return undefined;
-  const edits = remedy.changes
-    .map((change) => `${place(change.path)}, ${editFor(change)}`)
-    .join("; ");
+  const edit = (change: Change): string => {
+    const [, list = change.path, index] = /(.*)\[(\d+)\]$/.exec(change.path) ?? [];
+    const node = file?.yaml.nodeAt(file.documentPath(parsePath(list)));
+    // The index of a new entry is wrong once another fix has removed one.
+    return isSeq(node) && node.items.length === Number(index)
+      ? `${place(list)}, add ${JSON.stringify(change.value)} to hybrid:${list}`
+      : `${place(change.path)}, ${editFor(change)}`;
+  };
+  const edits = remedy.changes.map(edit).join("; ");
   return remedy.alternative === undefined ? edits : `${remedy.alternative}, or ${edits}`;
 }
 

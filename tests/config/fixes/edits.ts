@@ -11,6 +11,10 @@ type Edits = readonly (readonly [sentence: RegExp, edit: Edit])[];
 /** Edits that leave no choice. */
 const exactEdits: Edits = [
   [/^set (hybrid:\S+) to ([^<]+)$/, (file, [path, yaml]) => file.set(file.here(path), yaml)],
+  [
+    /^add ("[^<]+") to (hybrid:\S+)$/,
+    (file, [yaml, path]) => file.append(file.here(path), parse(yaml)),
+  ],
   [/^(?:rename or )?remove (hybrid:\S+)$/, (file, [path]) => file.remove(file.here(path))],
   [/^(move what you need to .*, then remove this key|remove it)$/, (file) => file.remove()],
   [/^rename \S+ to (\S+)$/, (file, [name]) => file.rename(name)],
@@ -47,6 +51,10 @@ const below = (file: Editor, path: string, key: string): Keys => [...file.here(p
 /** Edits for which the owner chooses values. */
 const openEdits: Edits = [
   [/^set (hybrid:\S+) to (.+)$/, (file, [path, yaml]) => file.set(file.here(path), filledIn(yaml))],
+  [
+    /^add (".+") to (hybrid:\S+)$/,
+    (file, [yaml, path]) => file.append(file.here(path), parse(filledIn(yaml))),
+  ],
   [/^set it to (.+)$/, (file, [what]) => file.set(file.cursor.keys, answerTo(what))],
   [/^make ((\S+) .+)$/, (file, [what, path]) => file.set(file.here(path), answerTo(what))],
   [

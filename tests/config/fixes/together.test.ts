@@ -24,6 +24,11 @@ const numRuns = (fc.readConfigureGlobal().numRuns ?? 0) / 20;
 function editStack(text: string, sentences: readonly string[]): string {
   const file = parseDocument(text);
   for (const sentence of sentences) {
+    const [, added, list = ""] = /^\S+ add (".*") to (\S+)$/.exec(sentence) ?? [];
+    if (added !== undefined) {
+      file.addIn(keysOf(list), JSON.parse(added));
+      continue;
+    }
     const [, subject = "", verb, moved, at = "", value = ""] =
       /^(\S+?)(?:\.name)? (set|remove|move its (\w+) to) ([^\s,]+)(?: to (.*))?/.exec(sentence) ??
       [];
@@ -160,7 +165,11 @@ it("all fixes of the lists in a stack file leave each valid entry once", () => {
   const twice = <Entry>(...entries: Entry[]) =>
     fc.shuffledSubarray([...entries, ...entries], { minLength: 2 * entries.length - 1 });
   const lists = fc.record({
-    hostnames: twice(...valid.hostnames, "*.example.net"),
+    // A fix appends the missing host name of the models.
+    hostnames: fc.oneof(
+      twice(...valid.hostnames, "*.example.net"),
+      twice("www.example.org", "*.example.net"),
+    ),
     mirrors: twice(...valid.mirrors, "https://ghcr.io"),
     adminCidrs: twice(...valid.adminCidrs),
     nameServers: twice(...servers),
@@ -180,7 +189,8 @@ it("all fixes of the lists in a stack file leave each valid entry once", () => {
       adminCidrs: network.adminCidrs.toSorted(),
     }).toEqual(valid);
   });
-  fc.assert(property, { numRuns });
+  const hostnames = ["www.example.org", "www.example.org"];
+  fc.assert(property, { numRuns, examples: [[{ ...valid, hostnames, nameServers: servers }]] });
 });
 
 it("accepts equal records of a zone file without a fix", () => {
