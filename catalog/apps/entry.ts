@@ -113,7 +113,9 @@ export interface Limits {
   /** Why it needs the user of its settings. If that is root, another user is refused. */
   readonly user?: string;
   /** Why it must not run as root. */
-  readonly root?: string | false;
+  readonly root?: string;
+  /** As root, it changes all owners in these directories, and in those that `data` names. */
+  readonly chownedAsRoot?: readonly string[];
   /** Reasons by a pattern for a name, or for `<name>=<value>`. */
   readonly variables?: Values<string>;
   /** The same, but no warning is enough. */

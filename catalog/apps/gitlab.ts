@@ -148,7 +148,7 @@ export const gitlab: ReadyMade = {
     },
   }),
   shareRisk: (path) =>
-    path.startsWith("/var/opt/gitlab/")
+    /^\/(etc|var\/log|var\/opt)\/gitlab(\/|$)/.test(path)
       ? { reason: "GitLab sets the owners there", edit: "keep your own files out of it" }
       : undefined,
   settings: (facts) => ({

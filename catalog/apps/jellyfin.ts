@@ -49,10 +49,6 @@ function accelerationEdit({ gpu, graphics, devices }: EntryFacts["own"]): string
   return "s/<$tag>\\(none\\|nvenc\\)</<$tag>vaapi</;s|/dev/dri/renderD[0-9]*<|/dev/dri/renderD128<|";
 }
 
-/** Another image may lack curl, and has other paths. */
-const isOfficial = ({ image }: EntryFacts["own"]): boolean =>
-  typeof image !== "string" || image.includes("jellyfin/jellyfin");
-
 /**
  * Jellyfin exits without 2 GiB free in /cache, before it deletes its transcodes, whose names start with an MD5 sum.
  * A setup step would not run again after a crash.
@@ -60,12 +56,17 @@ const isOfficial = ({ image }: EntryFacts["own"]): boolean =>
 const start = `find /cache/transcodes -maxdepth 1 -type f -name '${"[0-9a-f]".repeat(32)}*' -delete 2>/dev/null
 exec /jellyfin/jellyfin "$@"`;
 
-const mayShareTranscodes = ({ shared, mounts }: EntryFacts["own"]): boolean =>
-  mounts !== undefined || Object.keys(shared ?? {}).some((at) => isWithin("/cache/transcodes", at));
+/** Never in a share. Other images, and versions before 10.9, have another entry point. */
+const deletesTranscodes = ({ image, version, shared, mounts }: EntryFacts["own"]): boolean =>
+  (typeof image !== "string" || /jellyfin\/jellyfin([:@]|$)/.test(image)) &&
+  !/(^|:)v?10\.[0-8]\b/.test(String(version ?? image)) &&
+  mounts === undefined &&
+  !Object.keys(shared ?? {}).some((at) => isWithin("/cache/transcodes", at));
 
 function setupSteps({ own, files }: EntryFacts) {
-  if (!isOfficial(own)) return [];
-  const { port } = own;
+  const { image, port } = own;
+  // Another image may lack curl, and has other paths.
+  if (typeof image === "string" && !image.includes("jellyfin/jellyfin")) return [];
   const script = administrator(typeof port === "number" ? port : 8096);
   const hasOwnFile = files.some((path) => path.endsWith("/encoding.xml"));
   const edit = hasOwnFile ? undefined : accelerationEdit(own);
@@ -107,8 +108,7 @@ export const jellyfin: ReadyMade = {
     image: "ghcr.io/jellyfin/jellyfin:12.4",
     site: "home",
     port: 8096,
-    ...(isOfficial(facts.own) &&
-      !mayShareTranscodes(facts.own) && { command: ["/bin/sh", "-c", start, "jellyfin"] }),
+    ...(deletesTranscodes(facts.own) && { command: ["/bin/sh", "-c", start, "jellyfin"] }),
     volumes: { "/config": 20, "/cache": 20 },
     sqlite: ["/config/data/*.db"],
     skipBackup: ["/cache"],

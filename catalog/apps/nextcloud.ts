@@ -11,8 +11,8 @@ import { rootFiles } from "./roots";
 
 const wwwData = 33;
 const occ = "php /var/www/html/occ";
-/** Exists while a start runs that found no maintenance mode. A repeated upgrade keeps the mode of the failed one. */
-const wasServing = "/var/www/html/.was-serving";
+/** Marks a start that found no maintenance mode, which a repeated upgrade keeps. Its integrity check skips `config`. */
+const wasServing = "/var/www/html/config/.was-serving";
 
 /**
  * The entry point copies the program with `rsync --delete`. The function adds options to that call:
@@ -67,8 +67,9 @@ fi
   . /entrypoint.sh
 )
 for directory in $html/config $html/data $html/custom_apps $html/themes; do
-  [ "$(stat -c %u "$directory" 2>/dev/null)" = "$(id -u)" ] && found=$(find "$directory" -mindepth 1 \( ${systemFiles.map((name) => `-name '${name}' -o`).join(" ")} -path $list -o \
-    -exec grep -qF ' {} ' /proc/self/mountinfo \; \) -prune -o -type f -size +0 -print -quit) &&
+  [ ! -L "$directory" ] && [ "$(stat -c %u "$directory" 2>/dev/null)" = "$(id -u)" ] &&
+    found=$(find "$directory" -mindepth 1 \( ${systemFiles.map((name) => `-name '${name}' -o`).join(" ")} -path $list -o \
+    -exec grep -qF ' {} ' /proc/self/mountinfo \; \) -prune -o ! -type d ! -empty -print -quit) &&
     [ -z "$found" ] && chown -h ${wwwData}:${wwwData} "$directory" || :
 done
 [ -s $html/config/config.php ] || [ ! -w $html/config ] || rsync -r --ignore-existing /usr/src/nextcloud/config/ $html/config/

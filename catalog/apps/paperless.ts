@@ -64,8 +64,8 @@ export const paperless: ReadyMade = {
   firstLogin: { user: "admin", secret: "PAPERLESS_ADMIN_PASSWORD" },
   // A start that finds no current search index empties its directory.
   cleans: { directories: [`${home}/data/index`], startedMark: `${home}/data/migration_lock` },
-  limits: ({ own, sharedStorage }) => ({
-    root: (sharedStorage || "shared" in own) && "it changes the owner of the files in its shares",
+  limits: ({ own }) => ({
+    chownedAsRoot: ["consume", "data", "export", "media"].map((name) => `${home}/${name}`),
     variables: own["user"] === 0 ? {} : { PAPERLESS_OCR_LANGUAGES: "only root installs languages" },
     data: "PAPERLESS_(DATA_DIR|MEDIA_ROOT|CONSUMPTION_DIR)",
     port: "PAPERLESS_PORT",

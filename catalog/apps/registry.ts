@@ -11,6 +11,11 @@ export const registry: ReadyMade = {
     note: "The user is admin. Its password is the stack output registryPassword: docs/registry.md#your-images.",
   },
   tested: "2.8.2: push, pull, the caches",
-  limits: () => ({ data: "REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY" }),
+  limits: () => ({
+    files: {
+      "/etc/(distribution|docker/registry)/config.yml": "it reads /etc/distribution/registry.json",
+    },
+    data: "REGISTRY_STORAGE_FILESYSTEM_ROOTDIRECTORY",
+  }),
   settings: () => settings,
 };

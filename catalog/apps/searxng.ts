@@ -29,13 +29,17 @@ export const searxng: ReadyMade = {
       ? `Knative serves one port, and '${caller.name}' could not pass the login there; without 'hostname', it has no login`
       : undefined;
   },
-  limits: () => ({ root: "it changes the owner of mounted files", port: "(SEARXNG|GRANIAN)_PORT" }),
+  limits: () => ({ port: "(SEARXNG|GRANIAN)_PORT" }),
   settings: (facts) => ({
     image: "docker.io/searxng/searxng:2026.8.29-d226b78bc",
     site: "home",
     port,
     ...(!sleeps(facts) && { ports: [{ port }] }),
-    env: { SEARXNG_BASE_URL: "$(HYBRID_URL)/", GRANIAN_HOST: "0.0.0.0" },
+    env: {
+      SEARXNG_BASE_URL: "$(HYBRID_URL)/",
+      GRANIAN_HOST: "0.0.0.0",
+      ...(facts.own["user"] === 0 && { FORCE_OWNERSHIP: "false" }),
+    },
     secrets: { SEARXNG_SECRET: { generate: 48 } },
     files: { "/etc/searxng/settings.yml": settingsFile },
     user: 977,

@@ -7,6 +7,7 @@ import { entryOf, factsOf } from "../planning/readyMadeSettings";
 import { formatValue, type Problem } from "../problem";
 import { appProblem, completeAppsOf } from "./appEntries";
 import type { Check, PartialSettings } from "./check";
+import { containing } from "./tolerance";
 
 const matches = (text: string, pattern = "$"): boolean =>
   RegExp(`^(${pattern})(=|$)`, "s").test(text);
@@ -18,24 +19,35 @@ function problemsOf({ path, entry, app }: ResolvedApp, settings: PartialSettings
   const keys = ["user", "env", "secrets", ...pathKeys];
   if (readyMade === undefined || !keys.some((key) => key in entry)) return [];
   const facts = factsOf(entry, settings);
-  const { image, user, volumes = {} } = readyMade.settings(facts);
+  const { image, user, port, volumes = {}, ...rest } = readyMade.settings(facts);
   // Another image has another entry point.
   if (!repositoryOf(app.image).endsWith(imageNameOf(image).repository)) return [];
   const limits = readyMade.limits?.(facts) ?? {};
   const problems: Problem[] = [];
   /** Without `deployed`, which is in the inputs of such a Deployment, it is a warning. */
-  const add = (key: string, got: string, reason: unknown, edit: string, deployed?: RegExp) => {
+  const add = (key: string, got: string, reason: unknown, edit: string, ...deployed: RegExp[]) => {
     if (typeof reason !== "string") return;
     problems.push({
       ...appProblem(path, key, `${readyMade.title} does not support ${got}: ${reason}`, edit),
-      ...(deployed ? { deployedAs: [[":App$", app.name, deployed]] } : { isWarning: true }),
+      ...(deployed[0] ? { deployedAs: [[":App$", app.name, ...deployed]] } : { isWarning: true }),
     });
   };
   if (app.user !== user) {
-    const deployed = user === 0 ? RegExp(`"fsGroup":${app.user}\\b`) : undefined;
+    const deployed = user === 0 ? [RegExp(`"fsGroup":${app.user}\\b`)] : [];
     const reason = app.user === 0 ? limits.root : limits.user;
-    add("user", `user ${app.user}`, reason, "remove 'user'", deployed);
+    add("user", `user ${app.user}`, reason, "remove 'user'", ...deployed);
   }
+  const dataVariables = facts.variables.filter((name) => matches(name, limits.data));
+  const named = dataVariables.map((name) => String(app.env[name]).replace(/\/$/, ""));
+  const chowned = app.user === 0 && limits.chownedAsRoot ? [...limits.chownedAsRoot, ...named] : [];
+  for (const at of Object.keys(app.shared ?? {})) {
+    if (!chowned.some((one) => isWithin(one, at) || isWithin(at, one))) continue;
+    const mount = RegExp(`\\{(?=[^{}]*"name":"shared)[^{}]*"${containing(at).source}"`);
+    const reason = `it would change the owner of the shared files in ${at}`;
+    add("user", "user 0", reason, "remove 'user'", /"runAsUser":0/, mount);
+  }
+  // Its steps call that address, whatever `port` says.
+  const served = JSON.stringify(rest).includes(`127.0.0.1:${Number(port)}`) ? port : app.port;
   const isKept = (directory: string): boolean =>
     Object.keys({ ...app.volumes, ...app.shared }).some((one) => isWithin(directory, one));
   const lost = "that path is in no volume, so a restart loses its files";
@@ -44,16 +56,11 @@ function problemsOf({ path, entry, app }: ResolvedApp, settings: PartialSettings
     const [text, edit] = [`${name}=${value}`, `remove ${name} from '${key}'`];
     add(key, name, reasonIn(limits.refusedVariables, text), edit, RegExp(`"${name}"`));
     add(key, name, reasonIn(limits.variables, text), edit);
-    if (matches(name, limits.data) && value.startsWith("/") && !isKept(value))
-      add(
-        key,
-        `${name} ${formatValue(value)}`,
-        lost,
-        `name a path in 'volumes' or 'shared', or ${edit}`,
-      );
+    if (dataVariables.includes(name) && value.startsWith("/") && !isKept(value))
+      add(key, `${name} ${formatValue(value)}`, lost, `name a path in a volume, or ${edit}`);
     if (!/^\d+$/.test(value)) continue;
-    if (matches(name, limits.port) && Number(value) !== app.port)
-      add(key, text, `requests and probes go to port ${app.port}`, edit);
+    if (matches(name, limits.port) && Number(value) !== served)
+      add(key, text, `it must listen on port ${Number(served)}`, `${edit}, and any 'port'`);
     if (matches(name, "PUID|USERMAP_UID") && app.user !== 0 && Number(value) !== app.user)
       add(key, text, "only the key 'user' sets its user", edit);
   }
@@ -66,9 +73,7 @@ function problemsOf({ path, entry, app }: ResolvedApp, settings: PartialSettings
     const edit = `write '${at}: ${size}' in 'volumes'`;
     if (own !== undefined && own < least)
       add("volumes", `${at} with ${own} GiB`, `it needs at least ${least}`, edit);
-    const isElsewhere =
-      facts.files.some((file) => isWithin(file, at)) ||
-      facts.variables.some((name) => matches(name, limits.data));
+    const isElsewhere = named.length > 0 || facts.files.some((file) => isWithin(file, at));
     if (!isKept(at) && !isElsewhere && !app.skipBackup?.includes(at))
       add("volumes", `a list without ${at}`, "a restart loses the files there", edit);
   }

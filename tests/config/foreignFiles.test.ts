@@ -192,6 +192,15 @@ exec "$@"`;
     expect(read(`${html}/config/redis.config.php`)).toBe("1");
   });
 
+  it("keeps the owner of a link, and of a directory with a link", () => {
+    write("/bin/chown", '#!/bin/sh\necho "$@"');
+    chmodSync(`${root}/bin/chown`, 0o755);
+    startVersion("1");
+    mkdirSync(`${root}${html}/themes`, { recursive: true });
+    for (const link of ["custom_apps", "themes/own"]) symlinkSync(root, `${root}${html}/${link}`);
+    expect(startVersion("1")).toMatchObject({ status: 0, stdout: "" });
+  });
+
   it.each([
     ["ends the maintenance mode of a failed upgrade", false],
     ["keeps the owner's maintenance mode", true],
@@ -201,6 +210,8 @@ exec "$@"`;
       write(`${html}/config/config.php`, `  'maintenance' => ${isOn},`);
       startVersion("2");
     }
+    // The upgrade's integrity check would report them.
+    expect(globSync(`${root}${html}/.*`)).toEqual([]);
     const php = `php() { echo "$2" '"maintenance":true,"needsDbUpgrade":true'; }`;
     const script = withReadyMade<Partial<AppSettings>>({ use: "nextcloud" }, {}).setup?.[1]?.script;
     const endsMode = (): boolean =>

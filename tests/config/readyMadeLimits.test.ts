@@ -26,6 +26,8 @@ it.each([
   ["gitea", { volumes: { "/var/lib/gitea": 100 } }],
   ["gitlab", { env: { GITLAB_POST_RECONFIGURE_SCRIPT: "true" } }],
   ["immich", { env: { IMMICH_MEDIA_LOCATION: "/database" } }],
+  ["immich", { env: { IMMICH_PORT: 80 }, port: 80 }],
+  ["registry", { files: { "/etc/distribution/config.yml": "" } }],
   ["jellyfin", { volumes: { "/config": 20, "/cache": 2 } }],
   ["nextcloud", { secrets: { NEXTCLOUD_ADMIN_PASSWORD: { generate: 16 } } }],
   ["nextcloud", { templates: { [`${html}/config/config.php`]: "" } }],
@@ -33,7 +35,7 @@ it.each([
   ["radarr", { env: { PUID: 1_026 } }],
   ["sonarr", { env: { SONARR__SERVER__PORT: 80 } }],
 ])("warns of %s with %j", (use, keys) => {
-  const path = `apps[0].${Object.keys(keys).join()}`;
+  const path = `apps[0].${Object.keys(keys)[0]}`;
   expect(problemsOf(use, keys)).toMatchObject([{ path, isWarning: true }]);
 });
 
@@ -41,6 +43,7 @@ it.each([
   ["immich", { env: { IMMICH_MEDIA_LOCATION: "/a/b" }, shared: { "/a": "a" } }],
   ["jellyfin", { volumes: { "/config": 3 } }],
   ["mediamanager", { user: 1_026 }],
+  ["paperless", { user: 0, shared: { "/usr/src/paperless/scripts": "scripts" } }],
   [
     "nextcloud",
     { volumes: { [`${html}/data`]: 500 }, env: { NEXTCLOUD_DATA_DIR: `${html}/data` } },
@@ -84,7 +87,47 @@ it("gives Paperless a writable inbox with another user, and polls a shared one",
   expect(appOf("paperless", { user: 1_026 }).scratch).toEqual([inbox]);
   const { scratch, env } = appOf("paperless", { user: 1_026, shared: { [inbox]: "nas:scans" } });
   expect([scratch, env["PAPERLESS_CONSUMER_POLLING_INTERVAL"]]).toEqual([undefined, "30"]);
-  expect(problemsOf("paperless", { user: 0, shared: { [inbox]: "scans" } })).toHaveLength(1);
+});
+
+it.each([
+  ["/usr/src/paperless", {}],
+  ["/usr/src/paperless/media", {}],
+  ["/usr/src/paperless/consume/alice", {}],
+  ["/nas", { PAPERLESS_CONSUMPTION_DIR: "/nas/scans/" }],
+  ["/nas/scans/alice", { PAPERLESS_CONSUMPTION_DIR: "/nas/scans/" }],
+])("refuses Paperless as root with a share at %s, unless that is deployed", (at, env) => {
+  const keys = { user: 0, env, shared: { [at]: "scans" } };
+  const [problem] = problemsOf("paperless", keys).filter(({ isWarning }) => !isWarning);
+  const isToleratedAfter = (before: object): boolean => {
+    const sharedStorage = { server: "nas", path: "/tank" };
+    const pod = podSpec({ ...appOf("paperless", { ...keys, ...before }), sharedStorage });
+    const state = [{ urn: "hybrid:app:App$", inputs: pod as unknown as JsonObject }];
+    return tolerateDeployed(() => state)(problem?.deployedAs ?? []);
+  };
+  const earlier = [{}, { user: 1_000 }, { shared: { "/other": "scans" } }];
+  expect(earlier.map(isToleratedAfter)).toEqual([true, false, false]);
+});
+
+it("keeps the owners of SearXNG's files as root", () => {
+  expect(appOf("searxng", { user: 0 }).env).toMatchObject({ FORCE_OWNERSHIP: "false" });
+});
+
+it.each([
+  [{ version: "10.8.13" }, false],
+  [{ image: "jellyfin/jellyfin:10.8.13" }, false],
+  [{ image: "example.org/jellyfin/jellyfin-rffmpeg:12.4" }, false],
+  [{ image: "jellyfin/jellyfin:10.11.8" }, true],
+  [{ version: "12.10.1" }, true],
+])("replaces the entry point of a Jellyfin with %j: %s", (keys, isReplaced) => {
+  expect(appOf("jellyfin", keys).command !== undefined).toBe(isReplaced);
+});
+
+it("creates the directory between a volume and a file as the application's user", () => {
+  const app = appOf("jellyfin", { files: { "/config/config/network.xml": "" } });
+  expect(containers(app, "initContainers")[0]).toMatchObject({
+    args: ["/mnt/2/config"],
+    volumeMounts: [{ name: "config", mountPath: "/mnt/2" }],
+  });
 });
 
 it("needs no home directory for MediaManager", () => {
@@ -111,7 +154,9 @@ it.each([
     ...state,
   });
   const script = `curl() { echo '${body}'; }\n${appOf("nextcloud").healthCommand?.[2]}`;
-  expect(spawnSync("/bin/sh", ["-ec", script]).status).toBe(code);
+  expect(spawnSync("/bin/sh", ["-ec", script], { env: { TMPDIR: "/nonexistent" } }).status).toBe(
+    code,
+  );
 });
 
 it.each([
