@@ -16,7 +16,7 @@ const hasUnsavedQueue = ({ cacheDirectory = "", skipBackup = [] }: App): boolean
   skipBackup.some((volume) => `${cacheDirectory}/`.startsWith(`${volume}/`));
 
 it.each(entries)("%s empties its queue exactly if a restore leaves it out", (use, entry) => {
-  const apps = resolved({ use, ...safe(use, entry, false) });
+  const apps = resolved(safe(use, entry, false));
   expect(apps.map(emptiesQueue)).toEqual(apps.map(hasUnsavedQueue));
 });
 
