@@ -144,8 +144,9 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
 
   it("changes no generated value on which data depends", () => {
     const lasting = /:Secret::.*(-app-.*-secrets|-grafana-admin|-authentik-variables)$/;
+    const passwords = /:Secret::.*(\blogin-|-harbor-generated|database-credentials|-password$)/;
     const changed = preview.steps
-      .filter(({ urn }) => lasting.test(urn))
+      .filter(({ urn }) => lasting.test(urn) || (release === "fe4f3618" && passwords.test(urn)))
       .filter(
         ({ op, detailedDiff }) =>
           !["same", "update", "create"].includes(op) ||
