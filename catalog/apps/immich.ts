@@ -70,11 +70,11 @@ node -e 'fetch("http://127.0.0.1:${port}/api/server/config")'`;
 
 /**
  * The queue is not restored, and its waiting jobs would delete restored photos again. A restored database has a new
- * OID. A full queue refuses the SET. The image has Bash.
+ * OID. A full queue needs the mark too. The image has Bash.
  */
 const dropStaleJobs = String.raw`bash -e <<'END'
 oid=$(psql --no-psqlrc -At --command 'SELECT oid FROM pg_database WHERE datname = current_database()')
-lua="if (redis.call('GET', KEYS[1]) or '$oid') ~= '$oid' then redis.call('FLUSHALL') end redis.pcall('SET', KEYS[1], '$oid') return 1"
+lua="#!lua flags=allow-oom\nif (redis.call('GET', KEYS[1]) or '$oid') ~= '$oid' then redis.call('FLUSHALL') end redis.call('SET', KEYS[1], '$oid') return 1"
 exec 3<>"/dev/tcp/$REDIS_HOST/$REDIS_PORT"
 echo "EVAL \"$lua\" 1 hybrid:database" >&3
 read -r answer <&3
