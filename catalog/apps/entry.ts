@@ -132,6 +132,9 @@ export interface Limits {
 }
 
 export const rewritten = "it writes that file itself, and yours is read-only";
+export const badRequestLimit = {
+  "PARALLEL_REQUESTS(?!=[1-9]\\d*$)": "it needs a positive integer",
+};
 
 /** A ready-made application: the content of one file in this folder. */
 export interface ReadyMade {
@@ -150,7 +153,7 @@ export interface ReadyMade {
   readonly lowestSafe?: readonly SecurityFix[];
   /** Each `x.y` that an update cannot skip, in ascending order, with its newest release if that is known. */
   readonly requiredStops?: readonly string[];
-  /** What a test ran with these settings, such as "started, pushed a commit". Absent: it was never started. */
+  /** What a test ran with these settings, such as "started, pushed a commit". Default: "never started". */
   readonly tested?: string;
   /** Its key `database`. It switches PostgreSQL on. */
   readonly database?: "postgres" | Values<unknown>;
@@ -205,7 +208,7 @@ export interface ReadyMade {
   /** Keys that supply the missing values, for the shared test. */
   readonly example?: Values<unknown>;
   /**
-   * The owner's `env`, `secrets`, `files`, `templates`, `calls`, `containers` and `setup` add to these settings.
+   * The owner's `env`, `secrets`, `files`, `templates`, `scratch`, `calls`, `containers` and `setup` add to these settings.
    * So do `volumes`, unless `volumesAreReplaced`. Each other key of the owner replaces that of the entry.
    */
   settings(facts: EntryFacts): EntrySettings;

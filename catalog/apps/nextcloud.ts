@@ -1,4 +1,5 @@
 import {
+  badRequestLimit,
   besideHostname,
   type ReadyMade,
   type Relay,
@@ -169,6 +170,7 @@ export const nextcloud: ReadyMade = {
   ],
   // Each major version.
   requiredStops: ["31.0", "32.0", "33.0.11", "34.0.6", "35.0.3", "36.0"],
+  tested: "never started; once, the entry point of 34.0.2",
   database: "postgres",
   peakConnections: (env) => Number(env["PARALLEL_REQUESTS"]) + 5,
   login: { mode: "oidc", redirects: ["/apps/user_oidc/code", "/index.php/apps/user_oidc/code"] },
@@ -189,6 +191,7 @@ export const nextcloud: ReadyMade = {
   limits: () => ({
     user: "it starts as root, and serves as user 33",
     refusedVariables: {
+      ...badRequestLimit,
       "NEXTCLOUD_DATA_DIR(?!=/var/www/html/data/?$)":
         "its files stay in /var/www/html/data, which a new Nextcloud can have in 'shared'",
     },
@@ -230,7 +233,9 @@ export const nextcloud: ReadyMade = {
     ...(relay && { smtp: true }),
     secrets: { ADMIN_PASSWORD: { generate: 24 } },
     files: {
-      "/etc/apache2/mods-available/mpm_prefork.conf": workers,
+      ...(!files.includes("/etc/apache2/mods-enabled/mpm_prefork.conf") && {
+        "/etc/apache2/mods-available/mpm_prefork.conf": workers,
+      }),
       ...(!files.some((path) => path.startsWith("/etc/apache2/sites-")) && {
         "/etc/apache2/sites-available/000-default.conf": site(hasLanAddress ? "http" : "https"),
       }),

@@ -1,5 +1,5 @@
 import { allauthProviders } from "./allauth";
-import { podProxy, type ReadyMade } from "./entry";
+import { badRequestLimit, podProxy, type ReadyMade } from "./entry";
 
 const home = "/usr/src/paperless";
 const inbox = `${home}/consume`;
@@ -26,11 +26,13 @@ for name in [admins, os.environ["OIDC_USER_GROUP"], *os.environ["OIDC_ALLOWED_GR
 /**
  * Each request opens a database connection, so requests take turns, and probes have their own. No variable does that:
  * uploads deadlock in Django's pool, and Granian's backpressure also holds back probes and WebSockets.
+ * `import *` would omit `_CHANNELS_REDIS_URL`.
  */
 const queuedSettings = `import asyncio, os
 from asgiref.sync import sync_to_async
 from django.db import connections
-from paperless.settings import *
+from paperless import settings
+globals().update({name: value for name, value in vars(settings).items() if name.isupper()})
 def take_turns(get_response):
     visitors, probes = asyncio.Semaphore(int(os.environ["PARALLEL_REQUESTS"])), asyncio.Semaphore(2)
     async def middleware(request):
@@ -41,7 +43,7 @@ def take_turns(get_response):
                 await sync_to_async(connections.close_all)()
     return middleware
 take_turns.async_capable, take_turns.sync_capable = True, False
-MIDDLEWARE = [f"{__name__}.take_turns", *MIDDLEWARE]
+MIDDLEWARE = [f"{__name__}.take_turns", *settings.MIDDLEWARE]
 `;
 
 export const paperless: ReadyMade = {
@@ -55,9 +57,10 @@ export const paperless: ReadyMade = {
       impact: "the classification by AI can disclose other users' data",
     },
   ],
+  tested: "once, 3.0.5: uploads, a WebSocket",
   database: "postgres",
-  peakConnections: (env) =>
-    (Number(env["PARALLEL_REQUESTS"]) + 3) * Number(env["PAPERLESS_WEBSERVER_WORKERS"] ?? 1) + 7,
+  peakConnections: ({ PARALLEL_REQUESTS, GRANIAN_WORKERS, PAPERLESS_WEBSERVER_WORKERS = 1 }) =>
+    (Number(PARALLEL_REQUESTS) + 3) * Number(GRANIAN_WORKERS ?? PAPERLESS_WEBSERVER_WORKERS) + 7,
   login: { mode: "oidc", redirects: ["/accounts/oidc/sso/login/callback/"] },
   // Its step creates the allowed groups, but admits others too.
   groupGap: () => ({ reason: "Paperless-ngx gives each of them an account" }),
@@ -67,6 +70,7 @@ export const paperless: ReadyMade = {
   limits: ({ own }) => ({
     chownedAsRoot: ["consume", "data", "export", "media"].map((name) => `${home}/${name}`),
     variables: own["user"] === 0 ? {} : { PAPERLESS_OCR_LANGUAGES: "only root installs languages" },
+    refusedVariables: badRequestLimit,
     data: "PAPERLESS_(DATA_DIR|MEDIA_ROOT|CONSUMPTION_DIR)",
     port: "PAPERLESS_PORT",
   }),
@@ -74,7 +78,6 @@ export const paperless: ReadyMade = {
     const proxies = facts.gatewayNetworks.includes(podProxy) ? "2" : "1";
     const relay = variables.includes("PAPERLESS_EMAIL_HOST") ? undefined : facts.relay;
     const hasInbox = sharedStorage && own["site"] !== "vps";
-    const mounted = JSON.stringify([own["shared"] ?? (hasInbox && inbox), own["volumes"]]);
     return {
       image: "ghcr.io/paperless-ngx/paperless-ngx:3.5.1",
       site: "home",
@@ -136,7 +139,7 @@ export const paperless: ReadyMade = {
       volumes: { [`${home}/data`]: 5, [`${home}/media`]: 50 },
       ...(hasInbox && { shared: { [inbox]: "paperless" } }),
       // It exits without a writable inbox, and the image's belongs to user 1000.
-      ...("user" in own && !mounted.includes(`"${inbox}"`) && { scratch: [inbox] }),
+      ...("user" in own && { scratch: [inbox] }),
       user: 1000,
       memoryMiB: 1024,
       memoryLimitMiB: 3072,

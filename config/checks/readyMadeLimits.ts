@@ -54,7 +54,8 @@ function problemsOf({ path, entry, app }: ResolvedApp, settings: PartialSettings
   for (const name of facts.variables) {
     const [key, value] = [name in app.env ? "env" : "secrets", String(app.env[name] ?? "")];
     const [text, edit] = [`${name}=${value}`, `remove ${name} from '${key}'`];
-    add(key, name, reasonIn(limits.refusedVariables, text), edit, RegExp(`"${name}"`));
+    const same = name in Object(rest["env"]) ? `,"value":"${containing(value).source}"` : "";
+    add(key, text, reasonIn(limits.refusedVariables, text), edit, RegExp(`"${name}"${same}`));
     add(key, name, reasonIn(limits.variables, text), edit);
     if (dataVariables.includes(name) && value.startsWith("/") && !isKept(value))
       add(key, `${name} ${formatValue(value)}`, lost, `name a path in a volume, or ${edit}`);

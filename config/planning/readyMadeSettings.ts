@@ -1,7 +1,7 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { EntryFacts, ReadyMade, Relay, Sibling } from "../../catalog/apps/entry";
 import { podProxy } from "../../catalog/apps/entry";
-import { cleanedPartsOf, foreignFilesStep } from "../../catalog/apps/foreignFiles";
+import { cleanedPartsOf, foreignFilesStep, isWithin } from "../../catalog/apps/foreignFiles";
 import { homeSiteOf } from "../absentKeys";
 import { webItemOf } from "../apps/lanAddress";
 import { withOwnVersion } from "../apps/ownVersion";
@@ -159,6 +159,9 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
     const all = [...listOf(settings[key]), ...listOf(mine[key])];
     return [...new Map(all.map((one) => [nameOf(one), one])).values()];
   };
+  const kept = Object.keys({ ...own.volumes, ...mapOf(own.shared ?? settings["shared"]) });
+  const isFree = (path: unknown): boolean => !kept.some((one) => isWithin(String(path), one));
+  const scratch = new Set([...listOf(settings["scratch"]).filter(isFree), ...listOf(own.scratch)]);
   const portOf = (one: unknown): string =>
     JSON.stringify([valueAt(one, "port"), valueAt(one, "protocol") ?? "tcp"]);
   const addedPorts = (key: string): readonly unknown[] => [
@@ -173,6 +176,7 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
     ...added(["env", "secrets"], (key) => keptVariables(settings[key], mine[key], facts)),
     ...added(maps, addedMap),
     ...added(["calls", "containers", "setup"], addedList),
+    ...added(["scratch"], () => [...scratch]),
     // The request for an address closes no other port.
     ...added(facts.hasLanAddress ? ["ports"] : [], addedPorts),
   };

@@ -57,6 +57,9 @@ it.each([
 
 it.each([
   ["nextcloud", { env: { NEXTCLOUD_DATA_DIR: "/data" } }],
+  ["nextcloud", { env: { PARALLEL_REQUESTS: "many" } }],
+  ["paperless", { env: { PARALLEL_REQUESTS: "0" } }],
+  ["paperless", { env: { PARALLEL_REQUESTS: "1.5" } }],
   ["nextcloud", { user: 33 }],
   ["gitlab", { user: 1_000 }],
   ["inventree", { user: 1_000 }],
@@ -86,7 +89,15 @@ it("gives Paperless a writable inbox with another user, and polls a shared one",
   const inbox = "/usr/src/paperless/consume";
   expect(appOf("paperless", { user: 1_026 }).scratch).toEqual([inbox]);
   const { scratch, env } = appOf("paperless", { user: 1_026, shared: { [inbox]: "nas:scans" } });
-  expect([scratch, env["PAPERLESS_CONSUMER_POLLING_INTERVAL"]]).toEqual([undefined, "30"]);
+  expect([scratch, env["PAPERLESS_CONSUMER_POLLING_INTERVAL"]]).toEqual([[], "30"]);
+});
+
+it.each([
+  ["paperless", { user: 1_026, scratch: ["/own"] }, ["/usr/src/paperless/consume", "/own"]],
+  ["guacamole", { scratch: ["/own", "/setup"] }, ["/setup", "/own"]],
+  ["gitlab", { scratch: [], volumes: { "/var/log": 5 } }, []],
+])("gives %s with %j the scratch directories %j", (use, keys, scratch) => {
+  expect(appOf(use, keys).scratch).toEqual(scratch);
 });
 
 it.each([

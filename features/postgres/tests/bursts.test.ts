@@ -40,6 +40,7 @@ it.each([
   [[ready("nextcloud")], 58],
   [[ready("nextcloud"), ready("paperless")], 100],
   [[ready("nextcloud", { env: { PARALLEL_REQUESTS: 70 } }), ready("paperless")], 150],
+  [[ready("paperless", { env: { GRANIAN_WORKERS: 3, PAPERLESS_WEBSERVER_WORKERS: 2 } })], 54],
   [[ready("litellm", { replicas: 3 })], 38],
 ])("warns of %j only below %i connections", (apps, least) => {
   expect(fixesOf(apps, least - 1)).toEqual([
@@ -67,11 +68,13 @@ it("counts both pools of Harbor", () => {
 describe("Paperless-ngx", () => {
   const burst = `import asyncio, sys, types
 Stub, opened, seen = types.SimpleNamespace, [], {}
+settings = Stub(__name__="paperless.settings", MIDDLEWARE=["theirs"], _CHANNELS_REDIS_URL="private")
 async def close(): opened.pop()
 sys.modules.update({
     "asgiref.sync": Stub(sync_to_async=lambda function: function),
     "django.db": Stub(connections=Stub(close_all=close)),
-    "paperless.settings": Stub(MIDDLEWARE=["theirs"]),
+    "paperless": Stub(settings=settings),
+    "paperless.settings": settings,
 })
 exec(sys.stdin.read())
 async def view(request):
@@ -83,10 +86,10 @@ async def main():
     handle = take_turns(view)
     agents = [*map(str, range(80)), "kube-probe/1.36"]
     await asyncio.gather(*(handle(Stub(headers={"User-Agent": one})) for one in agents), return_exceptions=True)
-    print(len(seen), max(seen.values()), list(seen).index(agents[-1]), len(opened), *MIDDLEWARE)
+    print(len(seen), max(seen.values()), list(seen).index(agents[-1]), len(opened), *MIDDLEWARE, _CHANNELS_REDIS_URL)
 asyncio.run(main())`;
 
-  it("runs ten requests at once, also after errors, and a probe beside them", () => {
+  it("keeps all settings, runs ten requests at once, also after errors, and a probe beside them", () => {
     const { env = {}, files = {} } = appOf("paperless") ?? {};
     const module = /^DJANGO_SETTINGS_MODULE=paperless\.(\w+)/.exec(
       String(files[String(env["GRANIAN_ENV_FILES"])]),
@@ -96,7 +99,7 @@ asyncio.run(main())`;
       env: { ...process.env, PARALLEL_REQUESTS: String(env["PARALLEL_REQUESTS"]) },
       encoding: "utf8",
     });
-    expect(stderr + stdout).toBe("81 11 10 0 __main__.take_turns theirs\n");
+    expect(stderr + stdout).toBe("81 11 10 0 __main__.take_turns theirs private\n");
   });
 
   it("names no file that its own mounts leave out", () => {
@@ -112,6 +115,12 @@ describe("Nextcloud", () => {
       "/etc/apache2/mods-available/mpm_prefork.conf":
         "MaxRequestWorkers ${PARALLEL_REQUESTS}\nKeepAlive Off\n",
     });
+  });
+
+  it.each(["available", "enabled"])("mounts only the owner's workers in mods-%s", (kind) => {
+    const own = [`/etc/apache2/mods-${kind}/mpm_prefork.conf`, "# mine\n"] as const;
+    const { files = {} } = appOf("nextcloud", { files: Object.fromEntries([own]) }) ?? {};
+    expect(Object.entries(files).filter(([name]) => name.includes("mpm"))).toEqual([own]);
   });
 
   const serves = `echo '"installed":true,"maintenance":false,"needsDbUpgrade":false'`;

@@ -19,13 +19,6 @@ const accepted: readonly Accepted[] = [
     lines: /^import json, os, sys, time, urllib/,
     reason: "three scripts start with api.py, and one of them waits",
   },
-  {
-    codes: [
-      "'from paperless.settings import *' used; unable to detect undefined names",
-      "'MIDDLEWARE' may be undefined, or defined from star imports: paperless.settings",
-    ],
-    reason: "a settings module of Django extends another in this way",
-  },
   { codes: [1007], lines: /\w= \w/, reason: "an empty value before another word" },
   { codes: [2015], reason: "`a && b || c` is meant: c handles the failure of a or b" },
   { codes: [2016], reason: "single quotes keep the `$` for another interpreter" },
