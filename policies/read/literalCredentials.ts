@@ -16,6 +16,8 @@ const credentialLine = new RegExp(
 /** In a file of code, only quoted text is a literal. */
 const codeLine = new RegExp(`\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*["'\`][^"'\`$]`, "i");
 const codeFile = /\.js$/i;
+/** A string of Python, or a name that is assigned outside of strings. */
+const pythonName = /("""[^]*?"""|'''[^]*?'''|".*?"|'.*?')|[=:][ \t]*[a-z_]\w*\b(?!["'])/gi;
 const privateKey = /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----|AGE-SECRET-KEY-1/;
 
 /** Annotations, which may contain the hash of a Secret. */
@@ -29,7 +31,8 @@ export function isCredentialName(name: string): boolean {
 /** Whether a file contains a private key or a credential. */
 export function holdsCredential(fileName: string, text: string): boolean {
   const line = codeFile.test(fileName) ? codeLine : credentialLine;
-  return privateKey.test(text) || line.test(text);
+  const literals = fileName.endsWith(".py") ? text.replace(pythonName, "$1") : text;
+  return privateKey.test(text) || line.test(literals);
 }
 
 const holdsPrivateKey = (text: string): boolean => privateKey.test(text);
