@@ -51,7 +51,7 @@ export const liteLlm: ReadyMade = {
       impact: "a user can become an administrator and run code",
     },
   ],
-  tested: "an answer; without its database",
+  tested: "an answer of 1.108.33; without its database",
   database: "postgres",
   peakConnections: () => 10,
   hasOwnDatabase: ({ variables }) => variables.includes("DATABASE_URL"),

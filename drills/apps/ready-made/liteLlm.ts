@@ -1,7 +1,7 @@
 import { objectsAt } from "../../../config/json";
 import { becomesReady, type PodDrill, shellOf } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
-import { deploy, imageOf, stop, versionOf } from "../../grounds/realNode/ready-made/deployment";
+import { deploy, imageOf, stop } from "../../grounds/realNode/ready-made/deployment";
 import { answerIn, model, modelServerImages, question, withModelServer } from "./modelServer";
 import { postgresImage } from "../../grounds/realNode/ready-made/postgres";
 import { bearer, Visitor } from "../../grounds/realNode/ready-made/visitor";
@@ -15,7 +15,8 @@ const image: Image = {
     // The entry uses no feature of the commercial edition, which is an optional import.
     // The extras are the migrations of the database.
     "without=litellm-enterprise,litellm-proxy-extras",
-    `litellm[proxy]==${versionOf("litellm")}`,
+    // PyPI lacks the pinned patch release.
+    "litellm[proxy]==1.108.33",
     "--no-compile",
     "prisma==0.11.0",
   ],
