@@ -29,7 +29,11 @@ const layer = (name, testMatch, extra = {}) => ({
     "^.+\\.ts$": [swc, { jsc: typescript, sourceMaps: true }],
     [`/node_modules/(${modules})/.+\\.m?js$`]: [swc, { jsc: { target: "es2023" } }],
   },
-  moduleNameMapper: { "^hybrid$": "<rootDir>/api.ts" },
+  moduleNameMapper: {
+    "^hybrid$": "<rootDir>/api.ts",
+    "^hybrid/((catalog|components|config)(/.+)?)$": "<rootDir>/$1",
+  },
+  resolver: "<rootDir>/tests/jest/resolver.js",
   transformIgnorePatterns: [`/node_modules/(?!(${modules})/)`],
   modulePathIgnorePatterns: [
     "<rootDir>/bin/",

@@ -9,6 +9,7 @@ const { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } = requi
 const Module = require("node:module");
 const path = require("node:path");
 const { cache } = require("./compileCache.js");
+const { resolveOrReleased } = require("./released.js");
 
 const root = path.dirname(__dirname);
 const isPackage = !existsSync(path.join(root, "index.ts"));
@@ -134,13 +135,11 @@ function resolveOwnName() {
     "hybrid/talos": "sdks/talos/index.ts",
   };
   const resolve = Module._resolveFilename;
-  Module._resolveFilename = function (name, ...rest) {
-    if (!/^hybrid($|\/)/.test(name)) return resolve.call(this, name, ...rest);
-    return resolve.call(
-      this,
-      path.join(root, entries[name] ?? name.slice("hybrid/".length)),
-      ...rest,
-    );
+  Module._resolveFilename = function (name, parent, ...rest) {
+    const own = /^hybrid($|\/)/.test(name)
+      ? path.join(root, entries[name] ?? name.slice("hybrid/".length))
+      : name;
+    return resolveOrReleased(own, parent?.path, (one) => resolve.call(this, one, parent, ...rest));
   };
 }
 

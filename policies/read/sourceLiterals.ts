@@ -14,6 +14,7 @@ const otherFolders: readonly string[] = [
   "lib",
   "node_modules",
   "policies",
+  "released",
   "sdks",
   "simulation",
   "tests",

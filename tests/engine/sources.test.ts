@@ -45,6 +45,7 @@ beforeAll(async () => {
     "start.js",
     "tools/typescript.js",
     "tools/compileCache.js",
+    "tools/released.js",
     "tools/quickStart.js",
     "tools/testedSdk.js",
     "package.json",

@@ -55,6 +55,7 @@ export const programLinks: readonly string[] = [
   "components",
   "features",
   "config",
+  "released",
   "tools",
   "node_modules",
   "package.json",

@@ -48,7 +48,7 @@ describe("the modules of the package", () => {
     const { files, error } = compile(root);
     expect(error).toBe("");
     const names = [
-      ...releasedFiles,
+      ...releasedFiles.map((file) => `released/${file}`),
       "config/planning/destinations",
       "cli/main",
       "policies/index",
@@ -71,7 +71,7 @@ describe("the modules of the package", () => {
       cpSync(path.join(root, name), path.join(directory, name), { recursive: true });
     }
     symlinkSync(path.join(root, "node_modules"), path.join(directory, "node_modules"));
-    for (const name of ["catalog", "components", "config", "features", "sdks/talos"]) {
+    for (const name of ["released", "features", "sdks/talos"]) {
       write(`${name}/index.ts`, "");
     }
     write("drills/grounds/cluster/stage.ts", "");
@@ -86,13 +86,15 @@ describe("package.json", () => {
     expect(manifest.exports["."].default).toBe("./start.js");
   });
 
-  it("exports the recorded entry points and the files of 0.3.0, and nothing else", () => {
+  it("exports the recorded entry points and released/, and nothing else", () => {
     const report = readFileSync(path.join(root, "tests/compatibility/api.txt"), "utf8");
     const entries = report.match(/(?<=^entry ).+/gm) ?? [];
     expect(manifest.exports).toEqual(
       Object.fromEntries([
         ...entries.map((entry) => [entry, expect.anything() as unknown] as const),
-        ...releasedFiles.map((file) => [`./${file}`, `./lib/${file}.js`] as const),
+        ...["catalog", "components", "config"].map(
+          (name) => [`./${name}/*`, `./lib/released/${name}/*.js`] as const,
+        ),
       ]),
     );
   });
@@ -106,7 +108,7 @@ describe("package.json", () => {
           text.match(/(?<=["`]hybrid)\/(catalog|components|config|features)\/[\w/]+/g) ?? [],
       );
     expect(named).toContain("/components/publicRoute");
-    expect(named.filter((name) => !(`.${name}` in manifest.exports))).toEqual([]);
+    expect(named.filter((name) => !releasedFiles.includes(name.slice(1)))).toEqual([]);
   });
 
   it("denies the install script of every dependency but Node", () => {
@@ -191,6 +193,7 @@ it("a package that npm has not built names the fix, without a stack trace", () =
     "tools/typescript.js",
     "tools/compileCache.js",
     "tools/quickStart.js",
+    "tools/released.js",
     "tools/testedSdk.js",
   ]) {
     cpSync(path.join(root, name), path.join(directory, name));

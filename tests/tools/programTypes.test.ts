@@ -35,7 +35,7 @@ function check(): string {
 
 beforeEach(() => {
   checkout = mkdtempSync(path.join(tmpdir(), "hybrid types "));
-  for (const name of [".", "catalog", "components", "config", "features", "policies", "sdks"]) {
+  for (const name of ". catalog components config features policies released sdks".split(" ")) {
     write(`${name}/index.ts`, "");
   }
   for (const name of ["api.ts", "package-lock.json", "tsconfig.json"]) write(name, "{}");

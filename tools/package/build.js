@@ -21,6 +21,7 @@ function declarations({ publicModules, relativeName, root, talosSdk }) {
       ...compilerOptions,
       types: ["node"],
       paths: { "@pulumiverse/talos": [path.join(root, sdk)] },
+      rootDirs: undefined,
       noEmit: false,
       noCheck: true,
       declaration: true,

@@ -19,8 +19,9 @@ const talosSdk = "sdks/talos";
 const publicModules = () =>
   Object.values(manifest.exports)
     .map((target) => target.require ?? target.default ?? target)
-    .filter((file) => file.startsWith("./lib/"))
-    .map((file) => file.replace(/^\.\/lib\/(.+)\.js$/, "$1.ts"));
+    .filter((file) => /^\.\/lib\/(?!released\/)/.test(file))
+    .map((file) => file.replace(/^\.\/lib\/(.+)\.js$/, "$1.ts"))
+    .concat(filesIn("released"));
 
 /** No import names these. */
 const entryPoints = () => [

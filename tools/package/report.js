@@ -2,26 +2,26 @@
 /*
  * Prints what a release must keep, for tests/compatibility:
  *   node tools/package/report.js api       the entry points, the exports of api.ts and their properties
- *   node tools/package/report.js exports   the exports of the public files of catalog/, components/ and config/
+ *   node tools/package/report.js exports   the exports of the files of released/
  *   node tools/package/report.js types     the types of all these exports, as JSON
  * It reads the clone in the working directory.
  */
-const { readFileSync } = require("node:fs");
+const { readFileSync, readdirSync } = require("node:fs");
 const path = require("node:path");
 const ts = require("typescript");
 const { typeGraph } = require("./typeGraph.js");
 
 const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
 const isFile = (entry) => /^\.\/(catalog|components|config)\//.test(entry);
-const publicFiles = entries
-  .filter(isFile)
-  .map((entry) => path.normalize(`${entry}.ts`))
+const publicFiles = readdirSync("released", { recursive: true })
+  .filter((file) => file.endsWith(".ts"))
   .sort();
 
 const resolved = (checker, symbol) =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
-function exportsOf(files) {
+function exportsOf(names) {
+  const files = names.map((name) => (publicFiles.includes(name) ? `released/${name}` : name));
   const { compilerOptions } = JSON.parse(readFileSync("tsconfig.json", "utf8"));
   const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, process.cwd());
   // `node_modules` can be a link to that of another clone.
