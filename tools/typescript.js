@@ -61,6 +61,9 @@ const options = {
  */
 const namespaceObject = /(function _interop_require_wildcard\([^]*? = \{)\s*__proto__: null\s*/;
 
+/** The getter that swc creates for `export *`. With it, a dynamic provider that uses one name would serialize all. */
+const starGetter = /(function _export_star\(from, to\)[^]*?get: )/;
+
 /**
  * A file with the first line `// @lazyImports` loads each import when it first reads a name of it. So a part that is
  * off is not loaded. Other files load their imports at once: Pulumi cannot serialize a function with a lazy one.
@@ -78,7 +81,9 @@ function transpile(source, filename, { isPublished = false } = {}) {
     lazy: lazyImports(source),
   };
   const { code } = swc.transformSync(source, { ...options, module: format, filename });
-  return code.replace(namespaceObject, "$1");
+  return code
+    .replace(namespaceObject, "$1")
+    .replace(starGetter, "$1Object.getOwnPropertyDescriptor(from, k).get ?? ");
 }
 
 /** Everything besides the source that the transpiled code depends on. */

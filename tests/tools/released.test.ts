@@ -45,6 +45,13 @@ describe.each(["../../", "hybrid/"])("in a clone, %s… has each released value"
   });
 });
 
+it("a dynamic provider serializes only the name that it uses of an alias", () => {
+  const input = `require("./tools/typescript.js");
+    const alias = require("./released/config/stackText");
+    require("@pulumi/pulumi").runtime.serializeFunction(() => alias.namespace).then(({ text }) => console.log(text));`;
+  expect(String(execFileSync(process.execPath, { cwd: root, input }))).toContain('"hybrid"');
+});
+
 // The loaders and the compiler accept the former path of a moved source, so only this test finds it.
 it("our code imports sources, and no alias", () => {
   const files = globSync("**/*.{ts,js}", {
