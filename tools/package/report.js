@@ -13,7 +13,7 @@ const { typeGraph } = require("./typeGraph.js");
 
 const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
 const isFile = (entry) => /^\.\/(catalog|components|config)\//.test(entry);
-const publicFiles = readdirSync("released", { recursive: true })
+const publicFiles = readdirSync("released", { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".ts"))
   .sort();
 
