@@ -17,7 +17,7 @@ import {
   throwProblems,
   validatedSettings,
 } from "../config/pulumi/settingsInCode";
-import { namespace } from "../config/stackText";
+import { namespace } from "../config/stackKeys";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "../config/upgradeRun";
 import { valueAtPath } from "../config/values";
 import { declarationsOf } from "./apps/declarations";

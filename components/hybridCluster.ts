@@ -5,7 +5,7 @@ import { hasVendor } from "../config/planning/topology";
 import { orRefuse } from "../config/pulumi/refusal";
 import type { Role, Settings, Site } from "../config/schema";
 import { isValidated } from "../config/pulumi/settingsInCode";
-import { namespace } from "../config/stackText";
+import { namespace } from "../config/stackKeys";
 import { clusterAccess } from "./clusterAccess";
 import {
   type ClusterSecrets,

@@ -9,7 +9,7 @@ import { failureImpactSummary } from "../config/planning/failureImpact";
 import { hasSite } from "../config/planning/topology";
 import { orRefuse, refuse } from "../config/pulumi/refusal";
 import { projectDirectory } from "../config/root";
-import { smtpPasswordKey } from "../config/smtp";
+import { smtpPasswordKey } from "../config/secrets";
 import { fullKey } from "../config/stackKeys";
 import { generatorContract } from "../config/planning/talosLibrary";
 import { App, type AppArgs } from "./app";

@@ -4,7 +4,7 @@ import { editFix } from "./fix";
 import { type JsonObject, textAt, valueAt } from "./json";
 import { entryOf, factsOf } from "./planning/readyMadeSettings";
 import type { Problem } from "./problem";
-import { resourcesSync } from "./pulumi/cli";
+import type { ReadState } from "./pulumi/cli";
 import { isRecord } from "./values";
 
 /*
@@ -13,15 +13,6 @@ import { isRecord } from "./values";
  */
 
 type Sections = Readonly<Record<string, unknown>>;
-
-/** The resources of an exported state; undefined if it cannot be read. */
-export type ReadState = () => readonly JsonObject[] | undefined;
-
-/** The engine returns the state only asynchronously, so this asks the CLI. */
-export const stateReader =
-  (stack: string, cwd?: string): ReadState =>
-  () =>
-    resourcesSync({ stack, cwd }) as ReturnType<ReadState>;
 
 function isDeployedWithoutDatabase(resources: readonly JsonObject[], name: string): boolean {
   const namespace = resources.find(

@@ -9,7 +9,8 @@ import { appStorageBudget } from "./checks/appStorageBudget";
 import type { PartialSettings } from "./checks/check";
 import { dnsTokenProblems } from "./checks/dnsProvider";
 import { toleranceOfRun } from "./checks/tolerance";
-import { ConfigError, joinProblems } from "./configError";
+import { ConfigError } from "./configError";
+import { joinProblems } from "./joinProblems";
 import { encryptionWarnings, hideEncrypted } from "./encryptedSettings";
 import { withDeployedDatabases } from "./deployedDatabases";
 import { deployedVersions, withDeployedVersions } from "./deployedVersions";
@@ -30,18 +31,18 @@ import {
   type BackupSecretKey,
   backupSecretKeys,
   coreSecrets,
-  neededCoreSecrets,
-  requiredSecrets,
   type SecretKey,
   type SecretSpec,
-  setSecretFix,
   type VaultSecretKey,
+  smtpPasswordKey,
 } from "./secrets";
-import { smtpPasswordKey } from "./smtp";
+import { neededCoreSecrets, requiredSecrets } from "./neededSecrets";
+import { setSecretFix } from "./secretFixes";
 import { readStackFileAt } from "./stackFile";
-import { shortKey } from "./stackKeys";
+import { shortKey, namespace } from "./stackKeys";
 import { exportedResources } from "./stackState";
-import { namespace, type ParsedStackFile, parseSection } from "./stackText";
+import { parseSection } from "./stackText";
+import type { ParsedStackFile } from "./parsedStackFile";
 import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgradeRun";
 import { coreSections, validate } from "./validate";
 import { validParts } from "./validParts";

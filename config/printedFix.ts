@@ -2,10 +2,8 @@ import { isCollection, isScalar, isSeq } from "yaml";
 import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
 import { parsePath, type Problem, remedyOf } from "./problem";
 import { isEncrypted } from "./secrets";
-import type { ParsedStackFile } from "./stackText";
+import type { ParsedStackFile } from "./parsedStackFile";
 import { isInCode, keyName } from "./pulumi/wording";
-
-export { withStack } from "./untypedFix";
 
 /** Whether the file shows that its stack exists. Render, preview and lab work without `pulumi stack init`. */
 const hasStack = ({ yaml, config }: ParsedStackFile): boolean =>

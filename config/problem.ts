@@ -2,9 +2,6 @@ import { type Remedy, remedyText } from "./fix";
 import { remedyIn } from "./untypedFix";
 import { withoutDecrypted } from "./messages/decrypted";
 
-export type { Change } from "./fix";
-export { changesOf, removeCommand, setCommand } from "./untypedFix";
-
 /** A resource in the state: a part of its URN, then whole strings in its plain inputs, or patterns for their JSON. */
 export type ResourcePattern = readonly [urnPart: string, ...values: (string | RegExp)[]];
 

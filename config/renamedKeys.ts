@@ -3,7 +3,8 @@ import { encryptedPaths } from "./encryptedSettings";
 import { textFix } from "./fix";
 import { printedEdit } from "./printedFix";
 import { parsePath, type Problem } from "./problem";
-import { type ParsedStackFile, parseStackFile } from "./stackText";
+import { parseStackFile } from "./stackText";
+import type { ParsedStackFile } from "./parsedStackFile";
 import { validate } from "./validate";
 
 /** Each round reaches one level deeper. A key behind an alias could be renamed back and forth. */

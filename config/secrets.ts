@@ -1,7 +1,4 @@
-import { type Fix, secretFix } from "./fix";
-import { hasAccountAt, topologyOf, type TopologySettings } from "./planning/topology";
-import type { Settings, Site } from "./schema";
-import { smtpPasswordKey } from "./smtp";
+import type { Site } from "./schema";
 import { isRecord } from "./values";
 
 /** A secret of the stack file: `hybrid:<key>`. */
@@ -110,6 +107,9 @@ const forDns = [
   },
 ] as const;
 
+/** The key of the relay's password among the secrets, also for `PlannedSecret.keys`. */
+export const smtpPasswordKey = "smtpPassword";
+
 const forSmtp = [
   { key: smtpPasswordKey, description: "For `smtp.username`. Password at the relay." },
 ] as const;
@@ -123,38 +123,22 @@ export const coreSecrets: readonly SecretSpec[] = [
   ...forSmtp,
 ];
 
-/** The fix of a missing secret. */
-export const setSecretFix = ({ key, file, isGenerated }: SecretSpec): Fix =>
-  secretFix(`hybrid:${key}`, {
-    ...(file !== undefined && { from: file }),
-    ...(isGenerated && { isGenerated }),
-  });
-
-/** The command that sets a secret. */
-export const secretCommand = (secret: SecretSpec): string => setSecretFix(secret).fix;
-
 type Group<Key extends string> = readonly (SecretSpec & { readonly key: Key })[];
 
 const keysOf = <Key extends string>(group: Group<Key>): readonly Key[] =>
   group.map(({ key }) => key);
 
-const commandsOf = <Key extends string>(group: Group<Key>): Readonly<Record<Key, string>> =>
-  Object.fromEntries(group.map((one) => [one.key, secretCommand(one)])) as Record<Key, string>;
-
 /** Secrets that every stack with both sites needs. */
 export type SecretKey = (typeof everyStack)[number]["key"];
 export const secretKeys = keysOf<SecretKey>(everyStack);
-export const secretCommands = commandsOf<SecretKey>(everyStack);
 
 /** Secrets for backups, needed if the settings name a bucket. */
 export type BackupSecretKey = (typeof forBackups)[number]["key"];
 export const backupSecretKeys = keysOf<BackupSecretKey>(forBackups);
-export const backupSecretCommands = commandsOf<BackupSecretKey>(forBackups);
 
 /** Secrets for Vault, needed depending on the section `vault`. */
 export type VaultSecretKey = (typeof forVault)[number]["key"];
 export const vaultSecretKeys = keysOf<VaultSecretKey>(forVault);
-export const vaultSecretCommands = commandsOf<VaultSecretKey>(forVault);
 
 /** Keys of all secrets of the core. */
 export const allSecretKeys: readonly string[] = keysOf(coreSecrets);
@@ -166,84 +150,3 @@ export const isEncrypted = (value: unknown): boolean =>
 /** Whether a setting names secrets of an application. An invalid value there may be the secret itself. */
 export const holdsAppSecrets = ([section, , key]: readonly PropertyKey[]): boolean =>
   section === "apps" && (key === "secrets" || key === "pullSecret");
-
-const unsealSecrets: Readonly<
-  Record<Settings["vault"]["unseal"]["by"], readonly VaultSecretKey[]>
-> = {
-  static: [],
-  transit: ["vaultTransitToken"],
-  awskms: ["vaultAwsAccessKeyId", "vaultAwsSecretAccessKey"],
-  gcpckms: ["vaultGcpCredentials"],
-  azurekeyvault: ["vaultAzureClientSecret"],
-  shamir: [],
-};
-
-/** The settings that determine which secrets are needed. Invalid ones are undefined. */
-interface SecretConsumers {
-  readonly nodes?: TopologySettings["nodes"];
-  readonly cluster?: { readonly etcd?: { readonly snapshots?: unknown } | undefined } | undefined;
-  readonly dns?: { readonly backup?: unknown; readonly provider?: unknown } | undefined;
-  readonly backup?: unknown;
-  readonly appBackups?: unknown;
-  readonly smtp?: { readonly username?: unknown } | undefined;
-  readonly features?: Settings["features"] | undefined;
-  readonly vault?:
-    | {
-        readonly unseal?: { readonly by?: keyof typeof unsealSecrets | undefined } | undefined;
-        readonly formerUnseal?:
-          { readonly by?: keyof typeof unsealSecrets | undefined } | undefined;
-        readonly storage?: { readonly backend?: string | undefined } | undefined;
-        readonly oidc?: unknown;
-        readonly snapshots?: unknown;
-        readonly external?: unknown;
-      }
-    | undefined;
-}
-
-/** The secrets that the settings need in addition to `secretKeys`. */
-export function requiredSecrets({
-  cluster,
-  dns,
-  vault,
-  backup,
-  appBackups,
-  features = [],
-}: SecretConsumers): {
-  readonly backup: boolean;
-  readonly vault: readonly VaultSecretKey[];
-} {
-  const ofFeatures = features.flatMap(({ plan }) => plan.backups ?? []).map(({ bucket }) => bucket);
-  return {
-    backup: [
-      cluster?.etcd?.snapshots,
-      dns?.backup,
-      vault?.snapshots,
-      backup,
-      appBackups,
-      ...ofFeatures,
-    ].some((bucket) => bucket !== undefined),
-    vault: vault?.external
-      ? []
-      : [
-          ...unsealSecrets[vault?.unseal?.by ?? "static"],
-          ...unsealSecrets[vault?.formerUnseal?.by ?? "static"],
-          ...(vault?.storage?.backend === "postgresql" ? (["vaultPostgresUrl"] as const) : []),
-          ...(vault?.oidc === undefined ? [] : (["vaultOidcClientSecret"] as const)),
-        ],
-  };
-}
-
-/** The secrets of the core that the settings need. Without nodes, those of both sites. */
-export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpec[] {
-  const { backup, vault } = requiredSecrets(settings);
-  const { sites } = topologyOf({ nodes: settings.nodes });
-  const isNeeded = ({ site }: SecretSpec): boolean =>
-    site === undefined || sites.length === 0 || hasAccountAt(settings, site);
-  return [
-    ...everyStack.filter(isNeeded),
-    ...(backup ? forBackups : []),
-    ...forVault.filter(({ key }) => vault.includes(key)),
-    ...(settings.dns?.provider === undefined ? [] : forDns),
-    ...(settings.smtp?.username === undefined ? [] : forSmtp),
-  ];
-}

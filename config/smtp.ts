@@ -25,9 +25,6 @@ export const smtpSchema = z.strictObject({
 
 type SmtpSettings = z.infer<typeof smtpSchema>;
 
-/** The key of the relay's password among the secrets, also for `PlannedSecret.keys`. */
-export const smtpPasswordKey = "smtpPassword";
-
 /** The relay. It has a password if it has a user. */
 export type Smtp = SmtpSettings & { readonly security: "starttls" | "tls" | "none" };
 

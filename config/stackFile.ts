@@ -4,7 +4,8 @@ import path from "node:path";
 import type { Features } from "./features/feature";
 import { messageOf } from "./messageOf";
 import { stackNames } from "./stackNames";
-import { type ParsedStackFile, parseStackFile } from "./stackText";
+import { parseStackFile } from "./stackText";
+import type { ParsedStackFile } from "./parsedStackFile";
 import { sizeError } from "./yamlLimits";
 import { decodeText, encodingErrors } from "./yamlText";
 

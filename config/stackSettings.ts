@@ -1,8 +1,10 @@
 import { z } from "zod";
 import type { Check } from "./checks/check";
 import { type Tolerance, tolerateAll, tolerateDeployed } from "./checks/tolerance";
-import { ConfigError, joinProblems } from "./configError";
-import { stateReader, type ReadState, withDeployedDatabases } from "./deployedDatabases";
+import { ConfigError } from "./configError";
+import { joinProblems } from "./joinProblems";
+import { withDeployedDatabases } from "./deployedDatabases";
+import { stateReader, type ReadState } from "./pulumi/cli";
 import { decryptSettings, encryptedPaths } from "./encryptedSettings";
 import type { Features } from "./features/feature";
 import { withFilesBeside } from "./filesBeside";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { stateReader } from "./deployedDatabases";
+import { stateReader } from "./pulumi/cli";
 import { type JsonObject, objectAt, textAt } from "./json";
 import { hasEngine, ofRun } from "./pulumi/run";
 

@@ -9,9 +9,8 @@ import {
   warningConfigBytes,
 } from "./configSize";
 import { coreTag, engineSyntaxErrors } from "./engineSyntax";
-import { smallestSection } from "./features/enabled";
 import type { Features } from "./features/feature";
-import { stackSchemaOf } from "./features/stackSchema";
+import { stackSchemaOf, smallestSection } from "./features/stackSchema";
 import { editFix, textFix } from "./fix";
 import type { Entries, ParsedStackFile } from "./parsedStackFile";
 import type { Problem } from "./problem";
@@ -27,12 +26,6 @@ import { engineNumber, engineTimestamp } from "./unquotedValues";
 import { isRecord } from "./values";
 import { formatCount } from "./yamlLimits";
 import { parseYaml, type Path, type YamlText } from "./yamlText";
-
-export { leafPaths } from "./changedValues";
-export { namespace } from "./stackKeys";
-export { decodeText } from "./yamlText";
-
-export type { ParsedStackFile };
 
 /** The value of a document, with unquoted numbers and dates as the engine reads them. */
 function engineValue({ document }: YamlText): unknown {

@@ -1,9 +1,5 @@
-import {
-  backupSecretCommands,
-  type BackupSecretKey,
-  secretCommands,
-  type SecretKey,
-} from "../../config/secrets";
+import type { BackupSecretKey, SecretKey } from "../../config/secrets";
+import { backupSecretCommands, secretCommands } from "../../config/secretFixes";
 import { UnavailableError } from "../base/unavailableError";
 
 /** The parts of the StackContext that give a secret. */

@@ -2,7 +2,7 @@ import path from "node:path";
 import { checks, checksWithoutCapacity } from "../../config/checks";
 import { tolerateAll, tolerateDeployed } from "../../config/checks/tolerance";
 import { ConfigError, formatProblem } from "../../config/configError";
-import { type ReadState, stateReader } from "../../config/deployedDatabases";
+import { type ReadState, stateReader } from "../../config/pulumi/cli";
 import { decryptSettings } from "../../config/encryptedSettings";
 import { refuseMisreadValues } from "../../config/rewriteGuard";
 import type { Settings } from "../../config/schema";

@@ -1,6 +1,7 @@
 import { checksWithoutCapacity } from "../../config/checks";
 import { tolerateAll } from "../../config/checks/tolerance";
-import { notesWithoutState, type ReadState } from "../../config/deployedDatabases";
+import { notesWithoutState } from "../../config/deployedDatabases";
+import type { ReadState } from "../../config/pulumi/cli";
 import { decryptSettings } from "../../config/encryptedSettings";
 import type { Settings } from "../../config/schema";
 import { readStackFile } from "../../config/stackFile";

@@ -7,7 +7,7 @@ import {
   homeClassOfVolume,
   proxmoxStorageClass,
 } from "../../config/planning/volumeClasses";
-import { volumeName } from "./names";
+import { volumeName } from "../../config/planning/appNames";
 
 /** On a claim whose class follows from `datastores`, and not from a transformation. */
 export const datastoreAnnotation = "hybrid.cluster/datastore";

@@ -10,12 +10,13 @@ import { volumeOf } from "../../config/backups/volumeOf";
 import { scriptFile } from "../../config/kubernetes/scriptFile";
 import type { App } from "../../config/planning/apps";
 import { visibleVariables, withReferenced } from "../../config/planning/appVariables";
-import { copyDirectory, volumeDirectory } from "./backupScripts";
+import { copyDirectory, volumeDirectory } from "./snapshotScripts";
 import { environment } from "./container";
 import { copyService, hostVariable, variablesInScript } from "./copyAccess";
 import { escapeDollars } from "./expansion";
 import { appVolumes, filledVolume, volumeMounts } from "./mounts";
-import { pullSecret, volumeName } from "./names";
+import { pullSecret } from "./names";
+import { volumeName } from "../../config/planning/appNames";
 import { templateStep } from "./templates";
 
 /*

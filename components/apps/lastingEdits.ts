@@ -5,7 +5,7 @@ import { visibleVariables } from "../../config/planning/appVariables";
 import { entryOf } from "../../config/planning/readyMadeSettings";
 import { formatValue } from "../../config/problem";
 import type { ContainerText } from "./expansion";
-import { volumeName } from "./names";
+import { volumeName } from "../../config/planning/appNames";
 import { backedUpPaths } from "./volumeBackup";
 
 type Lookup = (variable: string) => string | undefined;

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type { AppContainer } from "../../config/planning/appContainers";
 import { type AppPath, isFileKey, mountsOf } from "../../config/planning/appPaths";
 import type { App } from "../../config/planning/apps";
-import { fileKey, filesName, volumeName } from "./names";
+import { fileKey, filesName, volumeName } from "../../config/planning/appNames";
 import { hasSecretFiles, secretFilesSource } from "./secretFiles";
 import { sharedMounts, sharedVolumes } from "./sharedVolume";
 

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type { PlannedObject } from "../../config/features/plan";
 import type { App } from "../../config/planning/apps";
 import { namespaceRole, tokenAudience } from "../vault/names";
-import { fileKey } from "./names";
+import { fileKey } from "../../config/planning/appNames";
 
 /* `secretFiles`: the Secrets Store CSI driver reads them from Vault into the memory of the node when a pod starts. */
 

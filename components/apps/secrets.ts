@@ -6,7 +6,7 @@ import type { Settings } from "../../config/schema";
 import { type LastingSecret, lastingSecret } from "../keys/lastingSecrets";
 import { allDeclared, declarationsOf } from "./declarations";
 import { deployedApps } from "./deployedApps";
-import { programSecret } from "./names";
+import { programSecret } from "../../config/planning/appNames";
 
 type Secret = pulumi.Output<string>;
 

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
-import { templatesName } from "../../config/planning/appNames";
+import { templatesName, fileKey } from "../../config/planning/appNames";
 import type { App } from "../../config/planning/apps";
 import {
   type TemplatePart,
@@ -10,7 +10,6 @@ import {
 } from "../../config/planning/appVariables";
 import { containerSecurity, environment, memory } from "./container";
 import { filledVolume, podVolume } from "./mounts";
-import { fileKey } from "./names";
 
 /* The program never sees the secrets of Vault, so the pod fills in the templates before its first container starts. */
 

@@ -15,9 +15,11 @@ import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
 import { affinityOf, chosenNodes } from "./nodes";
 import { runsAs } from "./pod";
-import { backupScript, manualRestoreScript, volumeDirectory } from "./backupScripts";
+import { manualRestoreScript } from "./backupScripts";
+import { backupScript, volumeDirectory } from "./snapshotScripts";
 import { copySteps } from "./consistentCopies";
-import { labelsOf, volumeName } from "./names";
+import { labelsOf } from "./names";
+import { volumeName } from "../../config/planning/appNames";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
 type CronJobSpec = k8s.types.input.batch.v1.CronJobSpec;

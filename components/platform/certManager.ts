@@ -6,7 +6,8 @@ import { type Dependencies, dependenciesOf } from "../dependencies";
 import { certManagerValues } from "./certManagerValues";
 import { installChart } from "./charts";
 import { type ClusterIssuerArgs, clusterIssuerSpec } from "./clusterIssuer";
-import { clusterIssuerName, environments } from "./gateway";
+import { environments } from "./gateway";
+import { clusterIssuerName } from "../../config/clusterIssuer";
 
 export interface CertManagerArgs extends Dependencies {
   /** Contact address of the ACME account. */

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { Authority } from "../../config/clusterIssuer";
+import { type Authority, clusterIssuerName } from "../../config/clusterIssuer";
 import type { TenantListener } from "../../config/features/plan";
 import { terminatesTls, tlsAtProxyKey } from "../../config/planning/gatewayListeners";
 import { type Json, textAt } from "../../config/json";
@@ -9,7 +9,6 @@ import { routeRecord, synchronizeZones, type ZoneSettings } from "../dns/synchro
 import { report, resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import {
-  clusterIssuerName,
   gatewayName,
   gatewayNamespace,
   gatewaySpec,

@@ -1,7 +1,7 @@
 import type { ReadyMade } from "../../catalog/apps/entry";
 import { appSchema } from "../appSchema";
 import { cleanForm } from "../cleanForm";
-import type { ReadState } from "../deployedDatabases";
+import type { ReadState } from "../pulumi/cli";
 import { editFix, textFix } from "../fix";
 import { type JsonObject, textAt } from "../json";
 import { entryOf, factsOf } from "../planning/readyMadeSettings";

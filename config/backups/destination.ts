@@ -40,8 +40,6 @@ export function backupFolder(
   };
 }
 
-export { settingOf } from "./schema";
-
 /** Whether the cluster's own Vault has Raft storage, of which snapshots can be taken. */
 export const hasRaftStorage = ({ vault }: Pick<CoreSettings, "vault">): boolean =>
   vault.external === undefined && vault.storage.backend === "raft";

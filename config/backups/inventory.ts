@@ -15,8 +15,6 @@ import { type DataEntry, notSaved, optIn, savedIn } from "./dataEntry";
 import { backupFolder, hasRaftStorage } from "./destination";
 import { savedByServer } from "./savedByServer";
 
-export * from "./dataEntry";
-
 const stateData = (settings: Settings): DataEntry => ({
   name: "state and project",
   kind: "state",

@@ -5,7 +5,8 @@ import type { App } from "../planning/apps";
 import { isDatabase } from "../planning/knownImages";
 import { otherProtocols } from "../planning/knownPorts";
 import type { Problem } from "../problem";
-import { type AppEntry, appWarning, completeAppsOf, keyIn } from "./appEntries";
+import { appWarning, completeAppsOf, keyIn } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 /* Connections that work in a compose file and fail in a cluster. The messages show no value of a variable. */

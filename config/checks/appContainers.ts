@@ -5,7 +5,8 @@ import { portsOf } from "../planning/appPorts";
 import type { App } from "../planning/apps";
 import { entryOf } from "../planning/readyMadeSettings";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, appWarning, completeAppsOf, keyIn } from "./appEntries";
+import { appProblem, appWarning, completeAppsOf, keyIn } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 /** The capabilities that a container may add under each Pod Security Standard. */

@@ -6,10 +6,6 @@ import { editFix } from "../fix";
 import type { Problem } from "../problem";
 import type { PartialSettings } from "./check";
 
-export { clusterOf } from "../apps/validEntries";
-
-export type { AppEntry };
-
 /** The applications that have a valid name, each with its valid keys. */
 export const appsOf = (settings: PartialSettings): readonly AppEntry[] =>
   knownAppsOf(settings)?.map(({ path, entry }) => ({ path, app: entry })) ?? validEntries(settings);

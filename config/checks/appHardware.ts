@@ -4,7 +4,8 @@ import type { App } from "../planning/apps";
 import { isHomeOnly } from "../planning/homeAccess";
 import { isUntainted } from "../planning/topology";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf } from "./appEntries";
+import { appProblem, completeAppsOf } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "./check";
 
 function nodeProblems({ path, app }: AppEntry<App>, settings: PartialSettings): readonly Problem[] {

@@ -1,7 +1,8 @@
 import { containersOf } from "../planning/appContainers";
 import type { App } from "../planning/apps";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf } from "./appEntries";
+import { appProblem, completeAppsOf } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 /** Size of the values of a ConfigMap. The script that contains the templates can be four times their size. */

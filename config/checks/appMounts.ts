@@ -4,7 +4,8 @@ import { fileKey } from "../planning/appNames";
 import { isFileKey, mountsOf as chosenBy, pathsOf } from "../planning/appPaths";
 import type { App } from "../planning/apps";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf, duplicates, keyIn } from "./appEntries";
+import { appProblem, completeAppsOf, duplicates, keyIn } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 const nouns = {

@@ -10,7 +10,8 @@ import {
 import type { App } from "../planning/apps";
 import { isFromVault, secretsOf } from "../planning/appSecrets";
 import { type Problem, formatValue } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf, duplicates } from "./appEntries";
+import { appProblem, completeAppsOf, duplicates } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 const maximumNameLength = 63;

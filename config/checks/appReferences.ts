@@ -9,7 +9,8 @@ import {
   visibleVariables,
 } from "../planning/appVariables";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, appsOf, appWarning, completeAppsOf, keyIn } from "./appEntries";
+import { appProblem, appsOf, appWarning, completeAppsOf, keyIn } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 /** bcrypt ignores the rest. */

@@ -11,7 +11,8 @@ import {
 } from "../planning/appVpn";
 import { isHomeOnly } from "../planning/homeAccess";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, completeAppsOf } from "./appEntries";
+import { appProblem, completeAppsOf } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 /** The variables without which Gluetun exits, each with its line in the provider's WireGuard file. */

@@ -8,7 +8,8 @@ import type { App } from "../planning/apps";
 import { coreNamespaces, namespaceOwners } from "../planning/installedParts";
 import { startsWithS6 } from "../planning/knownImages";
 import { type Problem, formatValue } from "../problem";
-import { type AppEntry, appProblem, appsOf, completeAppsOf, duplicates } from "./appEntries";
+import { appProblem, appsOf, completeAppsOf, duplicates } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check, PartialSettings } from "./check";
 
 export { appsOf };

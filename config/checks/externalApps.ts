@@ -2,7 +2,8 @@ import { isExternal, keysOfPods } from "../apps/external";
 import { isFromVault } from "../planning/appSecrets";
 import { referencesIn } from "../planning/appVariables";
 import { formatValue, type Problem } from "../problem";
-import { type AppEntry, appProblem, appsOf } from "./appEntries";
+import { appProblem, appsOf } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check } from "./check";
 
 const unusedKeys = ({ path, app }: AppEntry): readonly Problem[] =>

@@ -3,7 +3,8 @@ import { containersOf } from "../planning/appContainers";
 import type { App } from "../planning/apps";
 import { scopeOf } from "../planning/recordTargets";
 import type { Problem } from "../problem";
-import { type AppEntry, appWarning, completeAppsOf, keyIn } from "./appEntries";
+import { appWarning, completeAppsOf, keyIn } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import type { Check, PartialSettings } from "./check";
 import { unreachableServer } from "./unreachableServer";
 

@@ -1,5 +1,5 @@
 import ipaddr from "ipaddr.js";
-import { settingOf } from "../backups/destination";
+import { settingOf } from "../backups/schema";
 import { contains } from "../cidr";
 import { editFix, placeholder, settingFix } from "../fix";
 import { featureHostnames } from "../planning/apps";

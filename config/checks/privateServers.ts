@@ -1,4 +1,4 @@
-import { settingOf } from "../backups/destination";
+import { settingOf } from "../backups/schema";
 import { backupSites } from "../backups/server";
 import { hasSite } from "../planning/topology";
 import type { Problem } from "../problem";

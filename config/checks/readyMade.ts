@@ -3,7 +3,8 @@ import { isHomeOnly } from "../planning/homeAccess";
 import { entryOf, factsOf, loginModeOf } from "../planning/readyMadeSettings";
 import { formatValue, type Problem } from "../problem";
 import { valueAt } from "../values";
-import { type AppEntry, appProblem, appsOf } from "./appEntries";
+import { appProblem, appsOf } from "./appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import { type Check, type PartialSettings, runsWorkloadsAtHome } from "./check";
 import { lanEdit } from "./lanAddress";
 

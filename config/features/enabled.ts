@@ -1,4 +1,3 @@
-import { parse } from "yaml";
 import { withFeatureKeys } from "../apps/featureKeys";
 import { cleanForm } from "../cleanForm";
 import { changesFix, editFix } from "../fix";
@@ -9,6 +8,7 @@ import { type ValidParts, validParts } from "../validParts";
 import { valueAt } from "../values";
 import type { Feature, Features } from "./feature";
 import { relationsOf } from "./relations";
+import { smallestSection } from "./stackSchema";
 
 type Sections = Readonly<Record<string, unknown>>;
 
@@ -118,10 +118,6 @@ export const unusedSecrets = (
         isWarning: true,
       })),
   );
-
-/** A section that enables a feature, in one line: its example, unless every key has a default. */
-export const smallestSection = ({ schema, example }: Feature): string =>
-  JSON.stringify(schema.safeParse({}).success ? {} : parse(example));
 
 /** The sections that enabled features need, and that the stack file does not have. */
 export function missingNeeds(

@@ -1,10 +1,11 @@
+import { parse } from "yaml";
 import type { z } from "zod";
 import { charts } from "../../catalog";
 import { appSchema } from "../appSchema";
 import { type ChangeRule, changeRules } from "../changeRules";
 import { appsSchema, helmValuesSchema, settingsSchema } from "../schema";
 import { coreSecrets, type SecretSpec } from "../secrets";
-import type { Features } from "./feature";
+import type { Feature, Features } from "./feature";
 
 type Sections = z.ZodObject<Readonly<Record<string, z.ZodType>>>;
 
@@ -75,3 +76,7 @@ export function stackSchemaOf(features: Features = noFeatures): StackSchema {
   composed.set(features, schema);
   return schema;
 }
+
+/** A section that enables a feature, in one line: its example, unless every key has a default. */
+export const smallestSection = ({ schema, example }: Feature): string =>
+  JSON.stringify(schema.safeParse({}).success ? {} : parse(example));

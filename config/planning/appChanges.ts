@@ -2,7 +2,7 @@ import { isWithin } from "../../catalog/apps/foreignFiles";
 import { isExternal } from "../apps/external";
 import { type AppService, servicesOf } from "../apps/services";
 import { type Exports, sharedDirectoriesOf } from "../apps/shares";
-import type { AppEntry } from "../checks/appEntries";
+import type { AppEntry } from "../apps/validEntries";
 import { isRestore } from "../backups/restoreRun";
 import { editFix } from "../fix";
 import { type Problem, formatValue } from "../problem";

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { z } from "zod";
+import type { JsonObject } from "../json";
 import type { RunResult } from "../processes";
 import { PulumiError } from "./error";
 import { type PulumiOptions, runPulumi, runPulumiSync } from "./process";
@@ -183,3 +184,12 @@ export function decryptedConfigSync(text: string, options: SyncOptions): Decrypt
   if (code !== 0) throw new PulumiError(args, stderr.trim(), options.stack);
   return parseJson(configSchema, args, stdout);
 }
+
+/** The resources of an exported state; undefined if it cannot be read. */
+export type ReadState = () => readonly JsonObject[] | undefined;
+
+/** The engine returns the state only asynchronously, so this asks the CLI. */
+export const stateReader =
+  (stack: string, cwd?: string): ReadState =>
+  () =>
+    resourcesSync({ stack, cwd }) as ReturnType<ReadState>;

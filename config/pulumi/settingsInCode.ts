@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { toleranceOfRun } from "../checks/tolerance";
-import { ConfigError, joinProblems } from "../configError";
+import { ConfigError } from "../configError";
+import { joinProblems } from "../joinProblems";
 import { withDeployedVersions } from "../deployedVersions";
 import { unlistedFeature } from "../features/unlisted";
 import { withFilesBeside } from "../filesBeside";

@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import type { CoreSettings } from "../../config/schema";
-import { smtpOf, smtpPasswordKey } from "../../config/smtp";
+import { smtpOf } from "../../config/smtp";
+import { smtpPasswordKey } from "../../config/secrets";
 import { coreAlerts, heartbeatName, testName } from "./alerts";
 import { type Monitoring, urlSecrets } from "./schema";
 

@@ -1,5 +1,6 @@
 import { resourcesOf } from "../../catalog/values";
-import { backupFolder, settingOf } from "../../config/backups/destination";
+import { backupFolder } from "../../config/backups/destination";
+import { settingOf } from "../../config/backups/schema";
 import type { BucketSettings } from "../../config/bucketSchema";
 import {
   keepAnnotation,

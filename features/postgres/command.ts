@@ -1,7 +1,7 @@
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { maximumTime, parseTime } from "../../cli/base/time";
-import { settingOf } from "../../config/backups/destination";
+import { settingOf } from "../../config/backups/schema";
 import type { BucketSettings } from "../../config/bucketSchema";
 import { dnsLabel } from "../../config/formats";
 import { textAt } from "../../config/json";

@@ -1,12 +1,7 @@
 import type { ResolvedApp } from "../../config/apps/app";
 import { isExternal } from "../../config/apps/external";
-import {
-  type AppEntry,
-  appProblem,
-  completeAppsOf,
-  duplicates,
-  keyIn,
-} from "../../config/checks/appEntries";
+import { appProblem, completeAppsOf, duplicates, keyIn } from "../../config/checks/appEntries";
+import type { AppEntry } from "../../config/apps/validEntries";
 import { checkSite } from "../../config/features/siteCheck";
 import { removalFix, settingFix, textFix } from "../../config/fix";
 import { containersOf } from "../../config/planning/appContainers";

@@ -3,7 +3,8 @@ import type { Features } from "../../config/features/feature";
 import { nearest } from "../../config/nearest";
 import { projectDirectory } from "../../config/root";
 import { readStackFile, StackFileError } from "../../config/stackFile";
-import { type ParsedStackFile, parseStackFile } from "../../config/stackText";
+import { parseStackFile } from "../../config/stackText";
+import type { ParsedStackFile } from "../../config/parsedStackFile";
 import { elementReaders, valueAt, valueAtPath } from "../../config/values";
 
 /**

@@ -1,1 +1,1 @@
-export * from "../../components/mtuChain";
+export { clusterMtu, type MtuChain, mtuChain } from "../../config/planning/mtuChain";

@@ -1,1 +1,1 @@
-export * from "../../components/siteLabel";
+export { onSite, siteLabelKey } from "../../config/siteLabel";

@@ -1,1 +1,4 @@
-export * from "../../components/survival";
+export {
+  /** @deprecated Use `failureImpactSummary` of `config/planning/failureImpact`. */
+  failureImpactSummary as survivalSummary,
+} from "../../config/planning/failureImpact";

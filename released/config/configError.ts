@@ -1,1 +1,2 @@
-export * from "../../config/configError";
+export { ConfigError, formatProblem } from "../../config/configError";
+export { joinProblems } from "../../config/joinProblems";

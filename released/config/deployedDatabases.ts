@@ -1,1 +1,2 @@
 export * from "../../config/deployedDatabases";
+export { stateReader, type ReadState } from "../../config/pulumi/cli";

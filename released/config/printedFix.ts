@@ -1,1 +1,2 @@
 export * from "../../config/printedFix";
+export { withStack } from "../../config/untypedFix";

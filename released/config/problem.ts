@@ -1,1 +1,3 @@
 export * from "../../config/problem";
+export { type Change } from "../../config/fix";
+export { changesOf, removeCommand, setCommand } from "../../config/untypedFix";

@@ -1,1 +1,9 @@
 export * from "../../config/secrets";
+export { requiredSecrets, neededCoreSecrets } from "../../config/neededSecrets";
+export {
+  setSecretFix,
+  secretCommand,
+  secretCommands,
+  backupSecretCommands,
+  vaultSecretCommands,
+} from "../../config/secretFixes";

@@ -1,1 +1,2 @@
 export * from "../../config/smtp";
+export { smtpPasswordKey } from "../../config/secrets";

@@ -1,4 +1,4 @@
-import { joinProblems } from "../../config/configError";
+import { joinProblems } from "../../config/joinProblems";
 import { attachmentsLabel } from "../../config/planning/volumeAttachments";
 import { validate } from "../../config/validate";
 import { homeNode, settingsInput } from "../support/settings";

@@ -2,7 +2,7 @@ import { backupLines } from "../../cli/deploy/preview/backups";
 import { inventoryOf } from "../../config/backups/inventory";
 import { bucketPaths } from "../../config/backups/schema";
 import { placeholderProblems } from "../../config/checks/placeholders";
-import { requiredSecrets } from "../../config/secrets";
+import { requiredSecrets } from "../../config/neededSecrets";
 import type { Settings } from "../../config/schema";
 import { validate } from "../../config/validate";
 import { features } from "../../features";

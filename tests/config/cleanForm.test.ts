@@ -3,7 +3,7 @@ import { cleanForm } from "../../config/cleanForm";
 import { editorSchemas } from "../../config/editorSchema";
 import { settingsSchema } from "../../config/schema";
 import { schemaProblems } from "../../config/schemaProblems";
-import { leafPaths } from "../../config/stackText";
+import { leafPaths } from "../../config/changedValues";
 import { validate } from "../../config/validate";
 import { everything } from "../support/programGraph";
 import { merged, settingsInput } from "../support/settings";

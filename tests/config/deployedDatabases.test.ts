@@ -1,8 +1,5 @@
-import {
-  notesWithoutState,
-  type ReadState,
-  withDeployedDatabases,
-} from "../../config/deployedDatabases";
+import { notesWithoutState, withDeployedDatabases } from "../../config/deployedDatabases";
+import type { ReadState } from "../../config/pulumi/cli";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
 import { features } from "../../features";
 import { recordStack } from "../support/featureExamples";

@@ -2,7 +2,7 @@ import { recordLines } from "../../cli/deploy/preview/records";
 import { dnsTokenProblems } from "../../config/checks/dnsProvider";
 import { listenerHostnames } from "../../config/planning/apps";
 import { installedParts } from "../../config/planning/installedParts";
-import { neededCoreSecrets } from "../../config/secrets";
+import { neededCoreSecrets } from "../../config/neededSecrets";
 import { validate } from "../../config/validate";
 import { homeNode, prodNodes, settings, settingsInput, vpsNode } from "../support/settings";
 

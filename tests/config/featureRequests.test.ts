@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { bucket, type BucketSettings } from "../../config/bucketSchema";
 import type { Feature, FeatureRequest } from "../../config/features/feature";
-import { requiredSecrets } from "../../config/secrets";
+import { requiredSecrets } from "../../config/neededSecrets";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
 
 /** A feature that lists what it receives, and makes these requests. */

@@ -6,7 +6,7 @@ import { type DeployedNode, machineKeysOf } from "../../config/planning/deployed
 import { failureImpactSummary } from "../../config/planning/failureImpact";
 import { clusterMtu } from "../../config/planning/mtuChain";
 import type { Settings } from "../../config/schema";
-import { neededCoreSecrets } from "../../config/secrets";
+import { neededCoreSecrets } from "../../config/neededSecrets";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { exampleInput } from "../support/examples";

@@ -8,7 +8,7 @@ import {
   type RunOptions,
   runSync,
 } from "../../config/processes";
-import { pulumiArguments, runPulumi, runPulumiSync } from "../../config/pulumiCommand";
+import { pulumiArguments, runPulumi, runPulumiSync } from "../../config/pulumi/process";
 
 const shell = (script: string, options?: RunOptions) => run("sh", ["-c", script], options);
 

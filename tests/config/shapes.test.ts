@@ -4,7 +4,7 @@ import { failureImpactSummary } from "../../config/planning/failureImpact";
 import { memoryOnOneVps } from "../../config/planning/memory";
 import { topologyOf } from "../../config/planning/topology";
 import type { Settings } from "../../config/schema";
-import { neededCoreSecrets } from "../../config/secrets";
+import { neededCoreSecrets } from "../../config/neededSecrets";
 import { validate } from "../../config/validate";
 import { exampleInput } from "../support/examples";
 import { merged } from "../support/settings";

@@ -1,5 +1,5 @@
 import { type JsonObject, objectsAt, textAt } from "../../config/json";
-import { neededCoreSecrets } from "../../config/secrets";
+import { neededCoreSecrets } from "../../config/neededSecrets";
 import { smtpOf } from "../../config/smtp";
 import { validate } from "../../config/validate";
 import { packViolations } from "../features/packViolations";

@@ -1,7 +1,8 @@
 import { stringify } from "yaml";
 import { ConfigError } from "../../config/configError";
 import { parseSettings } from "../../config/stackSettings";
-import { decodeText, parseStackFile } from "../../config/stackText";
+import { parseStackFile } from "../../config/stackText";
+import { decodeText } from "../../config/yamlText";
 import { settingsInput } from "../support/settings";
 
 const config = (lines: string): unknown => parseStackFile(`config:\n${lines}`).config;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, parseDocument } from "yaml";
-import { changesOf } from "../../config/problem";
+import { changesOf } from "../../config/untypedFix";
 import { parseStackFile } from "../../config/stackText";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { keysOf } from "../config/fixes/editor";

@@ -1,5 +1,5 @@
 import { hasSite } from "../../config/planning/topology";
-import { neededCoreSecrets } from "../../config/secrets";
+import { neededCoreSecrets } from "../../config/neededSecrets";
 import { parseStackFile } from "../../config/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";

@@ -3,8 +3,7 @@ import type { Feature } from "../../config/features/feature";
 import type { Plan } from "../../config/features/plan";
 import { objectsOf, qualifiedName } from "../../config/features/planObjects";
 import { podsOfPlan } from "../../config/kubernetes/pods";
-import { backupSecretKeys } from "../../config/secrets";
-import { smtpPasswordKey } from "../../config/smtp";
+import { backupSecretKeys, smtpPasswordKey } from "../../config/secrets";
 
 const repeated = (names: readonly string[]): readonly string[] =>
   names.filter((name, index) => names.indexOf(name) !== index);

@@ -3,10 +3,10 @@ import {
   type BackupSecretKey,
   secretKeys,
   type SecretKey,
-  requiredSecrets,
   vaultSecretKeys,
   type VaultSecretKey,
 } from "../../config/secrets";
+import { requiredSecrets } from "../../config/neededSecrets";
 import type { Secret } from "./secretsSearch";
 import fc from "./properties";
 import { type Overrides, type SettingsInput, settings, settingsInput } from "./settings";

@@ -1,6 +1,7 @@
 import { appsIn } from "../../../config/apps/resolved";
 import { savedDirectoriesOf } from "../../../config/apps/shares";
-import { type DataEntry, inventoryOf, otherDirectories } from "../../../config/backups/inventory";
+import { inventoryOf, otherDirectories } from "../../../config/backups/inventory";
+import type { DataEntry } from "../../../config/backups/dataEntry";
 import type { Settings } from "../../../config/schema";
 import { savedClaimName } from "../../../config/sharedVolume";
 import { groupBy } from "../../base/groupBy";

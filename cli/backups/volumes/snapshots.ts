@@ -1,4 +1,5 @@
-import { listScript, snapshotHosts } from "../../../components/apps/backupScripts";
+import { listScript } from "../../../components/apps/backupScripts";
+import { snapshotHosts } from "../../../components/apps/snapshotScripts";
 import { failedRun, snapshotTags } from "../../../components/backup/series";
 import {
   type Json,

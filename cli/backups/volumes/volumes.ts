@@ -1,10 +1,6 @@
-import {
-  compareScript,
-  saveScript,
-  testScript,
-  verifyScript,
-} from "../../../components/apps/backupScripts";
-import { volumeName } from "../../../components/apps/names";
+import { compareScript, testScript, verifyScript } from "../../../components/apps/backupScripts";
+import { saveScript } from "../../../components/apps/snapshotScripts";
+import { volumeName } from "../../../config/planning/appNames";
 import { type Json, mergeJson, objectsAt } from "../../../config/json";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";

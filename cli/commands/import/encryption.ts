@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { PassphraseCipher } from "../../../config/passphraseCipher";
-import type { ParsedStackFile } from "../../../config/stackText";
+import type { ParsedStackFile } from "../../../config/parsedStackFile";
 import { parseYaml } from "../../../config/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";

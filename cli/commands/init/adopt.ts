@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { isMap, parseDocument } from "yaml";
-import { neededCoreSecrets } from "../../../config/secrets";
+import { neededCoreSecrets } from "../../../config/neededSecrets";
 import { parseSettings } from "../../../config/stackSettings";
 import { valueAt } from "../../../config/values";
 import { decodeText } from "../../../config/yamlText";

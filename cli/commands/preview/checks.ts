@@ -1,7 +1,7 @@
 import { placeholderProblems } from "../../../config/checks/placeholders";
 import { type Tolerance, tolerateAll } from "../../../config/checks/tolerance";
 import { ConfigError } from "../../../config/configError";
-import type { ReadState } from "../../../config/deployedDatabases";
+import type { ReadState } from "../../../config/pulumi/cli";
 import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";

@@ -4,7 +4,8 @@ import { enabledFeatures, neededSecrets } from "../../../config/features/enabled
 import { stackSchemaOf } from "../../../config/features/stackSchema";
 import { withFilesBeside } from "../../../config/filesBeside";
 import { type Fix, remedyText, secretFix } from "../../../config/fix";
-import { neededCoreSecrets, setSecretFix } from "../../../config/secrets";
+import { neededCoreSecrets } from "../../../config/neededSecrets";
+import { setSecretFix } from "../../../config/secretFixes";
 import { fullKey, shortKey } from "../../../config/stackKeys";
 import { coreSections, validate } from "../../../config/validate";
 import { validParts } from "../../../config/validParts";

@@ -1,6 +1,7 @@
 import { enabledFeatures, neededSecrets } from "../../../config/features/enabled";
 import type { Features } from "../../../config/features/feature";
-import { neededCoreSecrets, secretCommand } from "../../../config/secrets";
+import { neededCoreSecrets } from "../../../config/neededSecrets";
+import { secretCommand } from "../../../config/secretFixes";
 import { features as allFeatures } from "../../../features";
 import { type Check, ok, problem } from "../checks/check";
 

@@ -9,7 +9,8 @@ import {
   type YAMLSeq,
 } from "yaml";
 import { fullKey } from "../../../config/stackKeys";
-import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
+import { parseStackFile } from "../../../config/stackText";
+import type { ParsedStackFile } from "../../../config/parsedStackFile";
 import { isRecord, valueAt, valueAtPath } from "../../../config/values";
 import { parseYaml, type Path } from "../../../config/yamlText";
 import { features } from "../../../features";

@@ -3,7 +3,8 @@ import { ConfigError } from "../../../config/configError";
 import { runPulumi } from "../../../config/pulumi/process";
 import { isEncrypted } from "../../../config/secrets";
 import { readStackFile } from "../../../config/stackFile";
-import { type ParsedStackFile, parseStackFile } from "../../../config/stackText";
+import { parseStackFile } from "../../../config/stackText";
+import type { ParsedStackFile } from "../../../config/parsedStackFile";
 import { features } from "../../../features";
 import type { StackContext } from "../context";
 

@@ -1,5 +1,9 @@
-import { type ReadState, stateReader } from "../../../config/deployedDatabases";
-import type { PulumiCli, StackInfo } from "../../../config/pulumi/cli";
+import {
+  type PulumiCli,
+  type StackInfo,
+  type ReadState,
+  stateReader,
+} from "../../../config/pulumi/cli";
 import { type ExportedState, outputsIn, withoutSecrets } from "../../../config/pulumi/state";
 
 interface Remembered {

@@ -1,4 +1,4 @@
-import { volumeDirectory } from "../../apps/backupScripts";
+import { volumeDirectory } from "../../apps/snapshotScripts";
 import { restoreMarker } from "../names";
 import { failedRun, openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
 

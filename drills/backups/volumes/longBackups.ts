@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { backupScript } from "../../../components/apps/backupScripts";
+import { backupScript } from "../../../components/apps/snapshotScripts";
 import { serverPod } from "../../../components/backup/pods";
 import { backupNamespace, serverPort } from "../../../config/backups/server";
 import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../../config/json";

@@ -1,1 +1,2 @@
 export * from "../../../config/features/enabled";
+export { smallestSection } from "../../../config/features/stackSchema";

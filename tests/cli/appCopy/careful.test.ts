@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { restoreScript, saveScript } from "../../../components/apps/backupScripts";
+import { restoreScript } from "../../../components/apps/backupScripts";
+import { saveScript } from "../../../components/apps/snapshotScripts";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import type { Call, Connection } from "../../../components/kubernetes/connection";
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";

@@ -10,7 +10,7 @@ import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
 import { fixedSettingsOf, fixedSettingWarnings } from "../../../config/planning/fixedSettings";
 import { installedPods } from "../../../config/planning/memory";
 import type { Settings } from "../../../config/schema";
-import { requiredSecrets } from "../../../config/secrets";
+import { requiredSecrets } from "../../../config/neededSecrets";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Vault } from "../../../components/vault";
-import { requiredSecrets, type VaultSecretKey } from "../../../config/secrets";
+import type { VaultSecretKey } from "../../../config/secrets";
+import { requiredSecrets } from "../../../config/neededSecrets";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
 import { Earlier } from "../platform/recordings";

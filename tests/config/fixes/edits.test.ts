@@ -1,4 +1,5 @@
-import { leafPaths, parseStackFile } from "../../../config/stackText";
+import { parseStackFile } from "../../../config/stackText";
+import { leafPaths } from "../../../config/changedValues";
 import { valueAtPath } from "../../../config/values";
 import { edited, isExact } from "./edits";
 import { faultyFiles, printedProblems, stackText } from "./faultyFiles";

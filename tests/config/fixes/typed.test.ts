@@ -8,7 +8,8 @@ import {
   textFix,
 } from "../../../config/fix";
 import { printedFix } from "../../../config/printedFix";
-import { type Problem, setCommand } from "../../../config/problem";
+import type { Problem } from "../../../config/problem";
+import { setCommand } from "../../../config/untypedFix";
 import { parseStackFile } from "../../../config/stackText";
 
 /** A file without a stack, so that changes are printed as edits. */

@@ -2,11 +2,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { pendingUpgrade } from "../../../components/gate/changeGuard";
-import {
-  checkConnection,
-  serverWarnings,
-  vmWarnings,
-} from "../../../components/machines/machineStatus";
+import { serverWarnings, vmWarnings } from "../../../components/machines/machineStatus";
+import { checkConnection } from "../../../components/machines/movedVms";
 import { vaultValues } from "../../../components/vault/values";
 import { changeRules, type RefusedKey, refusalOf } from "../../../config/changeRules";
 import { type JsonObject, objectAt, textAt } from "../../../config/json";
@@ -27,7 +24,8 @@ import {
   shapeWarnings,
 } from "../../../config/planning/shapeChanges";
 import { unsealKeyAnnotation } from "../../../config/planning/unsealKey";
-import { changesOf, parsePath, type Problem } from "../../../config/problem";
+import { parsePath, type Problem } from "../../../config/problem";
+import { changesOf } from "../../../config/untypedFix";
 import { resourceType } from "../../../config/resourceTypes";
 import type { Settings } from "../../../config/schema";
 import { parseSettings } from "../../../config/stackSettings";

@@ -1,2 +1,0 @@
-/** The path in release 0.1.0. */
-export { onSite, siteLabelKey } from "../config/siteLabel";

@@ -1,4 +1,0 @@
-export {
-  /** @deprecated Use `failureImpactSummary` of `config/planning/failureImpact`. */
-  failureImpactSummary as survivalSummary,
-} from "../config/planning/failureImpact";

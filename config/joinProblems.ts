@@ -1,0 +1,47 @@
+import { formatProblem, removedEntry } from "./configError";
+import type { ParsedStackFile } from "./parsedStackFile";
+import type { Problem } from "./problem";
+import { withRenamedKeys } from "./renamedKeys";
+
+/** Whether the fix of another problem solves this one, so that a second fix would do harm. */
+function followsFrom({ path, cause }: Problem, other: Problem): boolean {
+  if (cause === "missing") {
+    const isMisspelt =
+      other.meantPath === path || (other.meantPath === "config" && !/[.[]/.test(path));
+    // Checks see an invalid value as missing.
+    const isInvalid = other.path === path && other.cause !== "missing";
+    return isMisspelt || isInvalid || (other.line !== undefined && other.path === path);
+  }
+  return other.isMisread === true && other.path === path && cause !== "unknownKey";
+}
+
+/**
+ * Joins the problems of a stack file's text with those of its settings.
+ *
+ * @param warn receives each problem that does not stop a command
+ * @returns all other problems
+ */
+export function joinProblems(
+  problems: readonly Problem[],
+  {
+    stack,
+    file,
+  }: { readonly stack: string | undefined; readonly file: ParsedStackFile | undefined },
+  warn: (message: string) => void,
+): readonly Problem[] {
+  const all = [...(file?.problems ?? []), ...problems];
+  for (const problem of all) if (problem.isWarning) warn(formatProblem(problem, stack, file));
+  const visible = all.filter(({ isWarning }) => !isWarning);
+  const errors = file === undefined ? visible : withRenamedKeys(visible, stack, file);
+  // A second fix for a removed entry would change the entry after it.
+  const removals = new Map(errors.toReversed().map((one) => [removedEntry(one), one]));
+  const isRemoved = (one: Problem): boolean =>
+    [...one.path.matchAll(/\]/g)].some(
+      ({ index }) => (removals.get(one.path.slice(0, index + 1)) ?? one) !== one,
+    );
+  return errors.filter(
+    (one) =>
+      one.line !== undefined ||
+      !(isRemoved(one) || errors.some((other) => followsFrom(one, other))),
+  );
+}
