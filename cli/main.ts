@@ -1,4 +1,4 @@
-import { projectDirectory } from "../config/root";
+import { projectDirectory } from "../config/base/root";
 import { exitCodeOf, exitCodes } from "./base/command/exitCodes";
 import { command, runMain } from "./base/command/runMain";
 import { thisMachine } from "./base/machine";

@@ -1,5 +1,5 @@
-import type { Settings, Role, Site } from "../config/schema";
-import { topologyOf } from "../config/planning/topology";
+import type { Settings, Role, Site } from "../config/sections/settings";
+import { topologyOf } from "../config/model/nodes/topology";
 import { administratorCredentials, type ClientAuthorities } from "./certificates/credentials";
 import { kubeconfig } from "./kubeconfig";
 import { talosconfig } from "./talosconfig";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Settings } from "../config/schema";
-import { topologyOf } from "../config/planning/topology";
+import type { Settings } from "../config/sections/settings";
+import { topologyOf } from "../config/model/nodes/topology";
 import { programCredentials } from "./certificates/credentials";
 import { administratorFiles, apiEndpointNodes } from "./administratorFiles";
 import type { ClusterMembers } from "./clusterMembers";

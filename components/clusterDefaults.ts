@@ -1,25 +1,33 @@
 // @lazyImports
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { textFix } from "../config/fix";
-import { gatewayApiChart } from "../config/gatewayApiChart";
-import { generatorContract } from "../config/planning/talosLibrary";
-import { hasAccountAt, hasSite } from "../config/planning/topology";
-import { parsePath } from "../config/problem";
-import { guarded, guardRun } from "../config/pulumi/refusal";
-import { hasEngine, isInline, ofRun } from "../config/pulumi/run";
-import { keyName, warn } from "../config/pulumi/wording";
-import type { Settings } from "../config/schema";
-import type { BackupSecretKey, SecretKey, VaultSecretKey } from "../config/secrets";
+import { textFix } from "../config/problems/fix";
+import { gatewayApiChart } from "../config/base/kubernetes/gatewayApiChart";
+import { generatorContract } from "../config/model/nodes/talosLibrary";
+import { hasAccountAt, hasSite } from "../config/model/nodes/topology";
+import { parsePath } from "../config/problems/problem";
+import { guarded, guardRun } from "../config/problems/refusal";
+import { hasEngine, isInline, ofRun } from "../config/base/pulumi/run";
+import { keyName, warn } from "../config/problems/wording";
+import type { Settings } from "../config/sections/settings";
+import type {
+  BackupSecretKey,
+  SecretKey,
+  VaultSecretKey,
+} from "../config/base/secrets/coreSecrets";
 import {
   type ClusterSettings,
   isValidated,
   throwProblems,
   validatedSettings,
-} from "../config/pulumi/settingsInCode";
-import { namespace } from "../config/stackKeys";
-import { type HeldVersions, parseHeldVersions, upgradeVariable } from "../config/upgradeRun";
-import { valueAtPath } from "../config/values";
+} from "../config/settingsInCode";
+import { namespace } from "../config/file/stackKeys";
+import {
+  type HeldVersions,
+  parseHeldVersions,
+  upgradeVariable,
+} from "../config/deployed/state/upgradeRun";
+import { valueAtPath } from "../config/base/values";
 import { declarationsOf } from "./apps/declarations";
 import { guardAppData } from "./apps/guard";
 import { authUrnOf } from "./deletions/findings";

@@ -2,12 +2,12 @@
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
-import { locationOf } from "../config/nodeLabels";
-import type { MtuChain } from "../config/planning/mtuChain";
-import { isOwnMachine } from "../config/planning/topology";
-import type { NodeSettings, Role, Settings } from "../config/schema";
-import { generatorContract } from "../config/planning/talosLibrary";
-import type { HeldVersions } from "../config/upgradeRun";
+import { locationOf } from "../config/model/nodes/labels";
+import type { MtuChain } from "../config/model/network/mtuChain";
+import { isOwnMachine } from "../config/model/nodes/topology";
+import type { NodeSettings, Role, Settings } from "../config/sections/settings";
+import { generatorContract } from "../config/model/nodes/talosLibrary";
+import type { HeldVersions } from "../config/deployed/state/upgradeRun";
 import { authorityOf } from "./certificates/credentials";
 import { talosWaitHooks } from "./configurationErrors";
 import { vpsFirewallRules } from "./firewallRules";

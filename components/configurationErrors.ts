@@ -1,7 +1,7 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { vendorOf } from "../config/planning/topology";
-import type { NodeSettings } from "../config/schema";
+import { vendorOf } from "../config/model/nodes/topology";
+import type { NodeSettings } from "../config/sections/settings";
 import { decoded, type EncodedCredentials } from "./certificates/credentials";
 import { errorHook, report, resourceHook } from "./hooks";
 import { reportWait, type TalosRequest } from "./machines/talosWait";

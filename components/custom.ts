@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { WrittenApp } from "../config/appSchema";
-import type { Settings } from "../config/schema";
+import type { WrittenApp } from "../config/sections/app";
+import type { Settings } from "../config/sections/settings";
 import type { App } from "./app";
 import type { HybridCluster } from "./hybridCluster";
 

@@ -2,7 +2,7 @@ import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
-import type { Settings } from "../config/schema";
+import type { Settings } from "../config/sections/settings";
 import type { DnsCredentials } from "./dns/credentials";
 import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./dns/chartValues";
 import { backupSummary } from "./dns/databaseObjects";
@@ -12,8 +12,8 @@ import { dsCommand } from "./dns/nameServerConfiguration";
 import { createNameServers } from "./dns/nameServers";
 import { networkPolicies } from "./dns/networkPolicies";
 import { createZones } from "./dns/zones";
-import { planZones } from "../config/planning/zones/plan";
-import { placementOf } from "../config/planning/placement";
+import { planZones } from "../config/model/dns/plan";
+import { placementOf } from "../config/model/nodes/placement";
 import {
   backupKeysOf,
   type InCluster,

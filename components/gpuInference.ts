@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "./dependencies";
-import { coreLoginOf } from "../config/features/coreLogin";
-import { ciliumPolicy } from "../config/kubernetes/ciliumPolicy";
-import type { Settings } from "../config/schema";
+import { coreLoginOf } from "../config/model/features/coreLogin";
+import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
+import type { Settings } from "../config/sections/settings";
 import { clientSecretIn } from "./features/clientSecret";
 import type { SharedSecret } from "./features/context";
 import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./inCluster";
@@ -27,9 +27,9 @@ import { routeSpec } from "./inference/route";
 import { operatorObject } from "./platform/operatorObject";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
 import type { Vault } from "./vault";
-import { ownNameRules } from "../config/networkRules";
-import { hasGpu } from "../config/nodeLabels";
-import { proxmoxStorageClass } from "../config/planning/volumeClasses";
+import { ownNameRules } from "../config/base/kubernetes/networkRules";
+import { hasGpu } from "../config/model/nodes/labels";
+import { proxmoxStorageClass } from "../config/model/storage/volumeClasses";
 
 export interface GpuInferenceArgs extends Dependencies {
   /** A validated stack file with a GPU node. */

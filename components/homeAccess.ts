@@ -1,13 +1,13 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { frontLabelsOf, isExternal, podLabelsOf, serviceOf } from "../config/apps/external";
-import { appsIn } from "../config/apps/resolved";
-import type { PlannedObject } from "../config/features/plan";
-import { pathRoutesOf } from "../config/planning/appPorts";
-import { frontPort } from "../config/planning/apps";
-import { homeAccessOf, homeNamespace, isHomeOnly } from "../config/planning/homeAccess";
-import { placementOf } from "../config/planning/placement";
-import type { Settings } from "../config/schema";
+import { frontLabelsOf, isExternal, podLabelsOf, serviceOf } from "../config/model/apps/external";
+import { appsIn } from "../config/model/apps/resolved";
+import type { PlannedObject } from "../config/model/features/plan";
+import { pathRoutesOf } from "../config/model/apps/ports";
+import { frontPort } from "../config/model/apps/apps";
+import { homeAccessOf, homeNamespace, isHomeOnly } from "../config/model/network/homeAccess";
+import { placementOf } from "../config/model/nodes/placement";
+import type { Settings } from "../config/sections/settings";
 import { allDeclared, declarationsOf, withAppsInCode } from "./apps/declarations";
 import { PlannedResource } from "./features/plannedResource";
 import { proxyObjects } from "./home/proxy";

@@ -1,11 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { eachPort } from "../config/planning/appPorts";
-import { hasVendor } from "../config/planning/topology";
-import { orRefuse } from "../config/pulumi/refusal";
-import type { Role, Settings, Site } from "../config/schema";
-import { isValidated } from "../config/pulumi/settingsInCode";
-import { namespace } from "../config/stackKeys";
+import { eachPort } from "../config/model/apps/ports";
+import { hasVendor } from "../config/model/nodes/topology";
+import { orRefuse } from "../config/problems/refusal";
+import type { Role, Settings, Site } from "../config/sections/settings";
+import { isValidated } from "../config/settingsInCode";
+import { namespace } from "../config/file/stackKeys";
 import { clusterAccess } from "./clusterAccess";
 import {
   type ClusterSecrets,
@@ -15,9 +15,9 @@ import {
   secretsFrom,
 } from "./clusterDefaults";
 import { clusterMembers, type MembersWithWorkers } from "./clusterMembers";
-import { planZones } from "../config/planning/zones/plan";
-import { clusterMtu, type MtuChain } from "../config/planning/mtuChain";
-import { placementOf } from "../config/planning/placement";
+import { planZones } from "../config/model/dns/plan";
+import { clusterMtu, type MtuChain } from "../config/model/network/mtuChain";
+import { placementOf } from "../config/model/nodes/placement";
 import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
-import type { KeyNumbers } from "../config/keys/keyNumbers";
-import { guarded } from "../config/pulumi/refusal";
+import type { KeyNumbers } from "../config/sections/keyNumbers";
+import { guarded } from "../config/problems/refusal";
 import { linkToSeed } from "./backup/key";
 import { programCredentials } from "./certificates/credentials";
 import type { DatabaseAccount, DnsCredentials } from "./dns/credentials";

@@ -1,17 +1,17 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { isExternal } from "../config/apps/external";
-import { featuresUsedBy } from "../config/apps/needs";
-import type { Features } from "../config/features/feature";
-import { gatewayApiChart } from "../config/gatewayApiChart";
+import { isExternal } from "../config/model/apps/external";
+import { featuresUsedBy } from "../config/model/features/needs";
+import type { Features } from "../config/model/features/feature";
+import { gatewayApiChart } from "../config/base/kubernetes/gatewayApiChart";
 import { loadConfig } from "../config/load";
-import { failureImpactSummary } from "../config/planning/failureImpact";
-import { hasSite } from "../config/planning/topology";
-import { orRefuse, refuse } from "../config/pulumi/refusal";
-import { projectDirectory } from "../config/root";
-import { smtpPasswordKey } from "../config/secrets";
-import { fullKey } from "../config/stackKeys";
-import { generatorContract } from "../config/planning/talosLibrary";
+import { failureImpactSummary } from "../config/model/cluster/failureImpact";
+import { hasSite } from "../config/model/nodes/topology";
+import { orRefuse, refuse } from "../config/problems/refusal";
+import { projectDirectory } from "../config/base/root";
+import { smtpPasswordKey } from "../config/base/secrets/coreSecrets";
+import { fullKey } from "../config/file/stackKeys";
+import { generatorContract } from "../config/model/nodes/talosLibrary";
 import { App, type AppArgs } from "./app";
 import { backUpExports } from "./backup/exports";
 import { allDeclared } from "./apps/declarations";

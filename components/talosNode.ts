@@ -1,9 +1,15 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
-import { isOwnMachine, type MachineNode } from "../config/planning/topology";
-import { guarded, orRefuse } from "../config/pulumi/refusal";
-import type { HomeNodeSettings, NodeSettings, Role, Site, VpsNodeSettings } from "../config/schema";
+import { isOwnMachine, type MachineNode } from "../config/model/nodes/topology";
+import { guarded, orRefuse } from "../config/problems/refusal";
+import type {
+  HomeNodeSettings,
+  NodeSettings,
+  Role,
+  Site,
+  VpsNodeSettings,
+} from "../config/sections/settings";
 import { checkedWorkerArgs, type Worker, workerOptions } from "./addedWorker";
 import { rejectedRebootHook, talosWaitHooks } from "./configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";

@@ -1,6 +1,6 @@
-import { formatProblem, removedEntry } from "./configError";
-import type { ParsedStackFile } from "./parsedStackFile";
-import type { Problem } from "./problem";
+import { formatProblem, removedEntry } from "./problems/configError";
+import type { ParsedStackFile } from "./file/parsedStackFile";
+import type { Problem } from "./problems/problem";
 import { withRenamedKeys } from "./renamedKeys";
 
 /** Whether the fix of another problem solves this one, so that a second fix would do harm. */

@@ -1,32 +1,32 @@
 import { existsSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
-import { withAbsentKey } from "./absentKeys";
-import { loadedFeatures } from "./apps/inCode";
-import { withKeptVersions } from "./apps/keptVersions";
-import { restoredImages } from "./backups/restoreRun";
-import { storedSecretKeys } from "./apps/storedSecrets";
-import { appStorageBudget } from "./checks/appStorageBudget";
-import type { PartialSettings } from "./checks/check";
-import { dnsTokenProblems } from "./checks/dnsProvider";
-import { toleranceOfRun } from "./checks/tolerance";
-import { ConfigError } from "./configError";
+import { withAbsentKey } from "./sections/absentKeys";
+import { loadedFeatures } from "./model/apps/inCode";
+import { withKeptVersions } from "./deployed/apps/keptVersions";
+import { restoredImages } from "./base/pulumi/restoreRun";
+import { storedSecretKeys } from "./model/apps/storedSecrets";
+import { appStorageBudget } from "./checks/applications/storageBudget";
+import type { PartialSettings } from "./checks/common/check";
+import { dnsTokenProblems } from "./checks/dns/provider";
+import { toleranceOfRun } from "./checks/common/tolerance";
+import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
-import { encryptionWarnings, hideEncrypted } from "./encryptedSettings";
-import { withDeployedDatabases } from "./deployedDatabases";
-import { deployedVersions, withDeployedVersions } from "./deployedVersions";
-import { enabledFeatures, neededSecrets, unusedSecrets } from "./features/enabled";
-import type { Features } from "./features/feature";
-import { stackSchemaOf } from "./features/stackSchema";
-import { unlistedDnsProvider } from "./features/unlisted";
-import { withFilesBeside } from "./filesBeside";
-import { secretFix } from "./fix";
-import { messageOf } from "./messageOf";
-import { placeholdersOfRun } from "./placeholdersOfRun";
-import type { Problem } from "./problem";
-import { refuse } from "./pulumi/refusal";
-import { RunError } from "./pulumi/runError";
-import type { Settings } from "./schema";
-import { unknownOwnKey } from "./schemaProblems";
+import { encryptionWarnings, hideEncrypted } from "./file/encryptedSettings";
+import { withDeployedDatabases } from "./deployed/state/databases";
+import { deployedVersions, withDeployedVersions } from "./deployed/state/versions";
+import { enabledFeatures, neededSecrets, unusedSecrets } from "./model/features/enabled";
+import type { Features } from "./model/features/feature";
+import { stackSchemaOf } from "./sections/stackSchema";
+import { unlistedDnsProvider } from "./model/features/unlisted";
+import { withFilesBeside } from "./file/filesBeside";
+import { secretFix } from "./problems/fix";
+import { messageOf } from "./base/messageOf";
+import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
+import type { Problem } from "./problems/problem";
+import { refuse } from "./problems/refusal";
+import { RunError } from "./base/pulumi/runError";
+import type { Settings } from "./sections/settings";
+import { unknownOwnKey } from "./checks/input/schemaProblems";
 import {
   type BackupSecretKey,
   backupSecretKeys,
@@ -35,18 +35,18 @@ import {
   type SecretSpec,
   type VaultSecretKey,
   smtpPasswordKey,
-} from "./secrets";
-import { neededCoreSecrets, requiredSecrets } from "./neededSecrets";
-import { setSecretFix } from "./secretFixes";
-import { readStackFileAt } from "./stackFile";
-import { shortKey, namespace } from "./stackKeys";
-import { exportedResources } from "./stackState";
-import { parseSection } from "./stackText";
-import type { ParsedStackFile } from "./parsedStackFile";
-import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./upgradeRun";
+} from "./base/secrets/coreSecrets";
+import { neededCoreSecrets, requiredSecrets } from "./model/cluster/neededSecrets";
+import { setSecretFix } from "./problems/secretFixes";
+import { readStackFileAt } from "./file/stackFile";
+import { shortKey, namespace } from "./file/stackKeys";
+import { exportedResources } from "./base/pulumi/stackState";
+import { parseSection } from "./file/stackText";
+import type { ParsedStackFile } from "./file/parsedStackFile";
+import { type HeldVersions, parseHeldVersions, upgradeVariable } from "./deployed/state/upgradeRun";
 import { coreSections, validate } from "./validate";
-import { validParts } from "./validParts";
-import { rememberValid } from "./pulumi/copiedSettings";
+import { validParts } from "./sections/values/validParts";
+import { rememberValid } from "./copiedSettings";
 
 // An owner's program can test a `ConfigError` with `instanceof pulumi.RunError`.
 Object.setPrototypeOf(RunError.prototype, pulumi.RunError.prototype);

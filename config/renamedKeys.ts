@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { encryptedPaths } from "./encryptedSettings";
-import { textFix } from "./fix";
-import { printedEdit } from "./printedFix";
-import { parsePath, type Problem } from "./problem";
-import { parseStackFile } from "./stackText";
-import type { ParsedStackFile } from "./parsedStackFile";
+import { encryptedPaths } from "./file/encryptedSettings";
+import { textFix } from "./problems/fix";
+import { printedEdit } from "./problems/printedFix";
+import { parsePath, type Problem } from "./problems/problem";
+import { parseStackFile } from "./file/stackText";
+import type { ParsedStackFile } from "./file/parsedStackFile";
 import { validate } from "./validate";
 
 /** Each round reaches one level deeper. A key behind an alias could be renamed back and forth. */

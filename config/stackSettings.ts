@@ -1,19 +1,19 @@
 import { z } from "zod";
-import type { Check } from "./checks/check";
-import { type Tolerance, tolerateAll, tolerateDeployed } from "./checks/tolerance";
-import { ConfigError } from "./configError";
+import type { Check } from "./checks/common/check";
+import { type Tolerance, tolerateAll, tolerateDeployed } from "./checks/common/tolerance";
+import { ConfigError } from "./problems/configError";
 import { joinProblems } from "./joinProblems";
-import { withDeployedDatabases } from "./deployedDatabases";
-import { stateReader, type ReadState } from "./pulumi/cli";
-import { decryptSettings, encryptedPaths } from "./encryptedSettings";
-import type { Features } from "./features/feature";
-import { withFilesBeside } from "./filesBeside";
-import { textFix } from "./fix";
-import type { Problem } from "./problem";
-import { projectDirectory } from "./root";
-import type { Settings } from "./schema";
-import { readStackFile } from "./stackFile";
-import { parseStackFile } from "./stackText";
+import { withDeployedDatabases } from "./deployed/state/databases";
+import { stateReader, type ReadState } from "./base/pulumi/cli";
+import { decryptSettings, encryptedPaths } from "./file/encryptedSettings";
+import type { Features } from "./model/features/feature";
+import { withFilesBeside } from "./file/filesBeside";
+import { textFix } from "./problems/fix";
+import type { Problem } from "./problems/problem";
+import { projectDirectory } from "./base/root";
+import type { Settings } from "./sections/settings";
+import { readStackFile } from "./file/stackFile";
+import { parseStackFile } from "./file/stackText";
 import { validate } from "./validate";
 
 const notDecrypted = (path: string): Problem => ({

@@ -1,37 +1,37 @@
-import { withAbsentHome } from "./absentKeys";
-import { withFeatureKeys } from "./apps/featureKeys";
-import { rememberFeatures } from "./apps/inCode";
-import { extendBy, inOrderOfFeatures, resolveApps } from "./apps/resolve";
-import { resolvedAppsOf, withResolvedApps } from "./apps/resolved";
-import { withValidApps } from "./apps/validEntries";
-import { withBackupSettings } from "./backups/destination";
+import { withAbsentHome } from "./sections/absentKeys";
+import { withFeatureKeys } from "./model/apps/featureKeys";
+import { rememberFeatures } from "./model/apps/inCode";
+import { extendBy, inOrderOfFeatures, resolveApps } from "./model/apps/resolve";
+import { resolvedAppsOf, withResolvedApps } from "./model/apps/resolved";
+import { withValidApps } from "./model/apps/validEntries";
+import { withBackupSettings } from "./model/backups/destination";
 import { checks as allChecks } from "./checks";
-import { modelProviderProblems } from "./checks/inference";
-import type { Check, PartialSettings } from "./checks/check";
-import { featureHelmValues } from "./checks/helmValues";
-import { vendorKeys } from "./checks/machines";
-import { withMarkedValues } from "./checks/markedValues";
-import { unknownServerTypes } from "./checks/serverLocations";
-import { type Tolerance, withTolerance } from "./checks/tolerance";
-import { unreadMetrics } from "./checks/unreadKeys";
-import { cleanForm } from "./cleanForm";
+import { modelProviderProblems } from "./checks/platform/inference";
+import type { Check, PartialSettings } from "./checks/common/check";
+import { featureHelmValues } from "./checks/platform/helmValues";
+import { vendorKeys } from "./checks/nodes/machines";
+import { withMarkedValues } from "./checks/input/markedValues";
+import { unknownServerTypes } from "./checks/sizing/serverLocations";
+import { type Tolerance, withTolerance } from "./checks/common/tolerance";
+import { unreadMetrics } from "./checks/input/unreadKeys";
+import { cleanForm } from "./sections/values/cleanForm";
 import {
   enabledFeatures,
   missingNeeds,
   ownProblems,
   withRequestedSections,
   withSections,
-} from "./features/enabled";
-import type { Features } from "./features/feature";
-import { plansOf } from "./features/plans";
-import { stackSchemaOf } from "./features/stackSchema";
-import { hasSite } from "./planning/topology";
-import type { Problem } from "./problem";
-import type { CoreSettings, Settings } from "./schema";
-import { schemaProblems } from "./schemaProblems";
-import { withSettledFixes } from "./settledFixes";
-import { validParts } from "./validParts";
-import { valueAt } from "./values";
+} from "./model/features/enabled";
+import type { Features } from "./model/features/feature";
+import { plansOf } from "./model/features/plans";
+import { stackSchemaOf } from "./sections/stackSchema";
+import { hasSite } from "./model/nodes/topology";
+import type { Problem } from "./problems/problem";
+import type { CoreSettings, Settings } from "./sections/settings";
+import { schemaProblems } from "./checks/input/schemaProblems";
+import { withSettledFixes } from "./problems/settledFixes";
+import { validParts } from "./sections/values/validParts";
+import { valueAt } from "./base/values";
 
 type Sections = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import type { Features } from "../config/features/feature";
+import type { Features } from "../config/model/features/feature";
 import { admission } from "./admission";
 import { buckets } from "./buckets";
 import { devices } from "./devices";

@@ -5,12 +5,12 @@ import type { Progress } from "../cli/base/terminal/progress";
 import { provideSnapshot } from "../cli/commands/preview/simulatedSnapshot";
 import { labStack } from "../cli/stack/selectStack";
 import { runEngine } from "../cli/stack/state/runEngine";
-import { PulumiCli, type PulumiResult } from "../config/pulumi/cli";
-import type { PulumiError } from "../config/pulumi/error";
-import { type PulumiOptions, runPulumi } from "../config/pulumi/process";
-import { projectDirectory } from "../config/root";
-import type { Settings } from "../config/schema";
-import { readStackFile } from "../config/stackFile";
+import { PulumiCli, type PulumiResult } from "../config/base/pulumi/cli";
+import type { PulumiError } from "../config/base/pulumi/error";
+import { type PulumiOptions, runPulumi } from "../config/base/pulumi/process";
+import { projectDirectory } from "../config/base/root";
+import type { Settings } from "../config/sections/settings";
+import { readStackFile } from "../config/file/stackFile";
 import { features } from "../features";
 import {
   configOf,
@@ -37,7 +37,7 @@ import { type LabNetworks, onLoopback } from "./stackFile/loopback";
 import { readSourceRecord, writeSourceRecord } from "./stackFile/source";
 import { setUpVendors } from "./stackFile/vendors";
 import { startSupervisor, stopSupervisor } from "./supervisor/control";
-import { run } from "../config/processes";
+import { run } from "../config/base/processes";
 
 export { LabError, type LabNetworks };
 

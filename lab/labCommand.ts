@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { command } from "../cli/base/command/runMain";
-import { run } from "../config/processes";
-import { program, projectDirectory } from "../config/root";
+import { run } from "../config/base/processes";
+import { program, projectDirectory } from "../config/base/root";
 import { defaultNetworks, Lab, LabError, labDirectory } from "./lab";
 import { inLab } from "./operatorShell";
 import { withHetznerApi } from "./hetznerApi";

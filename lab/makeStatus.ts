@@ -6,7 +6,7 @@ import { runMain } from "../cli/base/command/runMain";
 import { printStatus } from "../cli/health/status/printStatus";
 import { Terminal } from "../cli/base/terminal/terminal";
 import { Connection } from "../components/kubernetes/connection";
-import { projectDirectory } from "../config/root";
+import { projectDirectory } from "../config/base/root";
 import { defaultNetworks, LabError, labDirectory } from "./lab";
 import { readSource, readSourceRecord } from "./stackFile/source";
 

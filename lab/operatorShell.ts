@@ -5,9 +5,9 @@ import { labStack } from "../cli/stack/selectStack";
 import { logFileOf } from "../cli/stack/state/runEngine";
 import { shellWord } from "../cli/base/terminal/shell";
 import { skippable } from "../cli/deploy/up/skippableChecks";
-import { withFilesBeside } from "../config/filesBeside";
-import { program } from "../config/root";
-import { readStackFileAt } from "../config/stackFile";
+import { withFilesBeside } from "../config/file/filesBeside";
+import { program } from "../config/base/root";
+import { readStackFileAt } from "../config/file/stackFile";
 import { features } from "../features";
 import type { Lab } from "./lab";
 

@@ -1,5 +1,5 @@
-import { type Json, type JsonObject, textAt } from "../config/json";
-import { homeRegion } from "../config/nodeLabels";
+import { type Json, type JsonObject, textAt } from "../config/base/json";
+import { homeRegion } from "../config/model/nodes/labels";
 import { HetznerCloud } from "./hetzner/cloud";
 import * as volumes from "./hetzner/volumes";
 import { ProxmoxCluster } from "./proxmox/cluster";

@@ -1,4 +1,4 @@
-import type { Site } from "../config/schema";
+import type { Site } from "../config/sections/settings";
 
 /** A Hetzner server, a Proxmox VM or an existing machine. */
 export interface Machine {

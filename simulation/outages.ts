@@ -1,4 +1,4 @@
-import type { Site } from "../config/schema";
+import type { Site } from "../config/sections/settings";
 import type { Store } from "./store";
 
 export type Outage =

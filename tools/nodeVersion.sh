@@ -1,5 +1,5 @@
 #!/usr/bin/env sh
-# Fails unless the Node on PATH can run hybrid. The downloads need its support of proxies. config/versions.ts has the same range.
+# Fails unless the Node on PATH can run hybrid. The downloads need its support of proxies. config/base/versions.ts has the same range.
 version=$(node --version 2>/dev/null) || version=none
 case $version in
 none | v?.* | v1?.* | v2[013].* | v22.?.* | v22.1?.* | v22.20.* | v24.[0-4].*)

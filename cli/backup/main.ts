@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { optionWords, runAlias } from "../commandLine/alias";
 
 /* Alias of `hybrid state`. Its exit code is 2 if the preview after a restore shows changes. */

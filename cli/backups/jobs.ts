@@ -1,11 +1,11 @@
 import { dnsBackupJob, dnsBackupPattern, dnsNamespace } from "../../components/dns/names";
 import { etcdBackupNamespace, snapshotPattern } from "../../components/etcd/names";
-import { backupFolder } from "../../config/backups/destination";
-import { objectsJob, objectsSuffix } from "../../config/backups/objects";
-import { backupNamespace } from "../../config/backups/server";
-import type { BucketSettings } from "../../config/bucketSchema";
-import type { ObjectName } from "../../config/features/plan";
-import type { Settings } from "../../config/schema";
+import { backupFolder } from "../../config/model/backups/destination";
+import { objectsJob, objectsSuffix } from "../../config/model/backups/objects";
+import { backupNamespace } from "../../config/model/backups/server";
+import type { BucketSettings } from "../../config/sections/bucket";
+import type { ObjectName } from "../../config/model/features/plan";
+import type { Settings } from "../../config/sections/settings";
 
 /** A job of the cluster that uploads backups to a bucket. */
 export interface BackupJob {

@@ -1,9 +1,9 @@
 // @lazyImports
 import { setTimeout as sleep } from "node:timers/promises";
 import { readHardware } from "../../components/machines/own/hardware";
-import { PassphraseCipher } from "../../config/passphraseCipher";
-import { run, type RunOptions, type RunResult } from "../../config/processes";
-import { simulatedVariable } from "../../config/simulatedRun";
+import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import { run, type RunOptions, type RunResult } from "../../config/base/processes";
+import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
 import type { Clock } from "./wait";

@@ -1,4 +1,4 @@
-import { formatValue } from "../../config/problem";
+import { formatValue } from "../../config/problems/problem";
 
 const form =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?((?<=:\d\d:\d\d)\.\d+)?(?: ?(Z|UTC|([+-]\d\d)(?::?(\d\d))?))?)?$/i;

@@ -1,6 +1,6 @@
 // @lazyImports
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { NoResponseError } from "./http/request";
 
 export interface Clock {

@@ -1,8 +1,8 @@
 // @lazyImports
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { interruptSignals } from "../../config/processes";
-import { projectDirectory } from "../../config/root";
+import { interruptSignals } from "../../config/base/processes";
+import { projectDirectory } from "../../config/base/root";
 import { refuseOutdatedState } from "../backups/state/refuseOutdatedState";
 import { refuseSeveral, UsageError } from "../base/command/exitCodes";
 import { optionsOf, type ParsedCommand } from "../base/command/parser";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { backupLabel } from "../../components/backup/names";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 import {
   controllerOf,
   hasCondition,

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { exitCodes } from "../base/command/exitCodes";
 import { optionWords, runAlias } from "../commandLine/alias";
 

@@ -1,5 +1,5 @@
-import { projectDirectory } from "../../config/root";
-import { StackFileError, stackNames } from "../../config/stackFile";
+import { projectDirectory } from "../../config/base/root";
+import { StackFileError, stackNames } from "../../config/file/stackFile";
 import { optionWords, runAlias } from "../commandLine/alias";
 import { timedPreview } from "../commands/preview/run";
 

@@ -1,4 +1,4 @@
-import type { ChangeRule } from "../../config/changeRules";
+import type { ChangeRule } from "../../config/sections/changeRules";
 import { groupBy } from "../base/groupBy";
 import { withLinks } from "./markdownTable";
 

@@ -1,7 +1,7 @@
-import type { Feature, Features } from "../../config/features/feature";
-import { relationsOf } from "../../config/features/relations";
-import { stackSchemaOf } from "../../config/features/stackSchema";
-import { objectAt, textAt } from "../../config/json";
+import type { Feature, Features } from "../../config/model/features/feature";
+import { relationsOf } from "../../config/model/features/relations";
+import { stackSchemaOf } from "../../config/sections/stackSchema";
+import { objectAt, textAt } from "../../config/base/json";
 import { changeList, ruleText } from "./changeList";
 import { rowsBelow, sectionSchemas } from "./keyRows";
 import { type Key, keyOf, keyTable, originalOf } from "./keyTable";

@@ -1,7 +1,14 @@
 import { z } from "zod";
-import type { Features } from "../../config/features/feature";
-import { stackSchemaOf } from "../../config/features/stackSchema";
-import { type Json, type JsonObject, isList, isObject, objectAt, textAt } from "../../config/json";
+import type { Features } from "../../config/model/features/feature";
+import { stackSchemaOf } from "../../config/sections/stackSchema";
+import {
+  type Json,
+  type JsonObject,
+  isList,
+  isObject,
+  objectAt,
+  textAt,
+} from "../../config/base/json";
 
 /** JSON schemas of the sections of a stack file, with defaults and descriptions. */
 export const sectionSchemas = (features: Features): JsonObject =>

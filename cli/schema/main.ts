@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory } from "../../config/root";
+import { packageDirectory } from "../../config/base/root";
 import { features } from "../../features";
 import { commandPage, commandReference } from "./commandReference";
 import { readyMadePage, withReadyMadeTable } from "./readyMadeTable";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory } from "../../config/root";
+import { packageDirectory } from "../../config/base/root";
 
 const marker = "<!-- `make schema` writes this table. -->";
 

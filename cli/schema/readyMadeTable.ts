@@ -1,9 +1,9 @@
 import { readyMadeEntries } from "../../catalog/apps/entries";
 import type { ReadyMade } from "../../catalog/apps/entry";
-import { imageVersion } from "../../config/apps/version";
-import type { AppSettings } from "../../config/appSchema";
-import { completeAppIn, sidecarsOf } from "../../config/planning/apps";
-import { factsOf, loginModeOf } from "../../config/planning/readyMadeSettings";
+import { imageVersion } from "../../config/model/images/version";
+import type { AppSettings } from "../../config/sections/app";
+import { completeAppIn, sidecarsOf } from "../../config/model/apps/apps";
+import { factsOf, loginModeOf } from "../../config/model/apps/readyMadeSettings";
 import { withTable } from "./markdownTable";
 
 export const readyMadePage = "docs/ready-made.md";

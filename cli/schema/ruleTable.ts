@@ -1,7 +1,7 @@
 import type { Policies } from "@pulumi/policy";
-import type { Features } from "../../config/features/feature";
-import { featureFile } from "../../config/features/featureFile";
-import { packageDirectory } from "../../config/root";
+import type { Features } from "../../config/model/features/feature";
+import { featureFile } from "../../config/model/features/featureFile";
+import { packageDirectory } from "../../config/base/root";
 import { rules } from "../../policies/rules";
 import { type Row, withTable } from "./markdownTable";
 

@@ -1,7 +1,7 @@
-import { editorSchemas } from "../../config/editorSchema";
-import type { Features } from "../../config/features/feature";
-import { stackSchemaOf } from "../../config/features/stackSchema";
-import type { JsonObject } from "../../config/json";
+import { editorSchemas } from "../../config/sections/editorSchema";
+import type { Features } from "../../config/model/features/feature";
+import { stackSchemaOf } from "../../config/sections/stackSchema";
+import type { JsonObject } from "../../config/base/json";
 import { features as allFeatures } from "../../features";
 import { configurationReference } from "./configurationReference";
 

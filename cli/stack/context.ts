@@ -1,5 +1,5 @@
-import type { PulumiCli } from "../../config/pulumi/cli";
-import type { Settings } from "../../config/schema";
+import type { PulumiCli } from "../../config/base/pulumi/cli";
+import type { Settings } from "../../config/sections/settings";
 import type { Needs } from "../base/command/definition";
 import type { Machine, RunProgram } from "../base/machine";
 import type { Progress } from "../base/terminal/progress";

@@ -1,7 +1,7 @@
-import { PassphraseCipher } from "../../config/passphraseCipher";
-import { readStackFile } from "../../config/stackFile";
-import { parseStackFile } from "../../config/stackText";
-import { valueAt } from "../../config/values";
+import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import { readStackFile } from "../../config/file/stackFile";
+import { parseStackFile } from "../../config/file/stackText";
+import { valueAt } from "../../config/base/values";
 import type { StackContext } from "./context";
 
 type Entries = readonly (readonly [key: string, value: string | undefined])[];

@@ -1,8 +1,8 @@
 // @lazyImports
-import { MissingProgramError } from "../../config/processes";
-import { PulumiCli } from "../../config/pulumi/cli";
-import { pulumiEnvironment } from "../../config/pulumi/process";
-import type { ExportedState } from "../../config/pulumi/state";
+import { MissingProgramError } from "../../config/base/processes";
+import { PulumiCli } from "../../config/base/pulumi/cli";
+import { pulumiEnvironment } from "../../config/base/pulumi/process";
+import type { ExportedState } from "../../config/base/pulumi/state";
 import type { Machine, RunProgram } from "../base/machine";
 import { once } from "../base/once";
 import { eraseLine, Progress } from "../base/terminal/progress";

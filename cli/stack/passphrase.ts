@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { PassphraseCipher } from "../../config/passphraseCipher";
-import { projectDirectory } from "../../config/root";
-import { readStackFile } from "../../config/stackFile";
-import { stackNames } from "../../config/stackNames";
-import { parseYaml } from "../../config/yamlText";
+import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import { projectDirectory } from "../../config/base/root";
+import { readStackFile } from "../../config/file/stackFile";
+import { stackNames } from "../../config/base/pulumi/stackNames";
+import { parseYaml } from "../../config/file/yamlText";
 import type { Needs } from "../base/command/definition";
 import type { StackContext } from "./context";
 import { readText } from "./texts";

@@ -1,5 +1,5 @@
-import type { BackupSecretKey, SecretKey } from "../../config/secrets";
-import { backupSecretCommands, secretCommands } from "../../config/secretFixes";
+import type { BackupSecretKey, SecretKey } from "../../config/base/secrets/coreSecrets";
+import { backupSecretCommands, secretCommands } from "../../config/problems/secretFixes";
 import { UnavailableError } from "../base/unavailableError";
 
 /** The parts of the StackContext that give a secret. */

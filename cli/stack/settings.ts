@@ -1,12 +1,12 @@
 import path from "node:path";
 import { checks, checksWithoutCapacity } from "../../config/checks";
-import { tolerateAll, tolerateDeployed } from "../../config/checks/tolerance";
-import { ConfigError, formatProblem } from "../../config/configError";
-import { type ReadState, stateReader } from "../../config/pulumi/cli";
-import { decryptSettings } from "../../config/encryptedSettings";
-import { refuseMisreadValues } from "../../config/rewriteGuard";
-import type { Settings } from "../../config/schema";
-import { readStackFile } from "../../config/stackFile";
+import { tolerateAll, tolerateDeployed } from "../../config/checks/common/tolerance";
+import { ConfigError, formatProblem } from "../../config/problems/configError";
+import { type ReadState, stateReader } from "../../config/base/pulumi/cli";
+import { decryptSettings } from "../../config/file/encryptedSettings";
+import { refuseMisreadValues } from "../../config/file/rewriteGuard";
+import type { Settings } from "../../config/sections/settings";
+import { readStackFile } from "../../config/file/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 

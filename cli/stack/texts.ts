@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { decodeText } from "../../config/yamlText";
+import { decodeText } from "../../config/file/yamlText";
 
 /** The text of a file that the owner may have saved in UTF-16, or with a byte order mark. */
 export const readText = (file: string): string => decodeText(readFileSync(file));

@@ -1,12 +1,12 @@
 import { checksWithoutCapacity } from "../../config/checks";
-import { tolerateAll } from "../../config/checks/tolerance";
-import { notesWithoutState } from "../../config/deployedDatabases";
-import type { ReadState } from "../../config/pulumi/cli";
-import { decryptSettings } from "../../config/encryptedSettings";
-import type { Settings } from "../../config/schema";
-import { readStackFile } from "../../config/stackFile";
+import { tolerateAll } from "../../config/checks/common/tolerance";
+import { notesWithoutState } from "../../config/deployed/state/databases";
+import type { ReadState } from "../../config/base/pulumi/cli";
+import { decryptSettings } from "../../config/file/encryptedSettings";
+import type { Settings } from "../../config/sections/settings";
+import { readStackFile } from "../../config/file/stackFile";
 import { parseSettings } from "../../config/stackSettings";
-import { parseStackFile } from "../../config/stackText";
+import { parseStackFile } from "../../config/file/stackText";
 import { features } from "../../features";
 
 /** What the stack file states. */

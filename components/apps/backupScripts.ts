@@ -1,4 +1,4 @@
-import { scriptFile } from "../../config/kubernetes/scriptFile";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { listSnapshotsScript } from "../backup/client";
 import { refusalCode, restoreMarker } from "../backup/names";
 import { downloads, readPacks } from "../backup/reading";

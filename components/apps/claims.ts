@@ -1,13 +1,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { backupMark } from "../../config/backups/claims";
-import type { App } from "../../config/planning/apps";
+import { backupMark } from "../../config/model/cluster/claimBackups";
+import type { App } from "../../config/model/apps/apps";
 import {
   hcloudStorageClass,
   homeClassOfVolume,
   proxmoxStorageClass,
-} from "../../config/planning/volumeClasses";
-import { volumeName } from "../../config/planning/appNames";
+} from "../../config/model/storage/volumeClasses";
+import { volumeName } from "../../config/model/apps/names";
 
 /** On a claim whose class follows from `datastores`, and not from a transformation. */
 export const datastoreAnnotation = "hybrid.cluster/datastore";

@@ -1,22 +1,22 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
-import { isStopped } from "../../config/apps/stopped";
+import { isStopped } from "../../config/model/apps/stopped";
 import {
   type DatabaseServer,
   copiedServersOf,
   withBackupUser,
-} from "../../config/backups/databaseServers";
-import { volumeOf } from "../../config/backups/volumeOf";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
-import type { App } from "../../config/planning/apps";
-import { visibleVariables, withReferenced } from "../../config/planning/appVariables";
+} from "../../config/model/backups/databaseServers";
+import { volumeOf } from "../../config/model/backups/volumeOf";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import type { App } from "../../config/model/apps/apps";
+import { visibleVariables, withReferenced } from "../../config/model/apps/variables";
 import { copyDirectory, volumeDirectory } from "./snapshotScripts";
 import { environment } from "./container";
 import { copyService, hostVariable, variablesInScript } from "./copyAccess";
 import { escapeDollars } from "./expansion";
 import { appVolumes, filledVolume, volumeMounts } from "./mounts";
 import { pullSecret } from "./names";
-import { volumeName } from "../../config/planning/appNames";
+import { volumeName } from "../../config/model/apps/names";
 import { templateStep } from "./templates";
 
 /*

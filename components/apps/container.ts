@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { containerSecurity as securityOf } from "../../config/kubernetes/containerSecurity";
-import type { AppContainer } from "../../config/planning/appContainers";
-import type { App } from "../../config/planning/apps";
-import { type Variable, variablesOf } from "../../config/planning/appVariables";
+import { containerSecurity as securityOf } from "../../config/base/kubernetes/containerSecurity";
+import type { AppContainer } from "../../config/model/apps/containers";
+import type { App } from "../../config/model/apps/apps";
+import { type Variable, variablesOf } from "../../config/model/apps/variables";
 import { escapeDollars } from "./expansion";
 import { volumeMounts } from "./mounts";
 

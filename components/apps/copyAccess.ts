@@ -1,10 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { copiedServersOf } from "../../config/backups/databaseServers";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { podsOf, tcp } from "../../config/networkRules";
-import { portsOf } from "../../config/planning/appPorts";
-import type { App } from "../../config/planning/apps";
+import { copiedServersOf } from "../../config/model/backups/databaseServers";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
+import { portsOf } from "../../config/model/apps/ports";
+import type { App } from "../../config/model/apps/apps";
 import { backupLabel } from "../backup/names";
 import { operatorObject } from "../platform/operatorObject";
 import { labelsOf } from "./names";

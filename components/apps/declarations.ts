@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { AppInCode } from "../../config/apps/inCode";
-import { resolvedAppsOf, withResolvedApps } from "../../config/apps/resolved";
-import type { AppSettings } from "../../config/appSchema";
-import type { Settings } from "../../config/schema";
+import type { AppInCode } from "../../config/model/apps/inCode";
+import { resolvedAppsOf, withResolvedApps } from "../../config/model/apps/resolved";
+import type { AppSettings } from "../../config/sections/app";
+import type { Settings } from "../../config/sections/settings";
 import { ofCluster } from "../ofCluster";
 
 /** The pods behind a route. */

@@ -1,12 +1,16 @@
-import { variablesSecret } from "../../config/apps/external";
-import { loginObjectOf, servicesBySecrets } from "../../config/apps/services";
-import { claimedGib } from "../../config/cost/quantity";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import type { DeployedApp, DeployedMount, DeployedVolume } from "../../config/planning/appChanges";
-import { resourceType } from "../../config/resourceTypes";
-import { deployedResources } from "../../config/stackState";
-import { toStrings } from "../../config/values";
-import { hcloudStorageClass } from "../../config/planning/volumeClasses";
+import { variablesSecret } from "../../config/model/apps/external";
+import { loginObjectOf, servicesBySecrets } from "../../config/model/apps/services";
+import { claimedGib } from "../../config/model/cost/quantity";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import type {
+  DeployedApp,
+  DeployedMount,
+  DeployedVolume,
+} from "../../config/deployed/apps/changes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { deployedResources } from "../../config/base/pulumi/stackState";
+import { toStrings } from "../../config/base/values";
+import { hcloudStorageClass } from "../../config/model/storage/volumeClasses";
 import { homeAccessLabel } from "../home/names";
 import { datastoreAnnotation, datastoreOf, machineAnnotation } from "./claims";
 import { type ContainerText, textsOfPod } from "./expansion";

@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { textAt } from "../../config/json";
-import type { App } from "../../config/planning/apps";
-import { deployedResources } from "../../config/stackState";
+import { textAt } from "../../config/base/json";
+import type { App } from "../../config/model/apps/apps";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";

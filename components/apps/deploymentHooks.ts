@@ -1,6 +1,11 @@
-import { type CopyMark, copyMarkOf, copyPodName, unfinishedJob } from "../../config/apps/copyMark";
-import { restoringAnnotation } from "../../config/apps/stopped";
-import { type Json, textAt, valueAt } from "../../config/json";
+import {
+  type CopyMark,
+  copyMarkOf,
+  copyPodName,
+  unfinishedJob,
+} from "../../config/deployed/apps/copyMark";
+import { restoringAnnotation } from "../../config/model/apps/stopped";
+import { type Json, textAt, valueAt } from "../../config/base/json";
 import { type Connection, isNotFound } from "../kubernetes/connection";
 import { fieldManager } from "../kubernetes/objectAnnotations";
 

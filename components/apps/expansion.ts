@@ -1,7 +1,7 @@
-import { type JsonObject, isList, objectsAt, textAt } from "../../config/json";
-import type { App } from "../../config/planning/apps";
-import { containersOf } from "../../config/planning/appContainers";
-import { dollarTokens as tokens, variablesOf } from "../../config/planning/appVariables";
+import { type JsonObject, isList, objectsAt, textAt } from "../../config/base/json";
+import type { App } from "../../config/model/apps/apps";
+import { containersOf } from "../../config/model/apps/containers";
+import { dollarTokens as tokens, variablesOf } from "../../config/model/apps/variables";
 
 /*
  * In `env`, `command` and `args`, Kubernetes turns `$$` into `$`, and replaces `$(NAME)` if that variable is

@@ -1,16 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { App } from "../../config/apps/app";
-import { externalProxy, variablesSecret } from "../../config/apps/external";
-import type { AppProxy } from "../../config/features/plan";
-import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
-import { mainContainerOf } from "../../config/planning/appContainers";
+import type { App } from "../../config/model/apps/app";
+import { externalProxy, variablesSecret } from "../../config/model/apps/external";
+import type { AppProxy } from "../../config/model/features/plan";
+import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
+import { mainContainerOf } from "../../config/model/apps/containers";
 import {
   dollarTokens,
   variablesOf,
   visibleVariables,
   withReferenced,
-} from "../../config/planning/appVariables";
+} from "../../config/model/apps/variables";
 import type { SharedSecret } from "../features/context";
 import { podSpec } from "./pod";
 import { proxyContainer, proxyVolumes } from "./proxy";

@@ -1,29 +1,29 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { AppSettings } from "../../config/appSchema";
-import { isRestore } from "../../config/backups/restoreRun";
+import type { AppSettings } from "../../config/sections/app";
+import { isRestore } from "../../config/base/pulumi/restoreRun";
 import { checks } from "../../config/checks";
-import { completeAppsOf, duplicates } from "../../config/checks/appEntries";
-import { appStorageBudget } from "../../config/checks/appStorageBudget";
-import type { PartialSettings } from "../../config/checks/check";
-import { toleranceOfRun, withTolerance } from "../../config/checks/tolerance";
-import { ConfigError, formatProblem } from "../../config/configError";
-import { editFix, textFix } from "../../config/fix";
+import { completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
+import { appStorageBudget } from "../../config/checks/applications/storageBudget";
+import type { PartialSettings } from "../../config/checks/common/check";
+import { toleranceOfRun, withTolerance } from "../../config/checks/common/tolerance";
+import { ConfigError, formatProblem } from "../../config/problems/configError";
+import { editFix, textFix } from "../../config/problems/fix";
 import {
   accessWarnings,
   dataWarnings,
   takeoverProblems,
   volumeProblems,
-} from "../../config/planning/appChanges";
-import { eachPort, portText, publicPortsOf } from "../../config/planning/appPorts";
-import { type App, featureHostnames } from "../../config/planning/apps";
-import { covers, tenantListenersOf } from "../../config/planning/gatewayListeners";
-import { homeHostnames } from "../../config/planning/homeAccess";
-import { formatValue, type Problem, remedyOf } from "../../config/problem";
-import { guardRun, refuse } from "../../config/pulumi/refusal";
-import { keyName, warn } from "../../config/pulumi/wording";
-import { replacedNode } from "../../config/replaceRun";
-import type { Settings } from "../../config/schema";
-import { deployedResources, exportedResources } from "../../config/stackState";
+} from "../../config/deployed/apps/changes";
+import { eachPort, portText, publicPortsOf } from "../../config/model/apps/ports";
+import { type App, featureHostnames } from "../../config/model/apps/apps";
+import { covers, tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import { homeHostnames } from "../../config/model/network/homeAccess";
+import { formatValue, type Problem, remedyOf } from "../../config/problems/problem";
+import { guardRun, refuse } from "../../config/problems/refusal";
+import { keyName, warn } from "../../config/problems/wording";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import type { Settings } from "../../config/sections/settings";
+import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
 import { movedShareWarnings } from "../platform/shareLinks";
 import { publishedPorts } from "../publishedPorts";
 import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
@@ -31,7 +31,7 @@ import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";
 import { lackProblems, lackText } from "./lacks";
 import { identityWarnings, skippedBackupWarnings } from "./lastingEdits";
-import { withReferences } from "../../config/messages/references";
+import { withReferences } from "../../config/problems/references";
 
 /** Only the stack file opens the firewall, because the policy pack compares the two. */
 function closedPorts(settings: Settings, inCode: readonly AppSettings[]): readonly Problem[] {

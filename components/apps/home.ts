@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { appsIn } from "../../config/apps/resolved";
-import type { App } from "../../config/planning/apps";
+import { appsIn } from "../../config/model/apps/resolved";
+import type { App } from "../../config/model/apps/apps";
 import {
   type HomeAccess,
   homeAccessOf,
   isHomeOnly,
   neededAtHome,
-} from "../../config/planning/homeAccess";
-import type { Settings } from "../../config/schema";
+} from "../../config/model/network/homeAccess";
+import type { Settings } from "../../config/sections/settings";
 import { declarationsOf } from "./declarations";
 
 type ClusterSettings = Pick<Settings, "apps" | "gateway"> & Parameters<typeof homeAccessOf>[0];

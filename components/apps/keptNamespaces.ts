@@ -1,10 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { keptNamespaceSuffix } from "../../config/apps/keptNamespace";
-import { textAt } from "../../config/json";
-import { replacedNode } from "../../config/replaceRun";
-import type { Settings } from "../../config/schema";
-import { deployedResources, retainedUrns } from "../../config/stackState";
+import { keptNamespaceSuffix } from "../../config/deployed/apps/keptNamespace";
+import { textAt } from "../../config/base/json";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import type { Settings } from "../../config/sections/settings";
+import { deployedResources, retainedUrns } from "../../config/base/pulumi/stackState";
 import { readsSecretsLabel } from "../secrets/serviceSecret";
 import { allDeclared } from "./declarations";
 

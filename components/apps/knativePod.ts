@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
-import { type App, frontPort } from "../../config/planning/apps";
+import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
+import { type App, frontPort } from "../../config/model/apps/apps";
 import { podSpec } from "./pod";
 
 type Container = k8s.types.input.core.v1.Container;

@@ -1,15 +1,15 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { httpRule } from "../../config/appCalls";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import type { App } from "../../config/planning/apps";
+import { httpRule } from "../../config/sections/values/appCalls";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import type { App } from "../../config/model/apps/apps";
 import {
   knativeServiceName,
   kourier,
   kourierRule,
   servingApi,
   servingNamespace,
-} from "../../config/planning/scaleToZero";
+} from "../../config/model/apps/scaleToZero";
 import { operatorObject } from "../platform/operatorObject";
 import { type PublicRouteArgs, publicRoute } from "../publicRoute";
 import type { AppConfiguration } from "./configuration";

@@ -1,7 +1,7 @@
-import type { AppInCode } from "../../config/apps/inCode";
-import { textFix } from "../../config/fix";
-import { type JsonObject, objectAt } from "../../config/json";
-import type { Problem } from "../../config/problem";
+import type { AppInCode } from "../../config/model/apps/inCode";
+import { textFix } from "../../config/problems/fix";
+import { type JsonObject, objectAt } from "../../config/base/json";
+import type { Problem } from "../../config/problems/problem";
 import { appsInState, secretsInState } from "./deployedApps";
 
 /**

@@ -1,11 +1,11 @@
-import type { ResolvedApp } from "../../config/apps/app";
-import { aboutApp, type DeployedApp } from "../../config/planning/appChanges";
-import type { App } from "../../config/planning/apps";
-import { visibleVariables } from "../../config/planning/appVariables";
-import { entryOf } from "../../config/planning/readyMadeSettings";
-import { formatValue } from "../../config/problem";
+import type { ResolvedApp } from "../../config/model/apps/app";
+import { aboutApp, type DeployedApp } from "../../config/deployed/apps/changes";
+import type { App } from "../../config/model/apps/apps";
+import { visibleVariables } from "../../config/model/apps/variables";
+import { entryOf } from "../../config/model/apps/readyMadeSettings";
+import { formatValue } from "../../config/problems/problem";
 import type { ContainerText } from "./expansion";
-import { volumeName } from "../../config/planning/appNames";
+import { volumeName } from "../../config/model/apps/names";
 import { backedUpPaths } from "./volumeBackup";
 
 type Lookup = (variable: string) => string | undefined;

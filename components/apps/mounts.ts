@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { AppContainer } from "../../config/planning/appContainers";
-import { type AppPath, isFileKey, mountsOf } from "../../config/planning/appPaths";
-import type { App } from "../../config/planning/apps";
-import { fileKey, filesName, volumeName } from "../../config/planning/appNames";
+import type { AppContainer } from "../../config/model/apps/containers";
+import { type AppPath, isFileKey, mountsOf } from "../../config/model/apps/paths";
+import type { App } from "../../config/model/apps/apps";
+import { fileKey, filesName, volumeName } from "../../config/model/apps/names";
 import { hasSecretFiles, secretFilesSource } from "./secretFiles";
 import { sharedMounts, sharedVolumes } from "./sharedVolume";
 

@@ -3,7 +3,7 @@
  * never change.
  */
 
-export { fileKey, filesName, programSecret, volumeName } from "../../config/planning/appNames";
+export { fileKey, filesName, programSecret, volumeName } from "../../config/model/apps/names";
 
 export const pullSecret = "pull";
 

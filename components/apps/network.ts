@@ -1,7 +1,11 @@
-import { httpRule } from "../../config/appCalls";
-import { isExternal } from "../../config/apps/external";
-import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
-import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
+import { httpRule } from "../../config/sections/values/appCalls";
+import { isExternal } from "../../config/model/apps/external";
+import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
+import {
+  destinationRules,
+  destinationsOf,
+  isNetwork,
+} from "../../config/model/network/destinations";
 import {
   dns,
   ownNameRules,
@@ -9,13 +13,13 @@ import {
   portRule,
   publicAddresses,
   tcp,
-} from "../../config/networkRules";
-import { type PathRoute, portsOf, servedPorts } from "../../config/planning/appPorts";
-import { type App, frontPort } from "../../config/planning/apps";
-import { destinationsBesideVpn, type Vpn, vpnPort } from "../../config/planning/appVpn";
-import { type HomeAccess, isHomeOnly } from "../../config/planning/homeAccess";
-import { hybridPlacement } from "../../config/planning/placement";
-import { fromKnative, scalesToZero, toKourier } from "../../config/planning/scaleToZero";
+} from "../../config/base/kubernetes/networkRules";
+import { type PathRoute, portsOf, servedPorts } from "../../config/model/apps/ports";
+import { type App, frontPort } from "../../config/model/apps/apps";
+import { destinationsBesideVpn, type Vpn, vpnPort } from "../../config/model/apps/vpn";
+import { type HomeAccess, isHomeOnly } from "../../config/model/network/homeAccess";
+import { hybridPlacement } from "../../config/model/nodes/placement";
+import { fromKnative, scalesToZero, toKourier } from "../../config/model/apps/scaleToZero";
 import { homePods, proxyName } from "../home/names";
 import { resolverRule } from "../home/resolver";
 import {

@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { gpuLabelKey } from "../../config/nodeLabels";
-import { gpuRuntimeName } from "../../config/planning/appNames";
-import type { App } from "../../config/planning/apps";
-import { hybridPlacement } from "../../config/planning/placement";
+import { gpuLabelKey } from "../../config/model/nodes/labels";
+import { gpuRuntimeName } from "../../config/model/apps/names";
+import type { App } from "../../config/model/apps/apps";
+import { hybridPlacement } from "../../config/model/nodes/placement";
 import { gpuNodeToleration, runtimeClassName } from "../inference/gpuChartValues";
 import { onNodesOf, onWorkloadNodes } from "../platform/placement";
 

@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { isStopped } from "../../config/apps/stopped";
-import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
-import { type AppContainer, helpersOf, mainContainerOf } from "../../config/planning/appContainers";
-import { gpuRuntimeName } from "../../config/planning/appNames";
-import { portsOf } from "../../config/planning/appPorts";
-import type { App } from "../../config/planning/apps";
+import { isStopped } from "../../config/model/apps/stopped";
+import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
+import { type AppContainer, helpersOf, mainContainerOf } from "../../config/model/apps/containers";
+import { gpuRuntimeName } from "../../config/model/apps/names";
+import { portsOf } from "../../config/model/apps/ports";
+import type { App } from "../../config/model/apps/apps";
 import { resolvedAtHome } from "../home/resolver";
 import { atHome, noEvictionTolerations, onVps } from "../platform/placement";
 import { baseContainer, commandLine, containerSecurity, memory, probes } from "./container";

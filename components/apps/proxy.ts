@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { AppExtension, AppProxy } from "../../config/features/plan";
-import type { App } from "../../config/planning/apps";
+import type { AppExtension, AppProxy } from "../../config/model/features/plan";
+import type { App } from "../../config/model/apps/apps";
 import { commandLine, containerSecurity, environment, memory } from "./container";
 
 /* The container that a feature puts in front of an application. */

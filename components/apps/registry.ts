@@ -2,9 +2,9 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import { registryCaches, registryLogin } from "../../catalog/registry";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { registryOf } from "../../config/planning/readyMade";
-import type { Settings } from "../../config/schema";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { registryOf } from "../../config/model/apps/readyMade";
+import type { Settings } from "../../config/sections/settings";
 import { operatorObject } from "../platform/operatorObject";
 import { labelsOf } from "./names";
 

@@ -1,9 +1,9 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { rootFiles, rootsDirectory } from "../../catalog/apps/roots";
 import { images } from "../../catalog/images";
-import { containersOf } from "../../config/planning/appContainers";
-import { rootsName } from "../../config/planning/appNames";
-import type { App } from "../../config/planning/apps";
+import { containersOf } from "../../config/model/apps/containers";
+import { rootsName } from "../../config/model/apps/names";
+import type { App } from "../../config/model/apps/apps";
 import { containerSecurity, environment, memory } from "./container";
 import { podVolume, volumeMounts } from "./mounts";
 

@@ -1,6 +1,6 @@
-import { featureHostnames } from "../../config/planning/apps";
-import { tenantListenersOf } from "../../config/planning/gatewayListeners";
-import type { Settings } from "../../config/schema";
+import { featureHostnames } from "../../config/model/apps/apps";
+import { tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import type { Settings } from "../../config/sections/settings";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../inference/names";
 import { type Route, allDeclared } from "./declarations";
 

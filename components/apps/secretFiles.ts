@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { PlannedObject } from "../../config/features/plan";
-import type { App } from "../../config/planning/apps";
+import type { PlannedObject } from "../../config/model/features/plan";
+import type { App } from "../../config/model/apps/apps";
 import { namespaceRole, tokenAudience } from "../vault/names";
-import { fileKey } from "../../config/planning/appNames";
+import { fileKey } from "../../config/model/apps/names";
 
 /* `secretFiles`: the Secrets Store CSI driver reads them from Vault into the memory of the node when a pod starts. */
 

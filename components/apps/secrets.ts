@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import type { App } from "../../config/planning/apps";
-import { type AppSecret, secretsOf } from "../../config/planning/appSecrets";
-import type { Settings } from "../../config/schema";
+import type { App } from "../../config/model/apps/apps";
+import { type AppSecret, secretsOf } from "../../config/model/apps/secrets";
+import type { Settings } from "../../config/sections/settings";
 import { type LastingSecret, lastingSecret } from "../keys/lastingSecrets";
 import { allDeclared, declarationsOf } from "./declarations";
 import { deployedApps } from "./deployedApps";
-import { programSecret } from "../../config/planning/appNames";
+import { programSecret } from "../../config/model/apps/names";
 
 type Secret = pulumi.Output<string>;
 

@@ -6,16 +6,16 @@ import {
   isExternal,
   podLabelsOf,
   serviceOf,
-} from "../../config/apps/external";
+} from "../../config/model/apps/external";
 import {
   type AppPort,
   eachPort,
   pathRoutesOf,
   portsOf,
   portText,
-} from "../../config/planning/appPorts";
-import { type App, frontPort } from "../../config/planning/apps";
-import { isHomeOnly } from "../../config/planning/homeAccess";
+} from "../../config/model/apps/ports";
+import { type App, frontPort } from "../../config/model/apps/apps";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
 import { onHomeAddresses } from "../home/proxy";
 import { type PublicRouteArgs, publicRoute } from "../publicRoute";
 import { allDeclared } from "./declarations";

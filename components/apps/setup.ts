@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { type AppContainer, helpersOf } from "../../config/planning/appContainers";
-import type { App } from "../../config/planning/apps";
+import { type AppContainer, helpersOf } from "../../config/model/apps/containers";
+import type { App } from "../../config/model/apps/apps";
 import { baseContainer } from "./container";
 import { podVolume, volumeMounts } from "./mounts";
 

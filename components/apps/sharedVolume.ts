@@ -1,11 +1,19 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { App } from "../../config/apps/app";
-import { isOnMachine } from "../../config/apps/machineShares";
-import { distinctExports, inheritedBackupsOf, sharedDirectoriesOf } from "../../config/apps/shares";
-import { backupMark, savedDirectoryMark } from "../../config/backups/claims";
-import { type AnyShare, sharedStorageClass } from "../../config/sharedStorageSchema";
-import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../config/sharedVolume";
+import type { App } from "../../config/model/apps/app";
+import { isOnMachine } from "../../config/model/storage/machineShares";
+import {
+  distinctExports,
+  inheritedBackupsOf,
+  sharedDirectoriesOf,
+} from "../../config/model/apps/shares";
+import { backupMark, savedDirectoryMark } from "../../config/model/cluster/claimBackups";
+import { type AnyShare, sharedStorageClass } from "../../config/sections/sharedStorage";
+import {
+  savedClaimName,
+  sharedClaimName,
+  sharedVolumeSpec,
+} from "../../config/model/storage/sharedVolume";
 
 export { sharedClaimName, sharedStorageClass };
 

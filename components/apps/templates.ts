@@ -1,13 +1,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
-import { templatesName, fileKey } from "../../config/planning/appNames";
-import type { App } from "../../config/planning/apps";
+import { templatesName, fileKey } from "../../config/model/apps/names";
+import type { App } from "../../config/model/apps/apps";
 import {
   type TemplatePart,
   templateParts,
   visibleVariables,
   withReferenced,
-} from "../../config/planning/appVariables";
+} from "../../config/model/apps/variables";
 import { containerSecurity, environment, memory } from "./container";
 import { filledVolume, podVolume } from "./mounts";
 

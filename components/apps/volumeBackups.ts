@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { isStopped, stoppedAnnotation } from "../../config/apps/stopped";
-import type { BucketSettings } from "../../config/bucketSchema";
-import type { App } from "../../config/planning/apps";
-import type { BackupSecretKey } from "../../config/secrets";
+import { isStopped, stoppedAnnotation } from "../../config/model/apps/stopped";
+import type { BucketSettings } from "../../config/sections/bucket";
+import type { App } from "../../config/model/apps/apps";
+import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";
 import { repositoryKeyOf } from "../backup/key";
 import {
   type BackupServer,

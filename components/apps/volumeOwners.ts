@@ -1,9 +1,9 @@
 import { posix } from "node:path";
 import type * as k8s from "@pulumi/kubernetes";
 import { images } from "../../catalog/images";
-import { helpersOf } from "../../config/planning/appContainers";
-import { ownersName, volumeName } from "../../config/planning/appNames";
-import type { App } from "../../config/planning/apps";
+import { helpersOf } from "../../config/model/apps/containers";
+import { ownersName, volumeName } from "../../config/model/apps/names";
+import type { App } from "../../config/model/apps/apps";
 import { containerSecurity, memory } from "./container";
 import { volumeMounts } from "./mounts";
 

@@ -3,11 +3,11 @@ import {
   repositoryUrl,
   serverName,
   serverPort,
-} from "../../config/backups/server";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import { dns, podsOf, tcp } from "../../config/networkRules";
-import type { Site } from "../../config/schema";
+} from "../../config/model/backups/server";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import { dns, podsOf, tcp } from "../../config/base/kubernetes/networkRules";
+import type { Site } from "../../config/sections/settings";
 import { failedRequest } from "./bucketFaults";
 import { backupLabel, clientSecret, serverLabels } from "./names";
 

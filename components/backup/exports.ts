@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { savedExportsOf } from "../../config/apps/shares";
-import type { Settings } from "../../config/schema";
-import { sharesNamespace } from "../../config/sharedStorageSchema";
+import { savedExportsOf } from "../../config/model/apps/shares";
+import type { Settings } from "../../config/sections/settings";
+import { sharesNamespace } from "../../config/sections/sharedStorage";
 import { sharedClaim } from "../apps/sharedVolume";
 
 /** Creates a claim for each export with `backup`. No application owns it, so its backups outlast them all. */

@@ -1,6 +1,6 @@
-import { backupNamespace, serverPort } from "../../config/backups/server";
-import type { BucketSettings } from "../../config/bucketSchema";
-import { dns, podsOf, tcp } from "../../config/networkRules";
+import { backupNamespace, serverPort } from "../../config/model/backups/server";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { dns, podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import type { Route } from "../apps/declarations";
 import { backendRules } from "../apps/network";
 import { routesFor } from "../apps/routes";

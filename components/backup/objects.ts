@@ -2,22 +2,22 @@ import type * as pulumi from "@pulumi/pulumi";
 import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import { backupFolder } from "../../config/backups/destination";
+import { backupFolder } from "../../config/model/backups/destination";
 import {
   objectsJob,
   objectsSuffix,
   storagePaths,
   tenantObjectsRole,
-} from "../../config/backups/objects";
-import { backupNamespace, backupSites } from "../../config/backups/server";
-import type { BucketSettings } from "../../config/bucketSchema";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { boundRole, rbacGroup } from "../../config/kubernetes/roles";
-import { tcp } from "../../config/networkRules";
-import type { Settings } from "../../config/schema";
-import { tenantLabel } from "../../config/tenantLabel";
+} from "../../config/model/backups/objects";
+import { backupNamespace, backupSites } from "../../config/model/backups/server";
+import type { BucketSettings } from "../../config/sections/bucket";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { boundRole, rbacGroup } from "../../config/base/kubernetes/roles";
+import { tcp } from "../../config/base/kubernetes/networkRules";
+import type { Settings } from "../../config/sections/settings";
+import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { PlannedResource } from "../features/plannedResource";
 import { DerivedKeys } from "../keys/derivedKeys";
 import { bucketUpload, sourceFile } from "../platform/bucketUpload";

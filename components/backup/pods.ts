@@ -2,15 +2,15 @@ import type * as k8s from "@pulumi/kubernetes";
 import { jobs } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/backups/server";
-import { bytesPerSecond } from "../../config/backups/uploadLimit";
-import type { BucketSettings } from "../../config/bucketSchema";
-import { nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import { placementOf } from "../../config/planning/placement";
-import { isUntainted } from "../../config/planning/topology";
-import type { Settings, Site } from "../../config/schema";
-import { siteLabelKey } from "../../config/siteLabel";
+import { maintenanceCron, repositoriesFolder, serverPort } from "../../config/model/backups/server";
+import { bytesPerSecond } from "../../config/sections/values/uploadLimit";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import { placementOf } from "../../config/model/nodes/placement";
+import { isUntainted } from "../../config/model/nodes/topology";
+import type { Settings, Site } from "../../config/sections/settings";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import {
   bucketEnvironment,
   bucketFolder,

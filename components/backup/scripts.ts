@@ -1,5 +1,9 @@
-import { repositoriesFolder, verifiedFolder, verifyRunsOf } from "../../config/backups/server";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
+import {
+  repositoriesFolder,
+  verifiedFolder,
+  verifyRunsOf,
+} from "../../config/model/backups/server";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { bucketGuard } from "./bucketFaults";
 import { credentialFunctions } from "./credentials";
 import { expiredSnapshots } from "./retention";

@@ -5,10 +5,10 @@ import {
   backupSites,
   maintenanceName,
   serverName,
-} from "../../config/backups/server";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import type { Settings, Site } from "../../config/schema";
-import type { BackupSecretKey } from "../../config/secrets";
+} from "../../config/model/backups/server";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import type { Settings, Site } from "../../config/sections/settings";
+import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";
 import { allDeclared, type Declarations, declarationsOf, type Route } from "../apps/declarations";
 import { allRoutes, type RouteSettings } from "../apps/routes";
 import { bucketSecretKeys } from "../platform/bucketUpload";

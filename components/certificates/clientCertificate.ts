@@ -4,7 +4,7 @@ import {
   readPrivateKey,
   deterministicCrypto,
   createSigner,
-} from "../../config/certificates/signer";
+} from "../../config/base/secrets/signer";
 import type { Validity } from "./validity";
 
 /** Certificate and private key of a CA in PEM. */
@@ -43,7 +43,7 @@ export async function clientCertificate(
   const seed = Buffer.from(hkdfSync("sha256", authorityKey, "", purpose.join("\n"), length));
   const privateKey = await derivePrivateKey(seed.subarray(0, keySeedBytes));
   // It has 200 modules, and the preview of a new cluster signs nothing.
-  const x509 = await import("../../config/certificates/x509");
+  const x509 = await import("../../config/base/secrets/x509");
   x509.cryptoProvider.set(webcrypto);
   const certificate = await x509.X509CertificateGenerator.create(
     {

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { resourceType } from "../../config/resourceTypes";
-import { deployedResources } from "../../config/stackState";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { mapInput } from "../kubernetes/inputs";
 import { providerComponents } from "../kubernetes/transformations";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import { runSync } from "../../config/processes";
-import { isInline } from "../../config/pulumi/run";
+import { runSync } from "../../config/base/processes";
+import { isInline } from "../../config/base/pulumi/run";
 import type { Deployed, Scope } from "./findings";
 
 /* The engine tells a program neither its command nor its targets. Only its command line has them. */

@@ -1,6 +1,6 @@
-import { type JsonObject, textAt } from "../../config/json";
-import type { StateResource } from "../../config/pulumi/state";
-import { resourceType } from "../../config/resourceTypes";
+import { type JsonObject, textAt } from "../../config/base/json";
+import type { StateResource } from "../../config/base/pulumi/state";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 
 /* Compares what a program has declared with the state, as the engine does before it deletes. */
 

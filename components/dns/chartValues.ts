@@ -1,12 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import type { Settings } from "../../config/schema";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import type { Settings } from "../../config/sections/settings";
 import {
   type ClusterPlacement,
   hybridPlacement,
   withReplicas,
-} from "../../config/planning/placement";
+} from "../../config/model/nodes/placement";
 import { onNodesOf, spreadAcross } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
 import { webhookGroup } from "./dns01";

@@ -1,4 +1,4 @@
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { type Account, accounts, powerDnsDatabase } from "./galera/accounts";

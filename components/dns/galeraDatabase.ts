@@ -1,8 +1,8 @@
 import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { Settings } from "../../config/schema";
-import { placementOf } from "../../config/planning/placement";
+import type { Settings } from "../../config/sections/settings";
+import { placementOf } from "../../config/model/nodes/placement";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { installChart } from "../platform/charts";

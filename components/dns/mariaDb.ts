@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { type ContainerResources, resourcesOf } from "../../catalog/values";
 import { containers } from "../../catalog/containers";
 import { charts } from "../../catalog";
-import { topologyOf } from "../../config/planning/topology";
+import { topologyOf } from "../../config/model/nodes/topology";
 import { livenessCommand } from "./galera/liveness";
-import { galeraProviderOptions } from "../../config/planning/galeraOptions";
+import { galeraProviderOptions } from "../../config/model/dns/galeraOptions";
 import { serverConfiguration, serverSettings } from "./galera/serverConfiguration";
 import { startCommand } from "./galera/start";
 import { passwordKey, passwordSecret } from "./names";

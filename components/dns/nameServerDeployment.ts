@@ -1,11 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type ContainerResources, resourcesOf } from "../../catalog/values";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import type { Settings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
-import { parseVersion } from "../../config/versions";
-import { placementOf } from "../../config/planning/placement";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import type { Settings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { parseVersion } from "../../config/base/versions";
+import { placementOf } from "../../config/model/nodes/placement";
 import { noEvictionTolerations } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
 import { apiPort, databaseClientLabel, dnsPort, type NameServerRole, pdnsLabels } from "./names";

@@ -1,4 +1,4 @@
-import { serviceAddress } from "../../config/cidr";
+import { serviceAddress } from "../../config/base/cidr";
 
 /*
  * Names, labels and ports that several DNS components share. Never change them: objects with these names

@@ -1,9 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { DnsProvider } from "../../config/dnsSchema";
-import { placementOf } from "../../config/planning/placement";
-import { isWithin } from "../../config/planning/zones/names";
-import { planZones } from "../../config/planning/zones/plan";
-import type { Settings } from "../../config/schema";
+import type { DnsProvider } from "../../config/sections/dns";
+import { placementOf } from "../../config/model/nodes/placement";
+import { isWithin } from "../../config/sections/values/dnsNames";
+import { planZones } from "../../config/model/dns/plan";
+import type { Settings } from "../../config/sections/settings";
 import { externalDnsValues } from "./chartValues";
 
 /** Secret with `dnsToken`, in the namespace of cert-manager. ExternalDNS runs there too. */

@@ -9,12 +9,12 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../config/json";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
-import { isAddress } from "../../config/planning/hostnames";
-import { placementOf } from "../../config/planning/placement";
-import { planZones } from "../../config/planning/zones/plan";
-import type { Settings } from "../../config/schema";
+} from "../../config/base/json";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { isAddress } from "../../config/model/cluster/hostnames";
+import { placementOf } from "../../config/model/nodes/placement";
+import { planZones } from "../../config/model/dns/plan";
+import type { Settings } from "../../config/sections/settings";
 import {
   ApiError,
   type Call,

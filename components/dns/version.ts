@@ -1,4 +1,4 @@
-import { isOlder } from "../../config/versions";
+import { isOlder } from "../../config/base/versions";
 
 /** A release number with parts separated by dots, such as 5.0.7. */
 export type Version = string;

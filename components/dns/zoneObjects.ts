@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import type { RecordSet, ZonePlan } from "../../config/planning/zones/plan";
+import type { RecordSet, ZonePlan } from "../../config/model/dns/plan";
 
 /** API version of powerdns-operator. */
 export const zoneApiVersion = "dns.cav.enablers.ob/v1alpha2";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type Json, objectsAt, textAt } from "../../config/base/json";
 import { dnsNamespace } from "./names";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
@@ -17,8 +17,8 @@ import {
   zoneApiVersion,
 } from "./zoneObjects";
 import { signingJobName, signingJobSpec } from "./zoneSigning";
-import type { ZonePlan } from "../../config/planning/zones/plan";
-import type { ClusterPlacement } from "../../config/planning/placement";
+import type { ZonePlan } from "../../config/model/dns/plan";
+import type { ClusterPlacement } from "../../config/model/nodes/placement";
 
 export interface ZonesArgs {
   readonly plans: readonly ZonePlan[];

@@ -1,6 +1,6 @@
 import { images } from "../../catalog/images";
 import type * as k8s from "@pulumi/kubernetes";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { bucketUpload, sourceFile } from "../platform/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
@@ -8,8 +8,8 @@ import { controlPlaneToleration } from "../platform/placement";
 import { derivedRecipient, recipientVariable, sealScript } from "../platform/sealBackup";
 import { snapshotJob, snapshotUser } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
-import { onSite } from "../../config/siteLabel";
-import { runsWorkloads, type Topology, type TopologyNode } from "../../config/planning/topology";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { runsWorkloads, type Topology, type TopologyNode } from "../../config/model/nodes/topology";
 import { snapshotPattern } from "./names";
 
 type SnapshotSettings = NonNullable<Settings["cluster"]["etcd"]["snapshots"]>;

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { CoreLogin } from "../../config/features/coreLogin";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
 import type { SharedSecret } from "./context";
 
 /** The client secret of a service of the core, from the Secrets that the features share. */

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { FeatureRequest } from "../../config/features/plan";
-import type { Settings } from "../../config/schema";
+import type { FeatureRequest } from "../../config/model/features/plan";
+import type { Settings } from "../../config/sections/settings";
 import type { DerivedKeys } from "../keys/derivedKeys";
 
 /** The argument of the function in a feature's `component.ts`. */

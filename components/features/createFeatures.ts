@@ -3,8 +3,8 @@ import { createHmac } from "node:crypto";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
-import { featureFile } from "../../config/features/featureFile";
-import type { Settings } from "../../config/schema";
+import { featureFile } from "../../config/model/features/featureFile";
+import type { Settings } from "../../config/sections/settings";
 import type { FeatureComponent, FeatureContext } from "./context";
 import { FeatureResources } from "./featureResources";
 

@@ -1,10 +1,14 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type ChartValues, mergeValues } from "../../catalog/values";
-import { featureType, keptText } from "../../config/features/deployedFeatures";
-import type { PlannedFeature, PlannedObject, PlannedSecret } from "../../config/features/plan";
-import { namespacesOf, qualifiedName } from "../../config/features/planObjects";
-import { type Json, valueAt } from "../../config/json";
+import { featureType, keptText } from "../../config/deployed/state/features";
+import type {
+  PlannedFeature,
+  PlannedObject,
+  PlannedSecret,
+} from "../../config/model/features/plan";
+import { namespacesOf, qualifiedName } from "../../config/model/features/planObjects";
+import { type Json, valueAt } from "../../config/base/json";
 import { routeObject } from "./routeObject";
 import { awaitRollouts } from "../platform/chartRollout";
 import { installChart, withHelmValues } from "../platform/charts";

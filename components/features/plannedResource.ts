@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { PlannedObject } from "../../config/features/plan";
-import { isKept, qualifiedName } from "../../config/features/planObjects";
-import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { isKept, qualifiedName } from "../../config/model/features/planObjects";
+import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { waitForKey } from "../kubernetes/objectAnnotations";
 import { withUpdateWait } from "../kubernetes/operatorUpdates";
 

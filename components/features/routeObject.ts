@@ -1,7 +1,7 @@
-import type { PlannedObject, PlannedRoute } from "../../config/features/plan";
-import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
-import { listenersFor } from "../../config/planning/apps";
-import type { Settings } from "../../config/schema";
+import type { PlannedObject, PlannedRoute } from "../../config/model/features/plan";
+import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
+import { listenersFor } from "../../config/model/apps/apps";
+import type { Settings } from "../../config/sections/settings";
 import { routeSpec } from "../apps/network";
 
 /** The HTTPRoute of a feature's route. */

@@ -1,20 +1,20 @@
 import * as pulumi from "@pulumi/pulumi";
-import { completeAppsOf } from "../../config/checks/appEntries";
-import { ConfigError, formatProblem } from "../../config/configError";
-import { checkedFixedSettings } from "../../config/deployedStack";
-import { textAt } from "../../config/json";
-import { volumeProblems } from "../../config/planning/appChanges";
-import { clusterResources } from "../../config/planning/clusterResources";
-import type { DeployedNode } from "../../config/planning/deployedNodes";
-import { deployedStackOf } from "../../config/planning/deployedSettings";
-import type { FixedSettings } from "../../config/planning/fixedSettings";
-import { listedDeployedNodes } from "../../config/planning/shapeChanges";
-import { guarded, guardRun } from "../../config/pulumi/refusal";
-import { isInCode, warn } from "../../config/pulumi/wording";
-import { replacedNode } from "../../config/replaceRun";
-import type { Settings } from "../../config/schema";
-import { deployedResources } from "../../config/stackState";
-import type { HeldVersions } from "../../config/upgradeRun";
+import { completeAppsOf } from "../../config/checks/common/appEntries";
+import { ConfigError, formatProblem } from "../../config/problems/configError";
+import { checkedFixedSettings } from "../../config/deployed/changes/deployedStack";
+import { textAt } from "../../config/base/json";
+import { volumeProblems } from "../../config/deployed/apps/changes";
+import { clusterResources } from "../../config/deployed/state/clusterResources";
+import type { DeployedNode } from "../../config/deployed/state/nodes";
+import { deployedStackOf } from "../../config/deployed/changes/deployedSettings";
+import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
+import { listedDeployedNodes } from "../../config/deployed/changes/shapeChanges";
+import { guarded, guardRun } from "../../config/problems/refusal";
+import { isInCode, warn } from "../../config/problems/wording";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import type { Settings } from "../../config/sections/settings";
+import { deployedResources } from "../../config/base/pulumi/stackState";
+import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { appsInState } from "../apps/deployedApps";
 import { repositoryKeyProblems } from "../backup/keyRotation";
 import { clusterCount, ofCluster } from "../ofCluster";
@@ -120,7 +120,7 @@ function startCheck(guard: Guard, settings: Settings): Promise<FixedSettings> {
 }
 
 /**
- * Applies the refusals of `config/changeRules.ts` before a `guarded` resource changes.
+ * Applies the refusals of `config/sections/changeRules.ts` before a `guarded` resource changes.
  *
  * @param components the names of the cluster's own
  */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { resourceType } from "../../config/resourceTypes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { clientCertificate, type CertificateAuthority } from "../certificates/clientCertificate";
 import { validFor } from "../certificates/validity";
 import { errorHook, report, resourceHook } from "../hooks";

@@ -1,10 +1,10 @@
-import { ConfigError } from "../../config/configError";
-import { textFix } from "../../config/fix";
-import { type JsonObject, objectAt, textAt } from "../../config/json";
-import type { DeployedNode } from "../../config/planning/deployedNodes";
-import type { Problem } from "../../config/problem";
-import { resourceType } from "../../config/resourceTypes";
-import type { Settings } from "../../config/schema";
+import { ConfigError } from "../../config/problems/configError";
+import { textFix } from "../../config/problems/fix";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import type { DeployedNode } from "../../config/deployed/state/nodes";
+import type { Problem } from "../../config/problems/problem";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../config/sections/settings";
 import { clientCertificate } from "../certificates/clientCertificate";
 import { authorityOf, type ClientAuthorities } from "../certificates/credentials";
 import { validFor } from "../certificates/validity";

@@ -1,7 +1,7 @@
 import { parse } from "protobufjs";
 import { parse as parseYaml } from "yaml";
-import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
-import { messageOf } from "../../config/messageOf";
+import { type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { callTalos, type Connection, type TalosTarget } from "./talosApi";
 

@@ -6,11 +6,11 @@ import {
   journalName,
   recordPath,
   unfinishedRestore,
-} from "../../config/backups/restoreRun";
-import { type JsonObject, objectAt, textAt } from "../../config/json";
-import { isRecovery } from "../../config/keys/recoveryRun";
-import { resourceType } from "../../config/resourceTypes";
-import { mayConnectTo } from "../../config/simulatedRun";
+} from "../../config/base/pulumi/restoreRun";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { isRecovery } from "../../config/base/pulumi/recoveryRun";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import { Connection } from "../kubernetes/connection";
 
 /** False also if the cluster does not answer. The provider cannot change it then, and reports the cause. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, textAt } from "../../config/json";
-import { messageOf } from "../../config/messageOf";
+import { type Json, textAt } from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
 import { readyConditionOf } from "../kubernetes/readiness";
 import { get } from "./apiServer";
 import type { GateRequest } from "./gateRequest";

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import type * as k8s from "@pulumi/kubernetes";
-import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { homeNamespace } from "../../config/planning/homeAccess";
-import type { ClusterPlacement } from "../../config/planning/placement";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { homeNamespace } from "../../config/model/network/homeAccess";
+import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import { labelsOf } from "../apps/names";
 import { onWorkloadNodes } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";

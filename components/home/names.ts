@@ -1,4 +1,4 @@
-import { homeNamespace } from "../../config/planning/homeAccess";
+import { homeNamespace } from "../../config/model/network/homeAccess";
 
 export const proxyName = "home-proxy";
 /** Port of the container. Clients use 443. */

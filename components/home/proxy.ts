@@ -1,17 +1,17 @@
 import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import { authorityOf, clusterIssuerName } from "../../config/clusterIssuer";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { tcp } from "../../config/networkRules";
+import { authorityOf, clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { tcp } from "../../config/base/kubernetes/networkRules";
 import {
   type HomeAccess,
   homeCertificateNames,
   homeNamespace,
-} from "../../config/planning/homeAccess";
-import { placementOf } from "../../config/planning/placement";
-import type { Settings } from "../../config/schema";
+} from "../../config/model/network/homeAccess";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { Settings } from "../../config/sections/settings";
 import { labelsOf } from "../apps/names";
 import { backendRules, dnsRules, tunnelRules } from "../apps/network";
 import { homeDaemon, homeObject } from "./daemonSet";

@@ -1,5 +1,5 @@
-import type { PathRoute } from "../../config/planning/appPorts";
-import type { HomeAccess } from "../../config/planning/homeAccess";
+import type { PathRoute } from "../../config/model/apps/ports";
+import type { HomeAccess } from "../../config/model/network/homeAccess";
 import { routesService } from "../apps/names";
 import { logEncoder } from "../inference/proxy/caddy";
 import type { CaddyRoute } from "../inference/proxy/caddyDocument";

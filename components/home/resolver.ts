@@ -1,11 +1,11 @@
 import { containers } from "../../catalog/containers";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { boundRole } from "../../config/kubernetes/roles";
-import { type HomeAccess, homeNamespace } from "../../config/planning/homeAccess";
-import type { ClusterPlacement } from "../../config/planning/placement";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { boundRole } from "../../config/base/kubernetes/roles";
+import { type HomeAccess, homeNamespace } from "../../config/model/network/homeAccess";
+import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import { labelsOf } from "../apps/names";
 import { homeDaemon, homeObject } from "./daemonSet";
 import { homePods, resolverName, resolverPort } from "./names";

@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import type { CoreLogin } from "../../config/features/coreLogin";
-import { modelKeySecret } from "../../config/planning/appSecrets";
-import type { Settings } from "../../config/schema";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
+import { modelKeySecret } from "../../config/model/apps/secrets";
+import type { Settings } from "../../config/sections/settings";
 import { operatorObject } from "../platform/operatorObject";
 import {
   createGeneratedSecret,

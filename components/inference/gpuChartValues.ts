@@ -1,7 +1,7 @@
 import { gpuOperandSize } from "../../catalog/gpuOperator";
 import { resourcesOf } from "../../catalog/values";
-import { gpuLabelKey } from "../../config/nodeLabels";
-import { onSite } from "../../config/siteLabel";
+import { gpuLabelKey } from "../../config/model/nodes/labels";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 
 /** Name of the RuntimeClass, and of the container runtime that the NVIDIA extension of Talos installs. */
 export const runtimeClassName = "nvidia";

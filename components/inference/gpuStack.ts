@@ -2,10 +2,10 @@ import { gpuOperandSize } from "../../catalog/gpuOperator";
 import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { installChart } from "../platform/charts";
 import { resourcesOf } from "../../catalog/values";
-import { gpuLabelKey } from "../../config/nodeLabels";
+import { gpuLabelKey } from "../../config/model/nodes/labels";
 import {
   devicePluginValues,
   gpuNodeToleration,

@@ -1,16 +1,16 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { CoreLogin } from "../../config/features/coreLogin";
-import type { Settings } from "../../config/schema";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
+import type { Settings } from "../../config/sections/settings";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { noEvictionTolerations } from "../platform/placement";
-import { onSite } from "../../config/siteLabel";
-import { gpuLabelKey } from "../../config/nodeLabels";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { gpuLabelKey } from "../../config/model/nodes/labels";
 import { gpuNodeToleration, runtimeClassName } from "./gpuChartValues";
 import { inferenceLabels, modelsClaim, modelServerPort, reportMount } from "./names";
 import { images } from "../../catalog/images";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { proxyContainers, proxyVolumes } from "./proxyContainer";
 
 type Inference = Settings["inference"];

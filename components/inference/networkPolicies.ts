@@ -1,7 +1,11 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { podsOf } from "../../config/networkRules";
-import { destinationRules, destinationsOf, isNetwork } from "../../config/planning/destinations";
-import type { CoreLogin } from "../../config/features/coreLogin";
+import { podsOf } from "../../config/base/kubernetes/networkRules";
+import {
+  destinationRules,
+  destinationsOf,
+  isNetwork,
+} from "../../config/model/network/destinations";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
 import { inferenceLabels, metricsPort, proxyPort } from "./names";
 
 type Spec = k8s.types.input.networking.v1.NetworkPolicySpec;

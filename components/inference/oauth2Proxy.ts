@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import type { CoreLogin } from "../../config/features/coreLogin";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
 import { oauth2Port } from "./names";
 import { images } from "../../catalog/images";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import { sessionCookie } from "./proxy/sessionCookie";
 import { noProvider, type Proxy } from "./proxyFiles";
 

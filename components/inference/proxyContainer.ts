@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import type { CoreLogin } from "../../config/features/coreLogin";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import {
   keySecrets,
   metricsPort,

@@ -1,5 +1,5 @@
-import type { CoreLogin } from "../../config/features/coreLogin";
-import type { Settings } from "../../config/schema";
+import type { CoreLogin } from "../../config/model/features/coreLogin";
+import type { Settings } from "../../config/sections/settings";
 import { metricsPort, modelServerPort, oauth2Port, proxyPort } from "./names";
 import { caddyConfiguration } from "./proxy/caddy";
 import { keyScript } from "./proxy/keyScript";

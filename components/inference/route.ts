@@ -1,4 +1,4 @@
-import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
+import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
 import {
   gatewayName,
   gatewayNamespace,

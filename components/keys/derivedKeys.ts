@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { deriveKey, deriveText } from "../../config/keys/derive";
+import { deriveKey, deriveText } from "../../config/base/secrets/derive";
 import {
   keyId,
   keyNumberOf,
   type KeyNumbers,
   unusedNumberWarnings,
-} from "../../config/keys/keyNumbers";
-import { warn } from "../../config/pulumi/wording";
+} from "../../config/sections/keyNumbers";
+import { warn } from "../../config/problems/wording";
 
 /**
  * Secrets that follow from the seed, a purpose, a name and the number in `hybrid:keyNumbers`. They need no resource,

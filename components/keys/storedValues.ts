@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
-import type { LastingKey } from "../../config/keys/changedKeys";
-import { mayConnectTo } from "../../config/simulatedRun";
+import { type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
+import type { LastingKey } from "../../config/deployed/changes/changedKeys";
+import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
 import { isNotFound } from "../kubernetes/connection";
 

@@ -2,9 +2,16 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { createSecureContext } from "node:tls";
 import { parseDocument } from "yaml";
-import { isList, type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import { messageOf } from "../../config/messageOf";
-import { decodeText } from "../../config/yamlText";
+import {
+  isList,
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
+import { decodeText } from "../../config/file/yamlText";
 import type { ExecPlugin } from "./execPlugin";
 
 /* Reads from kubeconfigs how to reach an API server. Messages never contain a key or a token. */

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import * as https from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, textAt } from "../../config/json";
+import { type Json, textAt } from "../../config/base/json";
 import { noteFailedConnection } from "../gate/failedConnections";
 import { accessOfFiles, accessOfText, type ClientCredentials } from "./clusterAccess";
 import { ExecCredentials, type IssuedCredentials } from "./execPlugin";

@@ -1,5 +1,5 @@
-import { textAt, tryParseJson } from "../../config/json";
-import { MissingProgramError, run } from "../../config/processes";
+import { textAt, tryParseJson } from "../../config/base/json";
+import { MissingProgramError, run } from "../../config/base/processes";
 
 /** The entry `exec` of a kubeconfig's user: a program that prints credentials, such as after a login in the browser. */
 export interface ExecPlugin {

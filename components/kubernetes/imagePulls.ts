@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
 
 /** The status of each container of a pod, in the order of their start. */
 export const containerStatuses = (pod: Json | undefined): readonly JsonObject[] =>

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { isMap } from "../../catalog/values";
-import { fieldManager } from "../../config/fieldManager";
+import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import { mapInput } from "./inputs";
 
 export const fieldManagerKey = "pulumi.com/patchFieldManager";

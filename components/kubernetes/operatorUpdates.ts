@@ -8,9 +8,9 @@ import {
   ownValue,
   textAt,
   valueAt,
-} from "../../config/json";
-import { messageOf } from "../../config/messageOf";
-import { parseQuantity } from "../../config/quantity";
+} from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
+import { parseQuantity } from "../../config/base/quantity";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "./clusterProvider";
 import type { Connection } from "./connection";

@@ -1,4 +1,4 @@
-import { type Json, objectsAt, textAt } from "../../config/json";
+import { type Json, objectsAt, textAt } from "../../config/base/json";
 
 export const readyConditionOf = (object: Json | undefined): Json | undefined =>
   objectsAt(object, "status", "conditions").find(({ type }) => type === "Ready");

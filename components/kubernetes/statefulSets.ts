@@ -1,4 +1,4 @@
-import { type Json, numberAt, objectsAt, textAt } from "../../config/json";
+import { type Json, numberAt, objectsAt, textAt } from "../../config/base/json";
 import type { Connection } from "./connection";
 
 export interface Member {

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { isExactVersion, noteUnpinned } from "../../catalog/chartVersion";
-import { resourceType } from "../../config/resourceTypes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { ClusterProvider } from "./clusterProvider";
 import { mapInput } from "./inputs";
 import { withUpdateAnnotations } from "./objectAnnotations";

@@ -1,11 +1,18 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, type JsonObject, isList, objectAt, textAt, valueAt } from "../../config/json";
-import { warn } from "../../config/pulumi/wording";
-import { replacedNode } from "../../config/replaceRun";
-import { resourceType } from "../../config/resourceTypes";
-import type { HomeNodeSettings } from "../../config/schema";
-import { deployedResources } from "../../config/stackState";
+import {
+  type Json,
+  type JsonObject,
+  isList,
+  objectAt,
+  textAt,
+  valueAt,
+} from "../../config/base/json";
+import { warn } from "../../config/problems/wording";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { HomeNodeSettings } from "../../config/sections/settings";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { resourceHook } from "../hooks";
 import { refreshCommand } from "./movedVms";
 

@@ -3,13 +3,13 @@ import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
-import { printedChange } from "../../config/printedFix";
-import { messageOf } from "../../config/messageOf";
-import { imageSuffix } from "../../config/planning/proxmoxHosts";
-import { hasSite, hostOf } from "../../config/planning/topology";
-import { refuse } from "../../config/pulumi/refusal";
-import { RunError } from "../../config/pulumi/runError";
-import type { HomeNodeSettings, Settings } from "../../config/schema";
+import { printedChange } from "../../config/problems/printedFix";
+import { messageOf } from "../../config/base/messageOf";
+import { imageSuffix } from "../../config/model/nodes/proxmoxHosts";
+import { hasSite, hostOf } from "../../config/model/nodes/topology";
+import { refuse } from "../../config/problems/refusal";
+import { RunError } from "../../config/base/pulumi/runError";
+import type { HomeNodeSettings, Settings } from "../../config/sections/settings";
 import {
   diskImageUrl,
   imageKind,
@@ -21,7 +21,7 @@ import {
 import type { HetznerMachineArgs } from "./hetznerMachine";
 import { awaitImageBuild } from "./imageBuild";
 import { snapshotCommands } from "./snapshotCommands";
-import { keyName } from "../../config/pulumi/wording";
+import { keyName } from "../../config/problems/wording";
 
 /** Boot images of new machines. */
 export interface BootImages {

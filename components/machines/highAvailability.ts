@@ -1,6 +1,6 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import type * as pulumi from "@pulumi/pulumi";
-import type { HomeNodeSettings } from "../../config/schema";
+import type { HomeNodeSettings } from "../../config/sections/settings";
 import type { Machine } from "./machine";
 
 /** Lets Proxmox restart a VM on another host, and migrate it back when its own host returns. */

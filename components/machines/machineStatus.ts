@@ -1,14 +1,14 @@
 // @lazyImports
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
-import { deployedStack } from "../../config/deployedStack";
-import { messageOf } from "../../config/messageOf";
-import type { DeployedNode, DeployedVm } from "../../config/planning/deployedNodes";
-import { reportFact } from "../../config/pulumi/runFacts";
-import { warn } from "../../config/pulumi/wording";
-import { replacedNode } from "../../config/replaceRun";
-import type { Settings } from "../../config/schema";
-import { hasVendor, vendorOf } from "../../config/planning/topology";
+import { deployedStack } from "../../config/deployed/changes/deployedStack";
+import { messageOf } from "../../config/base/messageOf";
+import type { DeployedNode, DeployedVm } from "../../config/deployed/state/nodes";
+import { reportFact } from "../../config/base/pulumi/runFacts";
+import { warn } from "../../config/problems/wording";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import type { Settings } from "../../config/sections/settings";
+import { hasVendor, vendorOf } from "../../config/model/nodes/topology";
 import { type ListedVm, listVms, refreshCommand } from "./movedVms";
 
 export { checkConnection } from "./movedVms";

@@ -2,9 +2,9 @@
 import { connect } from "node:net";
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, numberAt, textAt } from "../../config/json";
-import { reportFact } from "../../config/pulumi/runFacts";
-import { simulatedVariable } from "../../config/simulatedRun";
+import { type Json, numberAt, textAt } from "../../config/base/json";
+import { reportFact } from "../../config/base/pulumi/runFacts";
+import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import { resourceHook } from "../hooks";
 
 const connectMilliseconds = 3_000;

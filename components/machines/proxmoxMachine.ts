@@ -1,10 +1,10 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
-import { prefixLengthOf } from "../../config/cidr";
-import { isHaManaged } from "../../config/planning/proxmoxHosts";
-import { hostOf } from "../../config/planning/topology";
-import { replacedNode } from "../../config/replaceRun";
-import type { HomeNodeSettings, Settings } from "../../config/schema";
+import { prefixLengthOf } from "../../config/base/cidr";
+import { isHaManaged } from "../../config/model/nodes/proxmoxHosts";
+import { hostOf } from "../../config/model/nodes/topology";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import type { HomeNodeSettings, Settings } from "../../config/sections/settings";
 import {
   addedNetworkCards,
   rejectRemovedHardware,

@@ -1,4 +1,4 @@
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { diskImageUrl, nodeSchematic, snapshotSelector } from "../schematic";
 
 /** The two commands that register the schematic and create the snapshot from which new VPS boot, indented. */

@@ -1,7 +1,7 @@
-import { printedChange } from "../../config/printedFix";
-import { formatValue } from "../../config/problem";
-import type { HomeNodeSettings } from "../../config/schema";
-import { keyName } from "../../config/pulumi/wording";
+import { printedChange } from "../../config/problems/printedFix";
+import { formatValue } from "../../config/problems/problem";
+import type { HomeNodeSettings } from "../../config/sections/settings";
+import { keyName } from "../../config/problems/wording";
 
 export const systemDiskInterface = "scsi0";
 

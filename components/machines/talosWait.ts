@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Vendor } from "../../config/planning/topology";
-import { mayConnectTo } from "../../config/simulatedRun";
+import type { Vendor } from "../../config/model/nodes/topology";
+import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { hasEtcdData, listResources } from "../gate/machineState";
 import { callTalos } from "../gate/talosApi";

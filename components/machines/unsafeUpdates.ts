@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isList, type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { isList, type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { resourceHook } from "../hooks";
 
 /* These hooks do not run in a preview, which `hybrid recover` needs. */

@@ -1,4 +1,4 @@
-import type { Vendor } from "../../config/planning/topology";
+import type { Vendor } from "../../config/model/nodes/topology";
 
 /** A state of a node in which the Talos provider repeats its request for ten minutes, and prints nothing. */
 export interface WaitCause {

@@ -1,7 +1,7 @@
 import { images } from "../../catalog/images";
 import type * as k8s from "@pulumi/kubernetes";
-import type { BucketSettings } from "../../config/bucketSchema";
-import { canonicalRoots } from "../../config/certificates/roots";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { canonicalRoots } from "../../config/model/network/trustedRoots";
 import type { ContainerResources } from "../../catalog/values";
 import { unprivileged } from "./unprivileged";
 

@@ -1,5 +1,5 @@
 import { charts } from "../../catalog";
-import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
@@ -7,7 +7,7 @@ import { certManagerValues } from "./certManagerValues";
 import { installChart } from "./charts";
 import { type ClusterIssuerArgs, clusterIssuerSpec } from "./clusterIssuer";
 import { environments } from "./gateway";
-import { clusterIssuerName } from "../../config/clusterIssuer";
+import { clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
 
 export interface CertManagerArgs extends Dependencies {
   /** Contact address of the ACME account. */

@@ -1,12 +1,12 @@
 import { charts } from "../../catalog";
 import type { ChartValues } from "../../catalog/values";
-import type { DnsProvider } from "../../config/dnsSchema";
-import { onSite } from "../../config/siteLabel";
+import type { DnsProvider } from "../../config/sections/dns";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import {
   type ClusterPlacement,
   hybridPlacement,
   withReplicas,
-} from "../../config/planning/placement";
+} from "../../config/model/nodes/placement";
 
 /** Without `maxUnavailable`, the chart's default blocks all drains. */
 const oneAtATime = { enabled: true, maxUnavailable: 1 };

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { InstalledChart } from "../../catalog";
-import { type Json, textAt } from "../../config/json";
-import { messageOf } from "../../config/messageOf";
-import { run } from "../../config/processes";
-import { projectDirectory } from "../../config/root";
+import { type Json, textAt } from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
+import { run } from "../../config/base/processes";
+import { projectDirectory } from "../../config/base/root";
 import type { Connection } from "../kubernetes/connection";
 
 const downloadSeconds = 120;

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InstalledChart } from "../../catalog";
-import { parseVersion } from "../../config/versions";
+import { parseVersion } from "../../config/base/versions";
 import { resourceHook } from "../hooks";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
 import { applyDefinitions } from "./chartDefinitions";

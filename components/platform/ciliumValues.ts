@@ -1,13 +1,13 @@
 import { charts } from "../../catalog";
 import { type ChartValues, mergeValues } from "../../catalog/values";
-import type { MtuChain } from "../../config/planning/mtuChain";
-import { onSite } from "../../config/siteLabel";
+import type { MtuChain } from "../../config/model/network/mtuChain";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import {
   type ClusterPlacement,
   hybridPlacement,
   withReplicas,
-} from "../../config/planning/placement";
-import type { Settings } from "../../config/schema";
+} from "../../config/model/nodes/placement";
+import type { Settings } from "../../config/sections/settings";
 import { kubePrismUrl } from "../talos/cluster";
 import { gatewayIdleTimeoutSeconds } from "./gateway";
 

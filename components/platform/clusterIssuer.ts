@@ -1,16 +1,16 @@
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { type DnsSolver, dnsSolver } from "../dns/dns01";
-import { onSite } from "../../config/siteLabel";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import {
   type ClusterPlacement,
   hybridPlacement,
   placementOf,
-} from "../../config/planning/placement";
+} from "../../config/model/nodes/placement";
 import { type ProviderSolver, providerSolver } from "../dns/provider";
-import { privateRoots } from "../../config/certificates/roots";
-import { authorityOf } from "../../config/clusterIssuer";
-import type { DnsProvider } from "../../config/dnsSchema";
-import { planZones } from "../../config/planning/zones/plan";
+import { privateRoots } from "../../config/model/network/trustedRoots";
+import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
+import type { DnsProvider } from "../../config/sections/dns";
+import { planZones } from "../../config/model/dns/plan";
 import { type Environment, gatewayName, gatewayNamespace } from "./gateway";
 
 interface GatewaySolver {

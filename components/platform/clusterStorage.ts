@@ -3,18 +3,18 @@ import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { machineVolumes } from "../../catalog/localPath";
-import { machineSharesOf } from "../../config/apps/shares";
+import { machineSharesOf } from "../../config/model/apps/shares";
 import {
   hcloudStorageClass,
   machineStorageClass,
   machinesWithVolumes,
   proxmoxStorageClass,
-} from "../../config/planning/volumeClasses";
+} from "../../config/model/storage/volumeClasses";
 import { type Dependencies, dependenciesOf } from "../dependencies";
-import { hasOtherLocations } from "../../config/nodeLabels";
-import type { Settings } from "../../config/schema";
-import { placementOf } from "../../config/planning/placement";
-import { hasVendor } from "../../config/planning/topology";
+import { hasOtherLocations } from "../../config/model/nodes/labels";
+import type { Settings } from "../../config/sections/settings";
+import { placementOf } from "../../config/model/nodes/placement";
+import { hasVendor } from "../../config/model/nodes/topology";
 import { awaitRollout } from "./chartRollout";
 import { installChart } from "./charts";
 import { defaultStorageClass } from "./defaultStorageClass";

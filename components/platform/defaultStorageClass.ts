@@ -1,6 +1,6 @@
-import { topologyOf } from "../../config/planning/topology";
-import { volumeClassOf } from "../../config/planning/volumeClasses";
-import type { NodeSettings } from "../../config/schema";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { volumeClassOf } from "../../config/model/storage/volumeClasses";
+import type { NodeSettings } from "../../config/sections/settings";
 
 /**
  * The StorageClass of claims without one. Their data is usually not replicated, so `local-path` is

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { printedChange } from "../../config/printedFix";
-import { formatValue } from "../../config/problem";
-import { proxmoxStorageClass } from "../../config/planning/volumeClasses";
+import { printedChange } from "../../config/problems/printedFix";
+import { formatValue } from "../../config/problems/problem";
+import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
 import { resourceHook } from "../hooks";
-import { keyName } from "../../config/pulumi/wording";
+import { keyName } from "../../config/problems/wording";
 
 /** Datastores by StorageClass, from the inputs of the Proxmox CSI driver's release. */
 function datastoresIn(inputs: unknown): ReadonlyMap<string, string> {

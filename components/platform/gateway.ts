@@ -1,15 +1,15 @@
-import type { TenantListener } from "../../config/features/plan";
+import type { TenantListener } from "../../config/model/features/plan";
 import {
   gatewayName,
   gatewayNamespace,
   httpListener,
   terminatesTls,
   wildcardSuffix,
-} from "../../config/planning/gatewayListeners";
-import type { Settings } from "../../config/schema";
-import { tenantLabel } from "../../config/tenantLabel";
+} from "../../config/model/network/gatewayListeners";
+import type { Settings } from "../../config/sections/settings";
+import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 
-export { clusterIssuerName } from "../../config/clusterIssuer";
+export { clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
 export { gatewayName, gatewayNamespace };
 
 /** Idle timeout of streams through the Gateway. Longer than the timeouts of all services behind it. */

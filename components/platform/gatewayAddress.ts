@@ -1,5 +1,5 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { homeInterface } from "../talos/interfaces";
 import { gatewayNamespace } from "./gateway";
 

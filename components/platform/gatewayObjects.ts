@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Authority, clusterIssuerName } from "../../config/clusterIssuer";
-import type { TenantListener } from "../../config/features/plan";
-import { terminatesTls, tlsAtProxyKey } from "../../config/planning/gatewayListeners";
-import { type Json, textAt } from "../../config/json";
+import { type Authority, clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
+import type { TenantListener } from "../../config/model/features/plan";
+import { terminatesTls, tlsAtProxyKey } from "../../config/model/network/gatewayListeners";
+import { type Json, textAt } from "../../config/base/json";
 import { annotationPrefix } from "../dns/chartValues";
 import { routeRecord, synchronizeZones, type ZoneSettings } from "../dns/synchronize";
 import { report, resourceHook } from "../hooks";

@@ -1,5 +1,5 @@
-import type { Settings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { Settings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { extensionsOf, gvisorExtension } from "../schematic";
 
 /** The RuntimeClass of gVisor; undefined if no node has its extension. */

@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Settings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
-import type { TopologyNode } from "../../config/planning/topology";
-import { hcloudStorageClass } from "../../config/planning/volumeClasses";
+import type { Settings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import type { TopologyNode } from "../../config/model/nodes/topology";
+import { hcloudStorageClass } from "../../config/model/storage/volumeClasses";
 import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
 

@@ -1,14 +1,14 @@
 import { tags } from "../../catalog/images";
-import { strictContainer } from "../../config/kubernetes/containerSecurity";
+import { strictContainer } from "../../config/base/kubernetes/containerSecurity";
 import {
   machineProvisioner,
   machineStorageClass,
   machinesWithVolumes,
   machineVolumesDirectory,
-} from "../../config/planning/volumeClasses";
-import type { NodeSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
-import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+} from "../../config/model/storage/volumeClasses";
+import type { NodeSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import { localPathDirectory } from "../talos/volumes";
 import { defaultStorageClass } from "./defaultStorageClass";
 

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { textAt } from "../../config/json";
-import { tenantListenersOf } from "../../config/planning/gatewayListeners";
-import { extendsCoreDns, ownNameAddresses } from "../../config/planning/ownNames";
-import { warn } from "../../config/pulumi/wording";
-import type { Settings } from "../../config/schema";
+import { textAt } from "../../config/base/json";
+import { tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import { extendsCoreDns, ownNameAddresses } from "../../config/model/cluster/ownNames";
+import { warn } from "../../config/problems/wording";
+import type { Settings } from "../../config/sections/settings";
 import { allRoutes, type RouteSettings } from "../apps/routes";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";

@@ -1,7 +1,7 @@
-import { siteLabelKey } from "../../config/siteLabel";
-import type { ClusterPlacement } from "../../config/planning/placement";
-import type { Site } from "../../config/schema";
-import { isUntainted, type TopologyNode } from "../../config/planning/topology";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import type { ClusterPlacement } from "../../config/model/nodes/placement";
+import type { Site } from "../../config/sections/settings";
+import { isUntainted, type TopologyNode } from "../../config/model/nodes/topology";
 
 interface Expression {
   readonly key: string;

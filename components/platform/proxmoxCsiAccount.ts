@@ -1,8 +1,8 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as pulumi from "@pulumi/pulumi";
 import { stringify } from "yaml";
-import type { Settings } from "../../config/schema";
-import { homeRegion } from "../../config/nodeLabels";
+import type { Settings } from "../../config/sections/settings";
+import { homeRegion } from "../../config/model/nodes/labels";
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 

@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
-import { hasVendor } from "../../config/planning/topology";
-import type { Settings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
-import { homeRegion, instanceTypeKey, instanceTypes } from "../../config/nodeLabels";
-import { proxmoxStorageClass } from "../../config/planning/volumeClasses";
+import { proxmoxHosts } from "../../config/model/nodes/proxmoxHosts";
+import { hasVendor } from "../../config/model/nodes/topology";
+import type { Settings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { homeRegion, instanceTypeKey, instanceTypes } from "../../config/model/nodes/labels";
+import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
 import { controllerTolerations } from "./placement";
 import { configHashKey } from "./storageSecrets";
 

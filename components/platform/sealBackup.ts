@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { ageKey, ageKeyPair } from "../../config/backups/ageIdentity";
+import { ageKey, ageKeyPair } from "../../config/base/secrets/ageIdentity";
 import type { DerivedKeys } from "../keys/derivedKeys";
 
 /* Encryption of a backup that is one file. The cluster has only the public key. */

@@ -12,12 +12,12 @@ import {
   shareLink,
   shareMarks,
   shareMountPoint,
-} from "../../config/apps/machineShares";
-import { type Exports, machineSharesOf } from "../../config/apps/shares";
-import { type JsonObject, objectAt } from "../../config/json";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
-import { savedClaimName, sharedClaimName } from "../../config/sharedVolume";
+} from "../../config/model/storage/machineShares";
+import { type Exports, machineSharesOf } from "../../config/model/apps/shares";
+import { type JsonObject, objectAt } from "../../config/base/json";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { savedClaimName, sharedClaimName } from "../../config/model/storage/sharedVolume";
 
 const script = scriptFile(__dirname, "shareLink.sh");
 

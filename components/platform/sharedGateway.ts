@@ -1,11 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../dependencies";
-import { authorityOf } from "../../config/clusterIssuer";
-import { managedZones } from "../../config/planning/zones/managedZones";
-import { listenerHostnames } from "../../config/planning/apps";
-import { hasTenants, tenantListenersOf } from "../../config/planning/gatewayListeners";
-import type { Settings, Site } from "../../config/schema";
-import { type TopologyNode, topologyOf } from "../../config/planning/topology";
+import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
+import { managedZones } from "../../config/model/dns/managedZones";
+import { listenerHostnames } from "../../config/model/apps/apps";
+import { hasTenants, tenantListenersOf } from "../../config/model/network/gatewayListeners";
+import type { Settings, Site } from "../../config/sections/settings";
+import { type TopologyNode, topologyOf } from "../../config/model/nodes/topology";
 import { allDeclared, declarationsOf } from "../apps/declarations";
 import type { ClusterNetwork } from "./clusterNetwork";
 import { createGatewayObjects } from "./gatewayObjects";

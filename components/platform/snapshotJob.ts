@@ -1,5 +1,5 @@
 import type * as k8s from "@pulumi/kubernetes";
-import { nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 
 /**
  * A CronJob that uploads a backup. Only one runs at a time, with up to five attempts within the deadline.

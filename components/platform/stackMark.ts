@@ -1,8 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { authorityConfigMap, clusterMark, originOf } from "../../config/kubernetes/clusterMark";
-import { decodeText } from "../../config/yamlText";
+import {
+  authorityConfigMap,
+  clusterMark,
+  originOf,
+} from "../../config/base/kubernetes/clusterMark";
+import { decodeText } from "../../config/file/yamlText";
 
 const apiGroup = "rbac.authorization.k8s.io";
 

@@ -1,4 +1,4 @@
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 
 /** Security context of containers without privileges and with a read-only root file system. */
 export const unprivileged = containerSecurity() as {

@@ -1,11 +1,11 @@
 import { charts } from "../../catalog";
 import { tags } from "../../catalog/images";
-import { strictContainer } from "../../config/kubernetes/containerSecurity";
+import { strictContainer } from "../../config/base/kubernetes/containerSecurity";
 import {
   type ClusterPlacement,
   hybridPlacement,
   withReplicas,
-} from "../../config/planning/placement";
+} from "../../config/model/nodes/placement";
 import { onWorkloadNodes, spreadAcross } from "../platform/placement";
 
 /** Values of the external-secrets chart, which copies secrets from Vault to Kubernetes Secrets. */

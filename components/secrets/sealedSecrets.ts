@@ -1,7 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
-import type { ClusterPlacement } from "../../config/planning/placement";
+import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import { installChart } from "../platform/charts";
 import { sealedSecretsValues } from "./chartValues";
 

@@ -1,6 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { operatorObject } from "../platform/operatorObject";
 
 /*

@@ -1,5 +1,5 @@
 import { charts } from "../../catalog";
-import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { installChart } from "../platform/charts";

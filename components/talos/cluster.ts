@@ -1,5 +1,5 @@
-import type { NodeSettings, Settings } from "../../config/schema";
-import { runsWorkloads } from "../../config/planning/topology";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
+import { runsWorkloads } from "../../config/model/nodes/topology";
 import { apiUrl } from "../kubeconfig";
 import { kubePrismPort } from "./machine";
 

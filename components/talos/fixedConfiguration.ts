@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseAllDocuments } from "yaml";
-import { printedChange } from "../../config/printedFix";
-import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/json";
-import { encryptionChange } from "../../config/planning/diskEncryption";
-import { formatValue } from "../../config/problem";
+import { printedChange } from "../../config/problems/printedFix";
+import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/base/json";
+import { encryptionChange } from "../../config/model/storage/diskEncryption";
+import { formatValue } from "../../config/problems/problem";
 import { resourceHook } from "../hooks";
 import { versionChange } from "./versions";
-import { keyName } from "../../config/pulumi/wording";
+import { keyName } from "../../config/problems/wording";
 
 const firstOf = (list: Json | undefined): string => (isList(list) ? templateText(list[0]) : "");
 

@@ -1,7 +1,7 @@
 import { parseAllDocuments } from "yaml";
-import type { Json } from "../../config/json";
-import { clusterMtu } from "../../config/planning/mtuChain";
-import type { NodeSettings, Settings } from "../../config/schema";
+import type { Json } from "../../config/base/json";
+import { clusterMtu } from "../../config/model/network/mtuChain";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { nodeDocuments } from "./machineDocuments";
 import { imageIn } from "./versions";
 

@@ -1,6 +1,6 @@
-import { prefixLengthOf } from "../../config/cidr";
-import { isOwnMachine } from "../../config/planning/topology";
-import type { NodeSettings, Settings } from "../../config/schema";
+import { prefixLengthOf } from "../../config/base/cidr";
+import { isOwnMachine } from "../../config/model/nodes/topology";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface LinkConfig extends TypedDocument {

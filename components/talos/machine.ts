@@ -1,6 +1,6 @@
-import { diskSelector } from "../../config/planning/machineSchema";
-import { isOwnMachine, isVm, type Vendor, vendorOf } from "../../config/planning/topology";
-import type { NodeSettings, Settings } from "../../config/schema";
+import { diskSelector } from "../../config/sections/machine";
+import { isOwnMachine, isVm, type Vendor, vendorOf } from "../../config/model/nodes/topology";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";
 import {
   extensionsOf,
@@ -15,7 +15,7 @@ import {
   hasGpu,
   nodeLabels,
   topology,
-} from "../../config/nodeLabels";
+} from "../../config/model/nodes/labels";
 
 interface Taint {
   readonly key: string;

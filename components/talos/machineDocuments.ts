@@ -1,8 +1,8 @@
-import { ownValue } from "../../config/json";
-import { patchesFor } from "../../config/planning/nodePatches";
-import type { NodeSettings, Settings } from "../../config/schema";
-import type { MtuChain } from "../../config/planning/mtuChain";
-import { nodeMirrors } from "../../config/planning/readyMade";
+import { ownValue } from "../../config/base/json";
+import { patchesFor } from "../../config/model/nodes/patches";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
+import type { MtuChain } from "../../config/model/network/mtuChain";
+import { nodeMirrors } from "../../config/model/apps/readyMade";
 import { type ClusterPatch, clusterPatch } from "./cluster";
 import {
   interfaceDocuments,

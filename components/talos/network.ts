@@ -1,5 +1,5 @@
-import type { Settings } from "../../config/schema";
-import type { MtuChain } from "../../config/planning/mtuChain";
+import type { Settings } from "../../config/sections/settings";
+import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { TypedDocument } from "./document";
 
 export interface HostnameConfig extends TypedDocument {

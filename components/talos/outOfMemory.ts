@@ -1,4 +1,4 @@
-import type { NodeSettings } from "../../config/schema";
+import type { NodeSettings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface OomConfig extends TypedDocument {

@@ -1,12 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/json";
-import { isOwnMachine } from "../../config/planning/topology";
-import { warn } from "../../config/pulumi/wording";
-import { resourceType } from "../../config/resourceTypes";
-import type { Settings } from "../../config/schema";
-import { schematicAnnotation, schematicIdOf, shortSchematic } from "../../config/schematicId";
-import { mayConnectTo } from "../../config/simulatedRun";
-import { deployedResources } from "../../config/stackState";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { isOwnMachine } from "../../config/model/nodes/topology";
+import { warn } from "../../config/problems/wording";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../config/sections/settings";
+import {
+  schematicAnnotation,
+  schematicIdOf,
+  shortSchematic,
+} from "../../config/model/nodes/schematicId";
+import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { Connection } from "../kubernetes/connection";
 import { configuredInstaller, nodeInstaller } from "./installer";
 

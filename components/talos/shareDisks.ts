@@ -1,6 +1,6 @@
-import { diskVolumeName } from "../../config/apps/machineShares";
-import { type Exports, machineSharesOf } from "../../config/apps/shares";
-import type { NodeSettings } from "../../config/schema";
+import { diskVolumeName } from "../../config/model/storage/machineShares";
+import { type Exports, machineSharesOf } from "../../config/model/apps/shares";
+import type { NodeSettings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface ExistingVolumeConfig extends TypedDocument {

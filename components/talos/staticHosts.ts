@@ -2,8 +2,8 @@ import {
   apiServerHostnames,
   nodeHostnames,
   ownNameAddresses,
-} from "../../config/planning/ownNames";
-import type { NodeSettings, Settings } from "../../config/schema";
+} from "../../config/model/cluster/ownNames";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
 
 /** The entries of `/etc/hosts` for the cluster's own host names. Talos applies them without a reboot. */
 export function staticHosts(settings: Settings, node: NodeSettings): readonly object[] {

@@ -1,5 +1,5 @@
-import { type TopologySettings, topologyOf } from "../../config/planning/topology";
-import type { NodeSettings } from "../../config/schema";
+import { type TopologySettings, topologyOf } from "../../config/model/nodes/topology";
+import type { NodeSettings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface TimeSyncConfig extends TypedDocument {

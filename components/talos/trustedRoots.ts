@@ -1,5 +1,5 @@
-import { privateRoots } from "../../config/certificates/roots";
-import type { Settings } from "../../config/schema";
+import { privateRoots } from "../../config/model/network/trustedRoots";
+import type { Settings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface TrustedRootsConfig extends TypedDocument {

@@ -1,11 +1,15 @@
 import { kubernetesImages } from "../../catalog/images";
-import { printedChange } from "../../config/printedFix";
-import { type Json, textAt } from "../../config/json";
-import { formatValue } from "../../config/problem";
-import type { Role } from "../../config/schema";
-import { type HeldVersions, type KubernetesPart, kubernetesParts } from "../../config/upgradeRun";
-import { minorDistance, tagOf, versionObstacle } from "../../config/versions";
-import { keyName } from "../../config/pulumi/wording";
+import { printedChange } from "../../config/problems/printedFix";
+import { type Json, textAt } from "../../config/base/json";
+import { formatValue } from "../../config/problems/problem";
+import type { Role } from "../../config/sections/settings";
+import {
+  type HeldVersions,
+  type KubernetesPart,
+  kubernetesParts,
+} from "../../config/deployed/state/upgradeRun";
+import { minorDistance, tagOf, versionObstacle } from "../../config/base/versions";
+import { keyName } from "../../config/problems/wording";
 
 /** Where a machine config has the images of each part of Kubernetes. */
 export const imageFields = {

@@ -1,9 +1,9 @@
-import { diskSelector } from "../../config/planning/machineSchema";
-import { nodeEncryption } from "../../config/planning/diskEncryption";
-import { ephemeralMiB, systemDiskGiB } from "../../config/planning/systemDisk";
-import { isOwnMachine } from "../../config/planning/topology";
-import { machineVolume, volumesGiBOf } from "../../config/planning/volumeClasses";
-import type { NodeSettings } from "../../config/schema";
+import { diskSelector } from "../../config/sections/machine";
+import { nodeEncryption } from "../../config/model/storage/diskEncryption";
+import { ephemeralMiB, systemDiskGiB } from "../../config/model/storage/systemDisk";
+import { isOwnMachine } from "../../config/model/nodes/topology";
+import { machineVolume, volumesGiBOf } from "../../config/model/storage/volumeClasses";
+import type { NodeSettings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface VolumeConfig extends TypedDocument {

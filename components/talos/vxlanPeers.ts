@@ -1,8 +1,8 @@
-import { textAt, valueAt } from "../../config/json";
-import { warn } from "../../config/pulumi/wording";
-import { resourceType } from "../../config/resourceTypes";
-import type { NodeSettings, Settings } from "../../config/schema";
-import { deployedResources } from "../../config/stackState";
+import { textAt, valueAt } from "../../config/base/json";
+import { warn } from "../../config/problems/wording";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { serializeDocument } from "./document";
 import { vxlanRules, worksWithoutTunnels } from "./vxlanRule";
 

@@ -1,7 +1,7 @@
-import { type Json, textAt, valueAt } from "../../config/json";
-import { patchesFor } from "../../config/planning/nodePatches";
-import { majorityOf } from "../../config/planning/topology";
-import type { NodeSettings, Settings } from "../../config/schema";
+import { type Json, textAt, valueAt } from "../../config/base/json";
+import { patchesFor } from "../../config/model/nodes/patches";
+import { majorityOf } from "../../config/model/nodes/topology";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
 import type { TypedDocument } from "./document";
 
 export interface VxlanRule extends TypedDocument {

@@ -1,6 +1,6 @@
 import { charts } from "../../catalog";
-import type { Settings } from "../../config/schema";
-import { vaultRedirectUris, vaultRoles } from "../../config/vaultSchema";
+import type { Settings } from "../../config/sections/settings";
+import { vaultRedirectUris, vaultRoles } from "../../config/sections/vault";
 import { type Flavor, vaultServerCount } from "./flavors";
 import {
   accounts,

@@ -1,7 +1,7 @@
 import { createPublicKey } from "node:crypto";
 import { charts } from "../../catalog";
-import { canonicalRoots } from "../../config/certificates/roots";
-import type { Settings } from "../../config/schema";
+import { canonicalRoots } from "../../config/model/network/trustedRoots";
+import type { Settings } from "../../config/sections/settings";
 import { kubePrismUrl } from "../talos/cluster";
 import { flavors } from "./flavors";
 import { externalSecretsAccounts, namespaceRole, servicesMount, tokenAudience } from "./names";

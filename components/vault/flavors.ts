@@ -1,7 +1,7 @@
 import type { InstalledChart } from "../../catalog";
 import { charts } from "../../catalog";
 import { vaultImages } from "../../catalog/images";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { apiPort, vaultNamespace } from "./names";
 
 /** Differences between OpenBao and Vault. Their configuration and API are otherwise the same. */

@@ -2,11 +2,11 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { nonRootPod } from "../../config/kubernetes/containerSecurity";
+import { nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { configHashKey } from "../platform/storageSecrets";
 import { unprivileged } from "../platform/unprivileged";
-import { onSite } from "../../config/siteLabel";
-import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import { tlsSecret } from "./certificates";
 import { activeUrl, type Flavor, imageOf } from "./flavors";
 import {

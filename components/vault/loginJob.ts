@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type CoreLogin, coreLoginOf } from "../../config/features/coreLogin";
-import { placementOf } from "../../config/planning/placement";
-import type { Settings } from "../../config/schema";
+import { type CoreLogin, coreLoginOf } from "../../config/model/features/coreLogin";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { Settings } from "../../config/sections/settings";
 import { clientSecretIn } from "../features/clientSecret";
 import type { SharedSecret } from "../features/context";
 import { openDigest } from "../platform/storageSecrets";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { objectsAt, textAt } from "../../config/json";
+import { objectsAt, textAt } from "../../config/base/json";
 import type { Connection } from "../kubernetes/connection";
 import { isReady } from "../kubernetes/readiness";
 import { statefulSetPods } from "../kubernetes/statefulSets";

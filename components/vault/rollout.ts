@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { textAt } from "../../config/json";
-import { unsealKeyAnnotation } from "../../config/planning/unsealKey";
-import type { Settings } from "../../config/schema";
+import { textAt } from "../../config/base/json";
+import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
+import type { Settings } from "../../config/sections/settings";
 import { resourceHook } from "../hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { isNotFound } from "../kubernetes/connection";

@@ -1,4 +1,4 @@
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { type Flavor, flavors, vaultUrls } from "./flavors";
 import { type HclBlock, hcl } from "./hcl";
 import { apiPort, clusterPort } from "./names";

@@ -1,17 +1,17 @@
 import type * as k8s from "@pulumi/kubernetes";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { bucketUpload, sourceFile } from "../platform/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import { snapshotJob } from "../platform/snapshotJob";
 import { unprivileged } from "../platform/unprivileged";
-import { onSite } from "../../config/siteLabel";
-import { type ClusterPlacement, hybridPlacement } from "../../config/planning/placement";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import { type Flavor, imageOf, vaultServerCount } from "./flavors";
 import { accountTokenFile, caVolume, clientUser, clientVariables } from "./initializationJob";
 import { accounts, vaultClientLabel } from "./names";
 import { directories } from "./serverConfiguration";
-import { keyName } from "../../config/pulumi/wording";
+import { keyName } from "../../config/problems/wording";
 
 type SnapshotSettings = NonNullable<Settings["vault"]["snapshots"]>;
 

@@ -1,10 +1,10 @@
 import { size } from "../../catalog/chart";
 import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import type { Settings } from "../../config/schema";
-import type { VaultSecretKey } from "../../config/secrets";
+import type { Settings } from "../../config/sections/settings";
+import type { VaultSecretKey } from "../../config/base/secrets/coreSecrets";
 import { noEvictionTolerations, onNodes } from "../platform/placement";
-import { topologyOf } from "../../config/planning/topology";
+import { topologyOf } from "../../config/model/nodes/topology";
 import { tlsSecret } from "./certificates";
 import { type Flavor, flavors } from "./flavors";
 import { apiPort } from "./names";

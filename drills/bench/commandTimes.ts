@@ -1,6 +1,6 @@
 import path from "node:path";
-import { run } from "../../config/processes";
-import { root } from "../../config/root";
+import { run } from "../../config/base/processes";
+import { root } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
 import { type Bench, median, rounds } from "../harness/bench";
 

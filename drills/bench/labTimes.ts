@@ -1,7 +1,7 @@
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Progress } from "../../cli/base/terminal/progress";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { statOf } from "../../simulation/runningProcesses";
 import { bringUp } from "../../lab/bringUp";
 import { labProcesses } from "../../lab/supervisor/labProcesses";

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import path from "node:path";
 import { command } from "../../cli/base/command/runMain";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
 import { exclusively } from "../../lab/supervisor/supervisorSocket";
 import type { Bench } from "../harness/bench";

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { root } from "../../config/root";
-import { readStackFile } from "../../config/stackFile";
+import { root } from "../../config/base/root";
+import { readStackFile } from "../../config/file/stackFile";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
 import { javaScriptRuntime, packOf, previewOf, writeProject } from "./previewCost";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { features } from "../../features";
 import { dummyStackFile, encryptionSaltOf } from "../../simulation/engine/dummyStack";
 import { makeStack } from "../../simulation/engine/makeStack";

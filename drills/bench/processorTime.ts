@@ -1,4 +1,4 @@
-import { run, type RunOptions } from "../../config/processes";
+import { run, type RunOptions } from "../../config/base/processes";
 
 export interface Timed {
   readonly code: number;

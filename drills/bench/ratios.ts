@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
-import { type JsonObject, objectAt, objectsAt } from "../../config/json";
-import { root } from "../../config/root";
-import { readStackFile } from "../../config/stackFile";
+import { type JsonObject, objectAt, objectsAt } from "../../config/base/json";
+import { root } from "../../config/base/root";
+import { readStackFile } from "../../config/file/stackFile";
 import { completeNames, completeText, exampleText } from "../../tests/support/examples";
 import { checkOutBaseline, releaseCommit } from "../harness/releaseSources";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../config/processes";
-import { program } from "../../config/root";
+import { run } from "../../config/base/processes";
+import { program } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
 import type { Bench } from "../harness/bench";
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { type JsonObject, textAt } from "../../config/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { parseSettings } from "../../config/stackSettings";
-import { parseStackFile } from "../../config/stackText";
+import { parseStackFile } from "../../config/file/stackText";
 import { features } from "../../features";
 import { StatusCluster } from "../../tests/support/statusCluster";
 import { LabError } from "../../lab/lab";

@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
 import { releaseCommit } from "../harness/releaseSources";
 import type { Bench } from "../harness/bench";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { passphraseFile } from "../../cli/stack/passphrase";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { DrillContext } from "../harness/drill";
 import { Stage } from "../grounds/cluster/stage";
 import { firstDay } from "../grounds/cluster/firstDay";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { parseVersion } from "../../config/versions";
+import { parseVersion } from "../../config/base/versions";
 import { hcloudTable } from "../../simulation/plugins/tables/hcloud";
 import { proxmoxveTable } from "../../simulation/plugins/tables/proxmoxve";
 import { talosTable } from "../../simulation/plugins/tables/talos";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { withUnreadInputs } from "../../cli/deploy/recovery/servers";
-import { messageOf } from "../../config/messageOf";
-import { resourceType } from "../../config/resourceTypes";
+import { messageOf } from "../../config/base/messageOf";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { PluginProcess, StoredResource } from "./pluginProcess";
 
 type Observation = readonly [subject: string, expected: unknown, got: unknown];

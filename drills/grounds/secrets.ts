@@ -1,4 +1,4 @@
-import { deriveText } from "../../config/keys/derive";
+import { deriveText } from "../../config/base/secrets/derive";
 
 /** Each secret of a drill's stack file, and each random password of the core. */
 export const password = "drill";

@@ -1,5 +1,5 @@
-import { run } from "../../config/processes";
-import { program } from "../../config/root";
+import { run } from "../../config/base/processes";
+import { program } from "../../config/base/root";
 import { stepsLeftTo } from "./runbooks/page";
 import { cannotRun, type Drill } from "./drill";
 import { CannotRunError } from "./cannotRunError";

@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { CannotRunError } from "./cannotRunError";
 import { stepsLeftTo } from "./runbooks/page";
 import type { Stage } from "../grounds/cluster/stage";

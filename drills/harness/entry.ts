@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import { linuxProblem } from "../../cli/base/lab/linux";
-import { messageOf } from "../../config/messageOf";
-import { interruptSignals } from "../../config/processes";
+import { messageOf } from "../../config/base/messageOf";
+import { interruptSignals } from "../../config/base/processes";
 import { cannotRun } from "./drill";
 import { CannotRunError } from "./cannotRunError";
 

@@ -1,4 +1,4 @@
-import { clusterMark } from "../../config/kubernetes/clusterMark";
+import { clusterMark } from "../../config/base/kubernetes/clusterMark";
 import type { ApiObject } from "../../lab/kubernetes/apiObject";
 
 /** The object by which the commands take the cluster of a drill for that of a stack. */

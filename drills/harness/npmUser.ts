@@ -1,8 +1,8 @@
 import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { outputOf, run } from "../../config/processes";
-import { root } from "../../config/root";
+import { outputOf, run } from "../../config/base/processes";
+import { root } from "../../config/base/root";
 import { fillToolCache } from "../../tests/support/toolCache";
 import type { Finished } from "../../lab/lab";
 

@@ -9,8 +9,8 @@ import {
 import path from "node:path";
 import { type Document, parseDocument } from "yaml";
 import { shellWord } from "../../cli/base/terminal/shell";
-import type { RunResult } from "../../config/processes";
-import { program, root } from "../../config/root";
+import type { RunResult } from "../../config/base/processes";
+import { program, root } from "../../config/base/root";
 import type { Finished, Lab, LabNetworks } from "../../lab/lab";
 import { fillToolCache } from "../../tests/support/toolCache";
 import { type Conversation, converse, hybridOf, shell } from "./hybrid";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { type PluginName, pluginNames, plugins } from "../../catalog/plugins";
-import { runPulumi } from "../../config/pulumi/process";
-import { root } from "../../config/root";
+import { runPulumi } from "../../config/base/pulumi/process";
+import { root } from "../../config/base/root";
 import { installPlugin, pluginFile } from "../../simulation/plugins/install";
 import type { DrillContext } from "./drill";
 import { CannotRunError } from "./cannotRunError";

@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import path from "node:path";
-import { nearest } from "../../config/nearest";
-import { root } from "../../config/root";
+import { nearest } from "../../config/base/nearest";
+import { root } from "../../config/base/root";
 import type { Declaration } from "./declaration";
 import { UsageError } from "./entry";
 

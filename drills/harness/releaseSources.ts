@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
-import { runSync } from "../../config/processes";
+import { runSync } from "../../config/base/processes";
 import { CannotRunError } from "./cannotRunError";
 
 export const releaseCommits = {

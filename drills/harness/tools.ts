@@ -1,5 +1,5 @@
-import { run, type RunOptions } from "../../config/processes";
-import { root } from "../../config/root";
+import { run, type RunOptions } from "../../config/base/processes";
+import { root } from "../../config/base/root";
 import { downloadOfficialPlugins } from "./pluginChoice";
 import type { Declaration } from "./declaration";
 import { CannotRunError } from "./cannotRunError";

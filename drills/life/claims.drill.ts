@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { sum } from "../../config/planning/sum";
-import { root } from "../../config/root";
+import { sum } from "../../config/base/sum";
+import { root } from "../../config/base/root";
 import { kubernetesWays, type WayResource, waySet } from "../../tests/support/volumeWays";
 import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";

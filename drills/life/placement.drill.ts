@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseDocument } from "yaml";
-import { objectsAt, textAt } from "../../config/json";
-import { siteLabelKey } from "../../config/siteLabel";
-import { root } from "../../config/root";
+import { objectsAt, textAt } from "../../config/base/json";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { root } from "../../config/base/root";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { kubernetesWays, wayNamespace, type WayResource } from "../../tests/support/volumeWays";
 import type { Cluster } from "../grounds/cluster/cluster";

@@ -1,4 +1,4 @@
-import { siteLabelKey } from "../../config/siteLabel";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import {
   containers,
   everyMinute,

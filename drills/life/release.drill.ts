@@ -2,9 +2,9 @@ import path from "node:path";
 import { parse, stringify } from "yaml";
 import { dnsNamespace, pdnsLabels } from "../../components/dns/names";
 import { Connection } from "../../components/kubernetes/connection";
-import { backupNamespace } from "../../config/backups/server";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { readStackFile } from "../../config/stackFile";
+import { backupNamespace } from "../../config/model/backups/server";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { readStackFile } from "../../config/file/stackFile";
 import { etcdEvents } from "../../simulation/talos/records";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../lab/kubernetes/apiObject";
@@ -19,7 +19,7 @@ import { checkEnd, requireEnd } from "../harness/hybrid";
 import { stack } from "../harness/owner";
 import { withRelease } from "../grounds/cluster/release";
 import { newStateBackups } from "../grounds/cluster/stateBackups";
-import { appsIn } from "../../config/apps/resolved";
+import { appsIn } from "../../config/model/apps/resolved";
 
 /** @param api settings of the application `api` */
 function withApps(stackFile: string, api: JsonObject): string {

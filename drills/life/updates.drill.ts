@@ -5,7 +5,7 @@ import { Workloads } from "../../cli/backups/data/workloads";
 import { contextOfKubeconfig } from "../harness/commandContext";
 import { Application } from "../../cli/stack/cluster/application";
 import { Connection } from "../../components/kubernetes/connection";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { images } from "../../features/postgres/chart";
 import { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, isReady, uidOf } from "../../lab/kubernetes/apiObject";

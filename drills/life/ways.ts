@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { claimedGib } from "../../config/cost/quantity";
-import { textAt } from "../../config/json";
-import { sum } from "../../config/planning/sum";
+import { claimedGib } from "../../config/model/cost/quantity";
+import { textAt } from "../../config/base/json";
+import { sum } from "../../config/base/sum";
 import type { WayResource } from "../../tests/support/volumeWays";
 import type { Cluster } from "../grounds/cluster/cluster";
 import type { Owner, Typed } from "../harness/owner";

@@ -1,5 +1,5 @@
 import { parseDocument } from "yaml";
-import { parsePath } from "../../config/problem";
+import { parsePath } from "../../config/problems/problem";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { protectPrimaryIp } from "../../simulation/hetzner/primaryIps";
 import { powerOff } from "../../simulation/hetzner/serverActions";
@@ -14,7 +14,7 @@ import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { Terminal } from "../grounds/cluster/terminal";
 import { converge } from "../grounds/cluster/convergence";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { replaceNode } from "./replacements.drill";
 
 const vps = "lab-vps-cp-1";

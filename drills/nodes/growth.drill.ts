@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { Faults } from "../../simulation/faults";
 import { networkSettings } from "../../simulation/network/network";
 import { Outages } from "../../simulation/outages";

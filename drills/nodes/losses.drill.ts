@@ -1,6 +1,6 @@
-import { messageOf } from "../../config/messageOf";
-import { quorumNodes, failureImpact } from "../../config/planning/failureImpact";
-import type { NodeSettings } from "../../config/schema";
+import { messageOf } from "../../config/base/messageOf";
+import { quorumNodes, failureImpact } from "../../config/model/cluster/failureImpact";
+import type { NodeSettings } from "../../config/sections/settings";
 import { networkSettings } from "../../simulation/network/network";
 import { Outages } from "../../simulation/outages";
 import { changeSetting } from "../../simulation/settings";

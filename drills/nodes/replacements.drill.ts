@@ -1,4 +1,4 @@
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { Faults } from "../../simulation/faults";
 import { HetznerCloud, revokedToken } from "../../simulation/hetzner/cloud";
 import { deleteServer, protectServer } from "../../simulation/hetzner/servers";

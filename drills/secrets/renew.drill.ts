@@ -1,5 +1,5 @@
 import path from "node:path";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { powerEvents } from "../../simulation/powerLog";
 import { etcdEvents, recordsOf } from "../../simulation/talos/records";
 import type { Variables } from "../harness/runbooks/runCommands";

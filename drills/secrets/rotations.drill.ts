@@ -1,4 +1,4 @@
-import { objectsAt, textAt } from "../../config/json";
+import { objectsAt, textAt } from "../../config/base/json";
 import { uidOf } from "../../lab/kubernetes/apiObject";
 import type { ApiObject } from "../../lab/kubernetes/apiObject";
 import type { Cluster } from "../grounds/cluster/cluster";

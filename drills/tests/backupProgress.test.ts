@@ -7,7 +7,7 @@ import path from "node:path";
 import { progressIn } from "../../cli/stack/cluster/resticProgress";
 import { watchedBackups } from "../../components/backup/client";
 import { backupLabel } from "../../components/backup/names";
-import type { JsonObject } from "../../config/json";
+import type { JsonObject } from "../../config/base/json";
 import { appObjects, bucket, stackWith, wiki } from "../../tests/cli/backups/cluster";
 import { closeFakes, deployedProject, fakeStackFile } from "../../tests/support/fakeCluster";
 import { runHybrid } from "../../tests/support/runHybrid";

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { program } from "../../config/root";
-import { resourceType } from "../../config/resourceTypes";
+import { program } from "../../config/base/root";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { Faults } from "../../simulation/faults";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { createPrimaryIp } from "../../simulation/hetzner/primaryIps";

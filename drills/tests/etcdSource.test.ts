@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { encryptionScript } from "../../components/etcd/snapshots";
 import { sourceFile } from "../../components/platform/bucketUpload";
-import { ageKeyPair } from "../../config/backups/ageIdentity";
-import { textAt } from "../../config/json";
+import { ageKeyPair } from "../../config/base/secrets/ageIdentity";
+import { textAt } from "../../config/base/json";
 import { startAlone } from "../grounds/controlPlane/alone";
 import { ApiClient } from "../../lab/kubernetes/apiClient";
 

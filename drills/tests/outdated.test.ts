@@ -8,9 +8,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { lookUp, realRegistries } from "../../cli/deploy/versions/lookUp";
 import { pinsOf } from "../../cli/deploy/versions/pins";
-import { resolveApps } from "../../config/apps/resolve";
-import type { AppSettings } from "../../config/appSchema";
-import { runSync } from "../../config/processes";
+import { resolveApps } from "../../config/model/apps/resolve";
+import type { AppSettings } from "../../config/sections/app";
+import { runSync } from "../../config/base/processes";
 import { waitFor } from "../grounds/daemons/command";
 
 /* `hybrid outdated` against Debian's registry, which verifies the signature and the scope of each token. */

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { type JsonObject, textAt } from "../../config/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { settings } from "../../tests/support/settings";
 import { adapt, type Adaptation } from "../grounds/realNode/adapt";
 import { missingControllers } from "../grounds/realNode/cgroups";

@@ -1,5 +1,5 @@
 import { externalSecretSpec } from "../../components/secrets/serviceSecret";
-import { type JsonObject, objectsAt } from "../../config/json";
+import { type JsonObject, objectsAt } from "../../config/base/json";
 import { extractedKeys } from "../grounds/realNode/secretKeys";
 
 const spec = externalSecretSpec({

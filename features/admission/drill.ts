@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "yaml";
-import { run, type RunResult } from "../../config/processes";
-import { root } from "../../config/root";
+import { run, type RunResult } from "../../config/base/processes";
+import { root } from "../../config/base/root";
 import { programOf } from "../../drills/grounds/daemons/prerequisites";
 import type { Declaration } from "../../drills/harness/declaration";
 import type { DrillContext } from "../../drills/harness/drill";

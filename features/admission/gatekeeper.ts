@@ -1,7 +1,7 @@
-import type { Plan, PlannedObject } from "../../config/features/plan";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { gatekeeper } from "./chart";
 import { cel, namedExpressions } from "./policy";
 import { hasClusterRights, hasController, isNotFromProgram } from "./rule";

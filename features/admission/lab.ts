@@ -1,4 +1,4 @@
-import { mergeJson, numberAt } from "../../config/json";
+import { mergeJson, numberAt } from "../../config/base/json";
 import type { ApiObject } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";
 import type { FeatureLab } from "../../lab/kubernetes/models/model";

@@ -1,8 +1,8 @@
-import type { EnabledSection } from "../../config/features/feature";
-import type { Plan } from "../../config/features/plan";
-import { coreNamespaces } from "../../config/planning/installedParts";
-import type { CoreSettings } from "../../config/schema";
-import { tenantLabel } from "../../config/tenantLabel";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { Plan } from "../../config/model/features/plan";
+import { coreNamespaces } from "../../config/model/cluster/installedParts";
+import type { CoreSettings } from "../../config/sections/settings";
+import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { gatekeeper } from "./chart";
 import { planGatekeeper } from "./gatekeeper";
 import { requiredLabels } from "./requiredLabels";

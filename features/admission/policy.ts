@@ -1,5 +1,5 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { boundPolicy, type LabelSelector } from "../../config/kubernetes/object";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { boundPolicy, type LabelSelector } from "../../config/base/kubernetes/object";
 
 /** Resources of one API group, in every version. */
 export interface Resources {

@@ -1,6 +1,6 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { fieldManager } from "../../config/fieldManager";
-import { tenantLabel } from "../../config/tenantLabel";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { fieldManager } from "../../config/base/kubernetes/fieldManager";
+import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "./policy";
 import { containersOf, isNotFromKubernetes, knativeConditions, podTemplateOf } from "./workloads";
 

@@ -1,4 +1,4 @@
-import { servingNamespace } from "../../config/planning/scaleToZero";
+import { servingNamespace } from "../../config/model/apps/scaleToZero";
 import type { Resources } from "./policy";
 
 /** Pods, and every kind with a pod template. A policy may name a kind that is not installed. */

@@ -1,6 +1,6 @@
-import { appsIn } from "../../config/apps/resolved";
-import { contentsOf, type Received, receivedBy } from "../../config/features/requests";
-import type { CoreSettings, Settings } from "../../config/schema";
+import { appsIn } from "../../config/model/apps/resolved";
+import { contentsOf, type Received, receivedBy } from "../../config/model/features/requests";
+import type { CoreSettings, Settings } from "../../config/sections/settings";
 import type { BucketRequest } from "./requests";
 import type { BucketKey } from "./schema";
 

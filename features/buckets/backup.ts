@@ -1,7 +1,7 @@
 import { bucketHolder } from "../../cli/backups/data/bucketHolder";
 import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
 import { nameOf } from "../../cli/stack/cluster/objects";
-import { bucketJobName } from "../../config/backups/buckets";
+import { bucketJobName } from "../../config/model/backups/buckets";
 import { type User, usersIn } from "./access";
 import { declaredBuckets } from "./declared";
 import { namespace } from "./requests";

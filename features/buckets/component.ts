@@ -4,7 +4,7 @@ import { bucketBackups } from "../../components/backup/buckets/bucketBackups";
 import type { FeatureComponent } from "../../components/features/context";
 import { digestAnnotation } from "../../components/features/digestAnnotation";
 import { createSecret, generatePassword } from "../../components/features/secrets";
-import type { Requests } from "../../config/features/plan";
+import type { Requests } from "../../config/model/features/plan";
 import { appUsers, iamConfig, identityOf, usersOf } from "./access";
 import { appSecret, urlOf } from "./plan";
 import { endpointVariables, namespace, serverName, serverPods } from "./requests";

@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../config/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import type { User } from "./access";
 
 interface Api {

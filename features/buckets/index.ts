@@ -1,7 +1,7 @@
 // @lazyImports
-import type { Feature } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
-import { checkSite } from "../../config/features/siteCheck";
+import type { Feature } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
+import { checkSite } from "../../config/model/features/siteCheck";
 import { connectApp, planBuckets } from "./plan";
 import { appBucketSchema, type BucketKey, type Buckets, bucketsSchema, refusals } from "./schema";
 

@@ -1,10 +1,10 @@
-import { savedByServer } from "../../config/backups/savedByServer";
-import type { AppExtension, Plan, PlannedObject } from "../../config/features/plan";
-import { contentsOf, type Received } from "../../config/features/requests";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { podsOf, tcp } from "../../config/networkRules";
-import type { App } from "../../config/planning/apps";
-import type { CoreSettings } from "../../config/schema";
+import { savedByServer } from "../../config/model/backups/savedByServer";
+import type { AppExtension, Plan, PlannedObject } from "../../config/model/features/plan";
+import { contentsOf, type Received } from "../../config/model/features/requests";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
+import type { App } from "../../config/model/apps/apps";
+import type { CoreSettings } from "../../config/sections/settings";
 import { appUsers, bucketOf, type User, usersOf } from "./access";
 import { endpointVariables, keyVariables, namespace, serverName, serverPods } from "./requests";
 import { type BucketKey, type Buckets, refusals } from "./schema";

@@ -1,6 +1,6 @@
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { waitUntil, waitUntilGone } from "../../cli/stack/cluster/waits";
-import { type Json, textAt } from "../../config/json";
+import { type Json, textAt } from "../../config/base/json";
 import { bucketOf } from "./access";
 import { namespace, serverName } from "./requests";
 import { maintenancePod, shellInServer } from "./server";

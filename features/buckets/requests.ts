@@ -1,6 +1,6 @@
 /* What a feature imports to ask for buckets. */
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     readonly buckets: BucketRequest;
   }

@@ -1,10 +1,10 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
 

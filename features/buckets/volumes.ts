@@ -1,8 +1,8 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { placementOf } from "../../config/planning/placement";
-import { volumeClassOf } from "../../config/planning/volumeClasses";
-import type { CoreSettings, Site } from "../../config/schema";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { placementOf } from "../../config/model/nodes/placement";
+import { volumeClassOf } from "../../config/model/storage/volumeClasses";
+import type { CoreSettings, Site } from "../../config/sections/settings";
 import { namespace } from "./requests";
 import type { Buckets } from "./schema";
 

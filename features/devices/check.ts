@@ -1,14 +1,14 @@
-import { homeSiteOf, proxmoxOf } from "../../config/absentKeys";
-import type { ResolvedApp } from "../../config/apps/app";
-import { isExternal } from "../../config/apps/external";
-import { appProblem, completeAppsOf, duplicates } from "../../config/checks/appEntries";
-import { hasValidRoles, homeNodesOf } from "../../config/checks/check";
-import { editFix } from "../../config/fix";
-import { hasScaleToZero } from "../../config/planning/scaleToZero";
-import { isUntainted, isVm } from "../../config/planning/topology";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import { homeSiteOf, proxmoxOf } from "../../config/sections/absentKeys";
+import type { ResolvedApp } from "../../config/model/apps/app";
+import { isExternal } from "../../config/model/apps/external";
+import { appProblem, completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
+import { hasValidRoles, homeNodesOf } from "../../config/checks/common/check";
+import { editFix } from "../../config/problems/fix";
+import { hasScaleToZero } from "../../config/model/apps/scaleToZero";
+import { isUntainted, isVm } from "../../config/model/nodes/topology";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import type { DeviceKeys } from "./schema";
 
 type Core = ValidParts<CoreSettings>;

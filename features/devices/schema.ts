@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { spelt, texts } from "../../config/spellings";
+import { spelt, texts } from "../../config/sections/values/spellings";
 
 export const namespace = "device-plugin";
 

@@ -1,11 +1,11 @@
-import type { ResolvedApp } from "../../config/apps/app";
-import { appProblem, completeAppsOf } from "../../config/checks/appEntries";
-import type { Feature } from "../../config/features/feature";
-import { editFix, removalFix } from "../../config/fix";
-import { isHomeOnly } from "../../config/planning/homeAccess";
-import { entryOf, loginModeOf } from "../../config/planning/readyMadeSettings";
-import { formatValue, type Problem } from "../../config/problem";
-import { valueAt } from "../../config/values";
+import type { ResolvedApp } from "../../config/model/apps/app";
+import { appProblem, completeAppsOf } from "../../config/checks/common/appEntries";
+import type { Feature } from "../../config/model/features/feature";
+import { editFix, removalFix } from "../../config/problems/fix";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
+import { entryOf, loginModeOf } from "../../config/model/apps/readyMadeSettings";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import { valueAt } from "../../config/base/values";
 import type { CiKeys, GitlabCi } from "./schema";
 
 type Entry = ResolvedApp<CiKeys>;

@@ -1,18 +1,18 @@
-import { appsIn } from "../../config/apps/resolved";
-import { authorityOf } from "../../config/clusterIssuer";
+import { appsIn } from "../../config/model/apps/resolved";
+import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
 import {
   type AppExtension,
   keepAnnotation,
   type Plan,
   type PlannedObject,
-} from "../../config/features/plan";
-import { ciliumPolicy, type EgressRule } from "../../config/kubernetes/ciliumPolicy";
-import { dns, ownNameRules, publicAddresses, tcp } from "../../config/networkRules";
-import type { App } from "../../config/planning/apps";
-import { rootsFor } from "../../config/planning/hostnames";
-import { entryOf } from "../../config/planning/readyMadeSettings";
-import { hasSite, isUntainted } from "../../config/planning/topology";
-import type { CoreSettings } from "../../config/schema";
+} from "../../config/model/features/plan";
+import { ciliumPolicy, type EgressRule } from "../../config/base/kubernetes/ciliumPolicy";
+import { dns, ownNameRules, publicAddresses, tcp } from "../../config/base/kubernetes/networkRules";
+import type { App } from "../../config/model/apps/apps";
+import { rootsFor } from "../../config/model/cluster/hostnames";
+import { entryOf } from "../../config/model/apps/readyMadeSettings";
+import { hasSite, isUntainted } from "../../config/model/nodes/topology";
+import type { CoreSettings } from "../../config/sections/settings";
 import { runnerObjects, tokenSecret } from "./runner";
 import { containerSizes } from "./runnerConfig";
 import { guards, nodePatch } from "./sandbox";

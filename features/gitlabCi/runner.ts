@@ -1,10 +1,10 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
-import { boundRole } from "../../config/kubernetes/roles";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import { boundRole } from "../../config/base/kubernetes/roles";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import {
   configDirectory,
   configText,

@@ -1,8 +1,8 @@
 import { size } from "../../catalog/chart";
 import { images } from "../../catalog/images";
-import type { Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
-import { isRecord } from "../../config/values";
+import type { Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
+import { isRecord } from "../../config/base/values";
 import { profilePath } from "./sandbox";
 import { type GitlabCi, jobsNamespace } from "./schema";
 

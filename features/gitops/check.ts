@@ -1,9 +1,9 @@
-import { unreachableServer } from "../../config/checks/unreachableServer";
-import { editFix, removalFix, settingFix, textFix } from "../../config/fix";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
-import { minorDistance } from "../../config/versions";
+import { unreachableServer } from "../../config/checks/common/unreachableServer";
+import { editFix, removalFix, settingFix, textFix } from "../../config/problems/fix";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
+import { minorDistance } from "../../config/base/versions";
 import { oldestKubernetes } from "./chart";
 import { hostKeysOf, isSsh, keyscanCommand, repositoryUrl } from "./repository";
 import type { Gitops } from "./schema";

@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
-import { rootsFor } from "../../config/planning/hostnames";
+import { rootsFor } from "../../config/model/cluster/hostnames";
 import { deployKeyOf } from "./deployKey";
 import { credentials } from "./plan";
 import { isSsh, knownHosts, repositoryUrl } from "./repository";

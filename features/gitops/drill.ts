@@ -2,7 +2,7 @@ import path from "node:path";
 import { parseDocument, stringify } from "yaml";
 import { isActive } from "../../cli/stack/cluster/objects";
 import { isReady } from "../../components/kubernetes/readiness";
-import { type Json, type JsonObject, objectAt, textAt, valueAt } from "../../config/json";
+import { type Json, type JsonObject, objectAt, textAt, valueAt } from "../../config/base/json";
 import { missingPrerequisites } from "../../drills/grounds/daemons/prerequisites";
 import type { Stoppable } from "../../drills/harness/confinedProcess";
 import type { Declaration } from "../../drills/harness/declaration";

@@ -1,6 +1,6 @@
 import { charts } from "../../catalog";
-import type { PlannedObject } from "../../config/features/plan";
-import { boundPolicy, kubernetesObject } from "../../config/kubernetes/object";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { boundPolicy, kubernetesObject } from "../../config/base/kubernetes/object";
 import { flux } from "./chart";
 import { tenantAccount } from "./requests";
 

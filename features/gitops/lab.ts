@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectAt, textAt } from "../../config/json";
+import { type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
 import type { ApiObject } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";
 import type { FeatureLab, ReleaseContext } from "../../lab/kubernetes/models/model";

@@ -1,6 +1,6 @@
 /* What other features need to have Flux apply a repository. */
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     /** The name of a tenant with a repository. It only puts the feature that asks after Flux. */
     readonly gitops: string;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { dnsName } from "../../config/formats";
+import { dnsName } from "../../config/sections/values/formats";
 
 /** No way out of the repository, and no manifest. */
 const directory = /^(?!(.*\/)?\.\.(\/|$)|.*\.ya?ml$)[^\\\n]+$/;

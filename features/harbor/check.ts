@@ -1,7 +1,7 @@
-import { cleanForm } from "../../config/cleanForm";
-import type { Feature } from "../../config/features/feature";
-import { checkSite } from "../../config/features/siteCheck";
-import type { Problem } from "../../config/problem";
+import { cleanForm } from "../../config/sections/values/cleanForm";
+import type { Feature } from "../../config/model/features/feature";
+import { checkSite } from "../../config/model/features/siteCheck";
+import type { Problem } from "../../config/problems/problem";
 import { unrestricted } from "../login/restrictedClients";
 import { loginSchema } from "../login/schema";
 import { client } from "./plan";

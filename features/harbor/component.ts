@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type { FeatureComponent } from "../../components/features/context";
 import { createSecret } from "../../components/features/secrets";
-import { keyNumberOf } from "../../config/keys/keyNumbers";
+import { keyNumberOf } from "../../config/sections/keyNumbers";
 import { loginOf } from "../login/requests";
 import { adminPasswordKey, namespace, rootsSecret, secretName } from "./chart";
 import { mirrorName } from "./mirror";

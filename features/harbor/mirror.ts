@@ -2,12 +2,12 @@ import { size } from "../../catalog/chart";
 import { images } from "../../catalog/images";
 import { registryCaches } from "../../catalog/registry";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import type { Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import type { Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { namespace, secretName } from "./chart";
 
 /*

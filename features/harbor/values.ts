@@ -1,8 +1,8 @@
 import type { ChartValues } from "../../catalog/chart";
-import { backupMark } from "../../config/backups/claims";
-import { keyNumberOf } from "../../config/keys/keyNumbers";
-import type { CoreSettings, Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import { backupMark } from "../../config/model/cluster/claimBackups";
+import { keyNumberOf } from "../../config/sections/keyNumbers";
+import type { CoreSettings, Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import type { Login } from "../login/requests";
 import { connectionOf, type DatabaseRequest, databaseSecret } from "../postgres/requests";
 import { imageTag, namespace, rootsSecret, secretName } from "./chart";

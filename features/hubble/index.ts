@@ -1,8 +1,8 @@
 // @lazyImports
-import type { Feature } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
-import { editFix } from "../../config/fix";
-import { formatValue } from "../../config/problem";
+import type { Feature } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
+import { editFix } from "../../config/problems/fix";
+import { formatValue } from "../../config/problems/problem";
 import { planHubble } from "./plan";
 import { type Hubble, hubbleSchema } from "./schema";
 

@@ -1,8 +1,8 @@
-import type { Feature } from "../../config/features/feature";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { podsOf, tcp } from "../../config/networkRules";
-import { placementOf } from "../../config/planning/placement";
+import type { Feature } from "../../config/model/features/feature";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
+import { placementOf } from "../../config/model/nodes/placement";
 import { type LoginRequest, loginOf, proxyPodsOf } from "../login/requests";
 import { monitored } from "../monitoring/requests";
 import { certificates, namespace, serverSecret } from "./certificates";

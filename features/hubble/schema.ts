@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { dnsName } from "../../config/formats";
+import { dnsName } from "../../config/sections/values/formats";
 
 export const hubbleSchema = z
   .strictObject({

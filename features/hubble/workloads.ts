@@ -1,16 +1,16 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject } from "../../config/features/plan";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import {
   type ContainerSpec,
   deploymentObject,
   kubernetesObject,
   type PodSpec,
-} from "../../config/kubernetes/object";
-import { boundRole } from "../../config/kubernetes/roles";
-import type { Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+} from "../../config/base/kubernetes/object";
+import { boundRole } from "../../config/base/kubernetes/roles";
+import type { Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { ciliumCluster, clientSecret, namespace } from "./certificates";
 
 /*

@@ -1,7 +1,7 @@
-import { changesFix, placeholder, settingFix } from "../../config/fix";
-import { entryOf } from "../../config/planning/readyMadeSettings";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
+import { changesFix, placeholder, settingFix } from "../../config/problems/fix";
+import { entryOf } from "../../config/model/apps/readyMadeSettings";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
 import { appLoginsOf } from "./clients";
 import type { LoginRequest } from "./requests";
 import type { LoginSettings } from "./schema";

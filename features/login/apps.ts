@@ -1,7 +1,7 @@
-import { upstreamOf } from "../../config/apps/external";
-import type { AppExtension } from "../../config/features/plan";
-import type { App } from "../../config/planning/apps";
-import type { CoreSettings } from "../../config/schema";
+import { upstreamOf } from "../../config/model/apps/external";
+import type { AppExtension } from "../../config/model/features/plan";
+import type { App } from "../../config/model/apps/apps";
+import type { CoreSettings } from "../../config/sections/settings";
 import { appClient, type Client, wantedLogin } from "./clients";
 import { appBindings } from "./kubernetes";
 import { proxyOf } from "./proxy";

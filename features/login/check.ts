@@ -1,14 +1,18 @@
-import { certificatesIn } from "../../config/certificates/roots";
-import { duplicates } from "../../config/checks/appEntries";
-import { rootProblems as fileProblems } from "../../config/checks/certificateAuthority";
-import { contains } from "../../config/cidr";
-import { editFix, placeholder, removalFix, settingFix } from "../../config/fix";
-import { isAddress } from "../../config/planning/hostnames";
-import { topologyOf } from "../../config/planning/topology";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import { loopbackNetworks, privateNetworks, unusableNetworks } from "../../config/specialNetworks";
-import type { ValidParts } from "../../config/validParts";
+import { certificatesIn } from "../../config/model/network/trustedRoots";
+import { duplicates } from "../../config/checks/common/appEntries";
+import { rootProblems as fileProblems } from "../../config/checks/common/certificateAuthority";
+import { contains } from "../../config/base/cidr";
+import { editFix, placeholder, removalFix, settingFix } from "../../config/problems/fix";
+import { isAddress } from "../../config/model/cluster/hostnames";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import {
+  loopbackNetworks,
+  privateNetworks,
+  unusableNetworks,
+} from "../../config/base/specialNetworks";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import { appLoginsOf, type LoginOfApp } from "./clients";
 import { groupsInJson } from "./groupsInJson";
 import { kubectlProblems } from "./kubernetesCheck";

@@ -1,9 +1,9 @@
 import { allauthProviders } from "../../catalog/apps/allauth";
-import type { App, ResolvedApp } from "../../config/apps/app";
-import { resolvedAppsOf } from "../../config/apps/resolved";
-import { contentsOf, type Received } from "../../config/features/requests";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import type { App, ResolvedApp } from "../../config/model/apps/app";
+import { resolvedAppsOf } from "../../config/model/apps/resolved";
+import { contentsOf, type Received } from "../../config/model/features/requests";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import { coreRequests } from "./coreClients";
 import { kubectlClient } from "./kubernetes";
 import { isAuthentik } from "./provider";

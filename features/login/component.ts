@@ -7,8 +7,8 @@ import type {
 import { digestAnnotation } from "../../components/features/digestAnnotation";
 import { createSecret, generatePassword } from "../../components/features/secrets";
 import { lastingSecret } from "../../components/keys/lastingSecrets";
-import type { Requests } from "../../config/features/plan";
-import { deriveText } from "../../config/keys/derive";
+import type { Requests } from "../../config/model/features/plan";
+import { deriveText } from "../../config/base/secrets/derive";
 import { accessBlueprint } from "./authentik/blueprint";
 import {
   applier,

@@ -1,6 +1,6 @@
-import { type JsonObject, objectAt, textAt } from "../../config/json";
-import { formatValue } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { formatValue } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
 import { issuerOf } from "./provider";
 import type { LoginSettings } from "./schema";
 

@@ -1,6 +1,6 @@
-import type { CoreLogin, CoreLogins } from "../../config/features/coreLogin";
-import type { CoreSettings } from "../../config/schema";
-import { vaultRedirectUris } from "../../config/vaultSchema";
+import type { CoreLogin, CoreLogins } from "../../config/model/features/coreLogin";
+import type { CoreSettings } from "../../config/sections/settings";
+import { vaultRedirectUris } from "../../config/sections/vault";
 import { kubectlRequest } from "./kubernetes";
 import { isAuthentik, issuerOf } from "./provider";
 import { authentikPods, type ClientRequest, type Login } from "./requests";

@@ -1,7 +1,7 @@
-import { editFix, settingFix } from "../../config/fix";
-import { nearest } from "../../config/nearest";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
+import { editFix, settingFix } from "../../config/problems/fix";
+import { nearest } from "../../config/base/nearest";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
 import { appLoginsOf, type Client } from "./clients";
 import type { LoginSettings, Person } from "./schema";
 

@@ -1,9 +1,9 @@
-import { appsIn } from "../../config/apps/resolved";
-import { placeholder, settingFix } from "../../config/fix";
-import { containersOf } from "../../config/planning/appContainers";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import { appsIn } from "../../config/model/apps/resolved";
+import { placeholder, settingFix } from "../../config/problems/fix";
+import { containersOf } from "../../config/model/apps/containers";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import type { LoginSettings } from "./schema";
 
 const variables = { adminGroup: "$(OIDC_ADMIN_GROUP)", userGroup: "$(OIDC_USER_GROUP)" } as const;

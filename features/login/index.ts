@@ -1,9 +1,9 @@
 // @lazyImports
-import { overridden } from "../../config/apps/featureKeys";
-import type { Feature } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
-import { loginModeOf } from "../../config/planning/readyMadeSettings";
-import { valueAt } from "../../config/values";
+import { overridden } from "../../config/model/apps/featureKeys";
+import type { Feature } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
+import { loginModeOf } from "../../config/model/apps/readyMadeSettings";
+import { valueAt } from "../../config/base/values";
 import { postgres } from "../postgres";
 import { extendApp } from "./apps";
 import { authentik } from "./authentik/chart";

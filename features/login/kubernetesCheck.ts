@@ -1,8 +1,8 @@
-import { removalFix, settingFix } from "../../config/fix";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
+import { removalFix, settingFix } from "../../config/problems/fix";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
+import { valueAt } from "../../config/base/values";
 import type { LoginSettings } from "./schema";
 
 type Own = ValidParts<LoginSettings>;

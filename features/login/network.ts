@@ -1,6 +1,6 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { tcp } from "../../config/networkRules";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { tcp } from "../../config/base/kubernetes/networkRules";
 import { namespace } from "./requests";
 
 /** Only the Gateway, and the pods of `others`, reach the selected pods. */

@@ -1,10 +1,10 @@
 import type { GroupGap, ReadyMade } from "../../catalog/apps/entry";
-import { mentions } from "../../config/apps/mentions";
-import { editFix } from "../../config/fix";
-import { entryOf, factsOf, loginModeOf } from "../../config/planning/readyMadeSettings";
-import type { Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import { mentions } from "../../config/model/apps/mentions";
+import { editFix } from "../../config/problems/fix";
+import { entryOf, factsOf, loginModeOf } from "../../config/model/apps/readyMadeSettings";
+import type { Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import type { LoginOfApp } from "./clients";
 import { unrestricted } from "./restrictedClients";
 import type { LoginSettings } from "./schema";

@@ -1,7 +1,7 @@
-import type { EnabledSection } from "../../config/features/feature";
-import type { Plan } from "../../config/features/plan";
-import type { Received } from "../../config/features/requests";
-import type { CoreSettings } from "../../config/schema";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { Plan } from "../../config/model/features/plan";
+import type { Received } from "../../config/model/features/requests";
+import type { CoreSettings } from "../../config/sections/settings";
 import { monitored } from "../monitoring/requests";
 import { missingSecondFactor, takenNames } from "./accounts";
 import { planAuthentik } from "./authentik/plan";

@@ -1,12 +1,12 @@
-import { canonicalRoots } from "../../config/certificates/roots";
-import type { EnabledSection } from "../../config/features/feature";
-import type { CoreSettings } from "../../config/schema";
+import { canonicalRoots } from "../../config/model/network/trustedRoots";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { CoreSettings } from "../../config/sections/settings";
 import { discoveryOf, type Endpoints, endpointsOf, issuerOf } from "./provider";
 import type { LoginSettings } from "./schema";
 
 /* What other features need to use the login. */
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     readonly login: LoginRequest | KubectlRequest;
   }

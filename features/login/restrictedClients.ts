@@ -1,5 +1,5 @@
-import { editFix } from "../../config/fix";
-import type { Problem } from "../../config/problem";
+import { editFix } from "../../config/problems/fix";
+import type { Problem } from "../../config/problems/problem";
 
 /** A client whose program admits people outside its groups. */
 export interface OpenClient {

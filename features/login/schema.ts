@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { rootKeys } from "../../config/certificates/rootKeys";
-import { dnsLabel, dnsName, httpsUrl } from "../../config/formats";
-import { spelt, words } from "../../config/spellings";
+import { rootKeys } from "../../config/sections/values/rootKeys";
+import { dnsLabel, dnsName, httpsUrl } from "../../config/sections/values/formats";
+import { spelt, words } from "../../config/sections/values/spellings";
 
 /** Lists of groups are separated by commas in variables and headers. */
 export const groupName = z

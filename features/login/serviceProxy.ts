@@ -1,10 +1,10 @@
-import type { Plan, PlannedObject } from "../../config/features/plan";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import type { Client } from "./clients";
 import { ingressPolicy } from "./network";
 import { proxyOf } from "./proxy";

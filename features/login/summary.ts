@@ -1,7 +1,7 @@
-import { authorityOf } from "../../config/clusterIssuer";
-import { gatewayNames } from "../../config/planning/hostnames";
-import { topologyOf } from "../../config/planning/topology";
-import type { CoreSettings } from "../../config/schema";
+import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
+import { gatewayNames } from "../../config/model/cluster/hostnames";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { CoreSettings } from "../../config/sections/settings";
 import { firstAdministrator } from "./authentik/blueprint";
 import { appLoginsOf, type Client, storedSecretOf } from "./clients";
 import { hasOwnOidc } from "./oidcCheck";

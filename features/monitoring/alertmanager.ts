@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
-import type { CoreSettings } from "../../config/schema";
-import { smtpOf } from "../../config/smtp";
-import { smtpPasswordKey } from "../../config/secrets";
+import type { CoreSettings } from "../../config/sections/settings";
+import { smtpOf } from "../../config/sections/smtp";
+import { smtpPasswordKey } from "../../config/base/secrets/coreSecrets";
 import { coreAlerts, heartbeatName, testName } from "./alerts";
 import { type Monitoring, urlSecrets } from "./schema";
 

@@ -1,6 +1,6 @@
-import { backupNamespace, maintenanceName } from "../../config/backups/server";
-import { topologyOf } from "../../config/planning/topology";
-import type { CoreSettings } from "../../config/schema";
+import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { CoreSettings } from "../../config/sections/settings";
 import { namespace as bucketsNamespace } from "../buckets/requests";
 import { envoyUpdates, hasGalera, hasGpu, hostnameFails, tunnelMetric } from "./collection/targets";
 import { lanPeers } from "./collection/tunnelProbe";

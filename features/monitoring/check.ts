@@ -1,9 +1,9 @@
-import { editFix } from "../../config/fix";
-import { isTypoOf } from "../../config/nearest";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
+import { editFix } from "../../config/problems/fix";
+import { isTypoOf } from "../../config/base/nearest";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
+import { valueAt } from "../../config/base/values";
 import { collectionProblems } from "./collection/collection";
 import { alertNames } from "./requests";
 import { type Monitoring, namespace, nodePort } from "./schema";

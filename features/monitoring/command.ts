@@ -1,6 +1,6 @@
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
-import { placementOf } from "../../config/planning/placement";
+import { placementOf } from "../../config/model/nodes/placement";
 import { exportDashboards } from "./dashboards/export";
 import { prometheusName, watcherName, watcherSite } from "./prometheus";
 import { type Monitoring, receiversOf } from "./schema";

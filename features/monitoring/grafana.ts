@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { size } from "../../catalog/chart";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import type { Site } from "../../config/schema";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import type { Site } from "../../config/sections/settings";
 import type { Login } from "../login/requests";
 import { configDirectory, dataDirectory, type Workload } from "./collection/workload";
 import { images } from "./images";

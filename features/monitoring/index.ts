@@ -1,6 +1,6 @@
 // @lazyImports
-import type { Feature, FeatureSecret } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
+import type { Feature, FeatureSecret } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
 import { checkMonitoring } from "./check";
 import { privilegesIn } from "./collection/privileges";
 import { definitions, metricsServer } from "./images";

@@ -1,4 +1,4 @@
-import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../config/base/json";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../lab/kubernetes/apiObject";
 import { definitions as definitionsOf } from "../../lab/kubernetes/definitions/schema";

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { size } from "../../catalog/chart";
-import type { Site } from "../../config/schema";
+import type { Site } from "../../config/sections/settings";
 import { configDirectory, dataDirectory, type Workload } from "./collection/workload";
 import { images } from "./images";
 import { type Monitoring, namespace } from "./schema";

@@ -1,7 +1,7 @@
-import type { PlannedRelease } from "../../config/features/plan";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedRelease } from "../../config/model/features/plan";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { metricsServer } from "./images";
 
 /** Monitoring installs it. Without that feature, tenants can, for their autoscalers. */

@@ -1,12 +1,12 @@
 import { size } from "../../catalog/chart";
 import { images as coreImages } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject, PlannedRelease } from "../../config/features/plan";
-import { clusterwidePolicy } from "../../config/kubernetes/ciliumPolicy";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
-import { podsOf } from "../../config/networkRules";
-import type { CoreSettings, Site } from "../../config/schema";
-import { tenantLabel } from "../../config/tenantLabel";
+import type { PlannedObject, PlannedRelease } from "../../config/model/features/plan";
+import { clusterwidePolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
+import { podsOf } from "../../config/base/kubernetes/networkRules";
+import type { CoreSettings, Site } from "../../config/sections/settings";
+import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { fallbackScrapeProtocol, type Scraper } from "./collection/scrapeConfigs";
 import { appName } from "./collection/targets";
 import {

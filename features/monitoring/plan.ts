@@ -1,9 +1,9 @@
-import { type DataEntry, optIn } from "../../config/backups/dataEntry";
-import type { EnabledSection } from "../../config/features/feature";
-import type { Plan, PlannedFixedSetting } from "../../config/features/plan";
-import { contentsOf, type Received } from "../../config/features/requests";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings, Site } from "../../config/schema";
+import { type DataEntry, optIn } from "../../config/model/backups/dataEntry";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { Plan, PlannedFixedSetting } from "../../config/model/features/plan";
+import { contentsOf, type Received } from "../../config/model/features/requests";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings, Site } from "../../config/sections/settings";
 import { type LoginRequest, loginOf } from "../login/requests";
 import { tenantsOf } from "../tenants/requests";
 import { collectionPlan } from "./collection/collection";

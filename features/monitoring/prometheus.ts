@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
 import { size } from "../../catalog/chart";
-import { ownNameAddresses } from "../../config/planning/ownNames";
-import { topologyOf } from "../../config/planning/topology";
-import type { CoreSettings, Site } from "../../config/schema";
+import { ownNameAddresses } from "../../config/model/cluster/ownNames";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { CoreSettings, Site } from "../../config/sections/settings";
 import { alertmanagerSecret } from "./alertmanager";
 import { coreAlerts, ruleGroups, watcherAlerts } from "./alerts";
 import { probedHostnames, scrapeConfigsOf } from "./collection/collection";

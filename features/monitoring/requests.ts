@@ -1,9 +1,9 @@
-import type { EnabledSection } from "../../config/features/feature";
+import type { EnabledSection } from "../../config/model/features/feature";
 import type { Dashboard } from "./dashboards/dashboard";
 
 /* What other features bring to the monitoring. Their plans have `asks: monitored({ … }, enabled)`. */
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     readonly monitoring: MonitoringRequest;
     readonly telemetry: MonitoringRequest;

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { dnsName } from "../../config/formats";
-import { numbers, spelt } from "../../config/spellings";
+import { dnsName } from "../../config/sections/values/formats";
+import { numbers, spelt } from "../../config/sections/values/spellings";
 
 const address = z.email("an e-mail address");
 const gib = () => spelt(z.int().min(5).max(10_000), numbers("GiB"));

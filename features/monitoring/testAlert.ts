@@ -1,6 +1,6 @@
 import { mayPass, NotYet, WaitTimeoutError } from "../../cli/base/wait";
 import type { ClusterWork } from "../../cli/stack/cluster/application";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { testName } from "./alerts";
 import { statefulSetName } from "./operator";
 import { ports, prometheusName } from "./prometheus";

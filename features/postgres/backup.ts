@@ -1,8 +1,8 @@
 import { bucketFiles } from "../../cli/backups/data/bucketFiles";
 import type { Backup, BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
 import { nameOf } from "../../cli/stack/cluster/objects";
-import type { BucketSettings } from "../../config/bucketSchema";
-import { type Json, textAt } from "../../config/json";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { type Json, textAt } from "../../config/base/json";
 import { barmanApi, folderOf, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
 import { archiverSize } from "./chart";

@@ -1,14 +1,14 @@
 import { resourcesOf } from "../../catalog/values";
-import { backupFolder } from "../../config/backups/destination";
-import { settingOf } from "../../config/backups/schema";
-import type { BucketSettings } from "../../config/bucketSchema";
+import { backupFolder } from "../../config/model/backups/destination";
+import { settingOf } from "../../config/sections/backup";
+import type { BucketSettings } from "../../config/sections/bucket";
 import {
   keepAnnotation,
   type PlannedBackup,
   type PlannedObject,
   type PlannedSecret,
-} from "../../config/features/plan";
-import type { CoreSettings } from "../../config/schema";
+} from "../../config/model/features/plan";
+import type { CoreSettings } from "../../config/sections/settings";
 import { archiverSize } from "./chart";
 import { cnpgApi, majorVersionOf, namespace } from "./databases";
 import type { Postgres } from "./schema";

@@ -1,4 +1,4 @@
-import { textAt } from "../../config/json";
+import { textAt } from "../../config/base/json";
 import { baseBackup } from "./backups";
 import type { Cluster } from "./clusters";
 import { cnpgApi } from "./databases";

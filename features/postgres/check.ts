@@ -1,9 +1,9 @@
-import { resolvedAppsOf } from "../../config/apps/resolved";
-import { editFix, removalFix, settingFix } from "../../config/fix";
-import { topologyOf } from "../../config/planning/topology";
-import type { Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import { resolvedAppsOf } from "../../config/model/apps/resolved";
+import { editFix, removalFix, settingFix } from "../../config/problems/fix";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import { highestLimit } from "./connections";
 import { type Database, appDatabases } from "./databases";
 import { contentProblems, imageProblems } from "./imageChecks";

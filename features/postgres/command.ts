@@ -1,11 +1,11 @@
 import { exitCodes, UsageError } from "../../cli/base/command/exitCodes";
 import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { maximumTime, parseTime } from "../../cli/base/time";
-import { settingOf } from "../../config/backups/schema";
-import type { BucketSettings } from "../../config/bucketSchema";
-import { dnsLabel } from "../../config/formats";
-import { textAt } from "../../config/json";
-import { formatValue } from "../../config/problem";
+import { settingOf } from "../../config/sections/backup";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { dnsLabel } from "../../config/sections/values/formats";
+import { textAt } from "../../config/base/json";
+import { formatValue } from "../../config/problems/problem";
 import { barmanApi, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
 import { type Cluster, clustersOf } from "./clusters";

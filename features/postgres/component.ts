@@ -12,11 +12,11 @@ import {
 } from "../../components/platform/bucketUpload";
 import { snapshotJob, snapshotUser } from "../../components/platform/snapshotJob";
 import { unprivileged } from "../../components/platform/unprivileged";
-import type { BucketSettings } from "../../config/bucketSchema";
-import { canonicalRoots } from "../../config/certificates/roots";
-import { topologyOf } from "../../config/planning/topology";
-import type { Settings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { canonicalRoots } from "../../config/model/network/trustedRoots";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { Settings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { bucketSecret, folderOf, rootsSecret } from "./backups";
 import { clustersOf } from "./clusters";
 import { connectionOf, databasesOf, namespace, passwordSecret, retentionJob } from "./databases";

@@ -1,6 +1,6 @@
-import { backupChange } from "../../config/backups/changes";
-import type { JsonObject } from "../../config/json";
-import type { CoreSettings } from "../../config/schema";
+import { backupChange } from "../../config/deployed/changes/backupChanges";
+import type { JsonObject } from "../../config/base/json";
+import type { CoreSettings } from "../../config/sections/settings";
 import type { Postgres } from "./schema";
 
 /** Warns of backups that end, that move, or that are kept for a shorter time. */

@@ -1,9 +1,9 @@
-import type { App } from "../../config/apps/app";
-import { resolvedAppsOf } from "../../config/apps/resolved";
-import { receivedBy } from "../../config/features/requests";
-import { entryOf } from "../../config/planning/readyMadeSettings";
-import type { CoreSettings, Settings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import type { App } from "../../config/model/apps/app";
+import { resolvedAppsOf } from "../../config/model/apps/resolved";
+import { receivedBy } from "../../config/model/features/requests";
+import { entryOf } from "../../config/model/apps/readyMadeSettings";
+import type { CoreSettings, Settings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import {
   type DatabaseKey,
   type DatabaseOptions,

@@ -1,8 +1,8 @@
 import { type Check, type Finding, ok, problem, unknown } from "../../cli/health/checks/check";
 import { deployedCluster } from "../../cli/health/doctor/deployedCluster";
 import { isUndeployed } from "../../cli/health/doctor/undeployed";
-import { messageOf } from "../../config/messageOf";
-import type { SyncResult } from "../../config/processes";
+import { messageOf } from "../../config/base/messageOf";
+import type { SyncResult } from "../../config/base/processes";
 import { archiveAges, inPrimary } from "./backups";
 import { clustersOf } from "./clusters";
 import { namespace } from "./databases";

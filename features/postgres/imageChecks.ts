@@ -1,6 +1,6 @@
-import { editFix, settingFix, textFix } from "../../config/fix";
-import { nearest } from "../../config/nearest";
-import { formatValue, type Problem } from "../../config/problem";
+import { editFix, settingFix, textFix } from "../../config/problems/fix";
+import { nearest } from "../../config/base/nearest";
+import { formatValue, type Problem } from "../../config/problems/problem";
 import { images } from "./chart";
 import { type Database, majorVersionOf } from "./databases";
 import { extensions, locales, officialRepository } from "./imageContents";

@@ -1,4 +1,4 @@
-import { type JsonObject, numberAt, objectAt, textAt } from "../../config/json";
+import { type JsonObject, numberAt, objectAt, textAt } from "../../config/base/json";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, isReady, uidOf } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";

@@ -1,5 +1,5 @@
 import { mayPass } from "../../cli/base/wait";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import type { Archive } from "./archive";
 import { currentTimeline } from "./reached";
 import { uploadError } from "./recovery";

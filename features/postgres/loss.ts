@@ -5,7 +5,7 @@ import { type BucketContext, clusterOf, type DataContext } from "../../cli/backu
 import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { waitUntilGone } from "../../cli/stack/cluster/waits";
-import { fieldManager } from "../../config/fieldManager";
+import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import {
   deepEqual,
   type JsonObject,
@@ -13,7 +13,7 @@ import {
   objectAt,
   objectsAt,
   valueAt,
-} from "../../config/json";
+} from "../../config/base/json";
 import { Archive } from "./archive";
 import { archiverOf, folderOf } from "./backups";
 import { appOf, type Cluster, clusterObject, clustersOf } from "./clusters";

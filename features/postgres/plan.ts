@@ -1,6 +1,6 @@
 import type { InstalledChart } from "../../catalog/chart";
-import { type DataEntry, savedIn } from "../../config/backups/dataEntry";
-import type { EnabledSection } from "../../config/features/feature";
+import { type DataEntry, savedIn } from "../../config/model/backups/dataEntry";
+import type { EnabledSection } from "../../config/model/features/feature";
 import type {
   AppExtension,
   Plan,
@@ -8,13 +8,13 @@ import type {
   PlannedObject,
   PlannedPods,
   PlannedRelease,
-} from "../../config/features/plan";
-import type { Received } from "../../config/features/requests";
-import type { App } from "../../config/planning/apps";
-import { placementOf, withReplicas } from "../../config/planning/placement";
-import { topologyOf } from "../../config/planning/topology";
-import type { CoreSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+} from "../../config/model/features/plan";
+import type { Received } from "../../config/model/features/requests";
+import type { App } from "../../config/model/apps/apps";
+import { placementOf, withReplicas } from "../../config/model/nodes/placement";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { CoreSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { monitored } from "../monitoring/requests";
 import { bucketSecret, objectStore, plannedBackup, scheduledBackup } from "./backups";
 import { archiverSize, barmanCloud, cloudNativePg, operatorVersion } from "./chart";

@@ -1,7 +1,7 @@
 import { BackupFolders } from "../../cli/backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { volumesOf } from "../../cli/backups/leftovers/volumes";
-import { textAt } from "../../config/json";
+import { textAt } from "../../config/base/json";
 import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";

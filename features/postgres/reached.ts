@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../config/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { parseHistory } from "./archive";
 import type { Session } from "./session";
 import { lsnText, pageBytes, parseLsn, recordsOf, segmentBytes } from "./wal";

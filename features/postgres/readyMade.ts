@@ -1,9 +1,9 @@
 import type { EntryFacts, ReadyMade } from "../../catalog/apps/entry";
-import { overridden } from "../../config/apps/featureKeys";
-import { cleanForm } from "../../config/cleanForm";
-import { topologyOf } from "../../config/planning/topology";
-import { settingsSchema } from "../../config/schema";
-import { isRecord, valueAt } from "../../config/values";
+import { overridden } from "../../config/model/apps/featureKeys";
+import { cleanForm } from "../../config/sections/values/cleanForm";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { settingsSchema } from "../../config/sections/settings";
+import { isRecord, valueAt } from "../../config/base/values";
 import { instanceKeys } from "./schema";
 
 /** Invalid nodes count as a home site: their own problems come first. */

@@ -1,7 +1,7 @@
 import { mayPass } from "../../cli/base/wait";
-import type { BucketSettings } from "../../config/bucketSchema";
-import type { PlannedObject } from "../../config/features/plan";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import type { BucketSettings } from "../../config/sections/bucket";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { barmanApi, closeSegment, folderOf, pluginName, storeSpec } from "./backups";
 import { type Cluster, clusterObject, networkPolicy } from "./clusters";
 import { cnpgApi, namespace } from "./databases";

@@ -2,7 +2,7 @@ import { type DatabaseRequest, operatorRequest } from "./schema";
 
 /* What a feature imports to ask for a database. */
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     readonly postgres: DatabaseRequest | typeof operatorRequest;
   }

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { inPrimary } from "./backups";
 import type { Cluster } from "./clusters";
 import { type Database, majorVersionOf, recoveryName, scratchName } from "./databases";

@@ -1,5 +1,5 @@
-import type { BucketSettings } from "../../config/bucketSchema";
-import { scriptFile } from "../../config/kubernetes/scriptFile";
+import type { BucketSettings } from "../../config/sections/bucket";
+import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import { periodHours } from "../monitoring/requests";
 
 /** A backup stays until its successor has the age of the retention, and the newest one can be a period old. */

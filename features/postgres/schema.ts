@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { backupSchedules, ownBuckets } from "../../config/backups/schema";
-import { bucket } from "../../config/bucketSchema";
-import { imageReference } from "../../config/formats";
-import { type Spelling, spelt, words } from "../../config/spellings";
+import { backupSchedules, ownBuckets } from "../../config/sections/backup";
+import { bucket } from "../../config/sections/bucket";
+import { imageReference } from "../../config/sections/values/formats";
+import { type Spelling, spelt, words } from "../../config/sections/values/spellings";
 
 const memory = z.int().min(256).max(262_144);
 

@@ -1,8 +1,8 @@
 import { NotYet, type WaitOptions, WaitTimeoutError } from "../../cli/base/wait";
 import { execWithInput } from "../../cli/stack/cluster/execWithInput";
 import type { StackContext } from "../../cli/stack/context";
-import type { PlannedObject } from "../../config/features/plan";
-import type { JsonObject } from "../../config/json";
+import type { PlannedObject } from "../../config/model/features/plan";
+import type { JsonObject } from "../../config/base/json";
 import { inPrimary } from "./backups";
 import { namespace } from "./databases";
 

@@ -1,8 +1,8 @@
-import { appsIn } from "../../config/apps/resolved";
-import { serviceAddress } from "../../config/cidr";
-import { type AppPort, eachPort, publishedPortsOf } from "../../config/planning/appPorts";
-import { isHomeOnly } from "../../config/planning/homeAccess";
-import type { Settings } from "../../config/schema";
+import { appsIn } from "../../config/model/apps/resolved";
+import { serviceAddress } from "../../config/base/cidr";
+import { type AppPort, eachPort, publishedPortsOf } from "../../config/model/apps/ports";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
+import type { Settings } from "../../config/sections/settings";
 import { streamConfiguration } from "./nginx";
 
 /*

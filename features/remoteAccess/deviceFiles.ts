@@ -1,6 +1,6 @@
 import { renderSVG, renderUnicodeCompact } from "uqr";
-import { type Json, objectsAt, textAt } from "../../config/json";
-import type { Settings } from "../../config/schema";
+import { type Json, objectsAt, textAt } from "../../config/base/json";
+import type { Settings } from "../../config/sections/settings";
 import type { Device, RemoteAccess } from "./schema";
 import { isAdmin, serverAddress, tunnelMtu } from "./tunnel";
 

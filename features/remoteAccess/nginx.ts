@@ -1,7 +1,7 @@
 import { size } from "../../catalog/chart";
 import { images } from "../../catalog/images";
 import { resourcesOf } from "../../catalog/values";
-import { containerSecurity } from "../../config/kubernetes/containerSecurity";
+import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 
 /* nginx as a forwarder of TCP and UDP. */
 

@@ -1,10 +1,10 @@
-import { serviceAddress } from "../../config/cidr";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { podsOf, tcp } from "../../config/networkRules";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings } from "../../config/schema";
+import { serviceAddress } from "../../config/base/cidr";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings } from "../../config/sections/settings";
 import { nginxContainer, stateMount, stateVolume, streamConfiguration } from "./nginx";
 import { namespace, type RemoteAccess, serverName } from "./schema";
 import { proxmoxApi } from "./tunnel";

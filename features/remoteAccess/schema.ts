@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { addressOrName } from "../../config/dnsSchema";
-import { dnsLabel, ipv4, ipv4Cidr } from "../../config/formats";
+import { addressOrName } from "../../config/sections/dns";
+import { dnsLabel, ipv4, ipv4Cidr } from "../../config/sections/values/formats";
 
 export const namespace = "remote-access";
 export const serverName = "wireguard";

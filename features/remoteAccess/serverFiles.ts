@@ -1,9 +1,9 @@
 import { isIP } from "node:net";
-import { appsIn } from "../../config/apps/resolved";
-import { type AppPort, rangeText } from "../../config/planning/appPorts";
-import { homeAccessOf, isHomeOnly } from "../../config/planning/homeAccess";
-import { topologyOf } from "../../config/planning/topology";
-import type { Settings } from "../../config/schema";
+import { appsIn } from "../../config/model/apps/resolved";
+import { type AppPort, rangeText } from "../../config/model/apps/ports";
+import { homeAccessOf, isHomeOnly } from "../../config/model/network/homeAccess";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { Settings } from "../../config/sections/settings";
 import { forwardedPorts, forwarderConfiguration } from "./appPorts";
 import { relaysOf } from "./proxmoxRelay";
 import type { RemoteAccess } from "./schema";

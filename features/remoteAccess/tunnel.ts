@@ -1,7 +1,7 @@
-import { proxmoxOf } from "../../config/absentKeys";
-import type { EnabledSection } from "../../config/features/feature";
-import { clusterMtu } from "../../config/planning/mtuChain";
-import type { CoreSettings } from "../../config/schema";
+import { proxmoxOf } from "../../config/sections/absentKeys";
+import type { EnabledSection } from "../../config/model/features/feature";
+import { clusterMtu } from "../../config/model/network/mtuChain";
+import type { CoreSettings } from "../../config/sections/settings";
 import type { LoginSettings } from "../login/schema";
 import type { Device, RemoteAccess } from "./schema";
 

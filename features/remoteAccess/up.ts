@@ -1,8 +1,8 @@
 import os from "node:os";
 import type { Plan, PlannedResource, ResourceState } from "../../cli/deploy/guard/plan";
 import type { UpNotes } from "../../cli/deploy/up/featureNotes";
-import { type Json, textAt } from "../../config/json";
-import { isMachineResource, resourceType } from "../../config/resourceTypes";
+import { type Json, textAt } from "../../config/base/json";
+import { isMachineResource, resourceType } from "../../config/base/pulumi/resourceTypes";
 import { type Admission, admissionKey } from "./tunnel";
 
 type Admitted = Admission["devices"][number];

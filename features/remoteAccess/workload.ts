@@ -1,7 +1,7 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { deploymentObject, type PodSpec } from "../../config/kubernetes/object";
-import type { Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { deploymentObject, type PodSpec } from "../../config/base/kubernetes/object";
+import type { Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { namespace } from "./schema";
 
 export const labelsOf = (name: string): Record<string, string> => ({

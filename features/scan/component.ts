@@ -3,7 +3,7 @@ import { backendRules } from "../../components/apps/network";
 import { allRoutes } from "../../components/apps/routes";
 import type { FeatureComponent } from "../../components/features/context";
 import { operatorObject } from "../../components/platform/operatorObject";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { targetsName } from "./job";
 import { namespace, type Scan } from "./schema";
 

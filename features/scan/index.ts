@@ -1,6 +1,6 @@
 // @lazyImports
-import type { Feature } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
+import type { Feature } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
 import { planScan } from "./plan";
 import { type Scan, scanSchema } from "./schema";
 

@@ -1,10 +1,10 @@
 import { size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { terminatesTls } from "../../config/planning/gatewayListeners";
-import { topologyOf } from "../../config/planning/topology";
-import type { CoreSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { terminatesTls } from "../../config/model/network/gatewayListeners";
+import { topologyOf } from "../../config/model/nodes/topology";
+import type { CoreSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type Scan, severities } from "./schema";
 import { prepareScript, scanScript } from "./scripts";
 

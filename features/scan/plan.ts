@@ -1,9 +1,9 @@
-import type { Feature } from "../../config/features/feature";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { dns, tcp } from "../../config/networkRules";
-import type { CoreSettings } from "../../config/schema";
+import type { Feature } from "../../config/model/features/feature";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { dns, tcp } from "../../config/base/kubernetes/networkRules";
+import type { CoreSettings } from "../../config/sections/settings";
 import { type Alert, monitored } from "../monitoring/requests";
 import { cronJobSpec, gatewayListener, requestsPerSecond, templatesHost } from "./job";
 import { namespace, type Scan } from "./schema";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { cronSchedule } from "../../config/formats";
+import { cronSchedule } from "../../config/sections/values/formats";
 
 /** Of the feature, and the name of its CronJob. */
 export const namespace = "scan";

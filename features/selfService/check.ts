@@ -1,7 +1,7 @@
-import { removalFix, settingFix, textFix } from "../../config/fix";
-import { formatValue, type Problem } from "../../config/problem";
-import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
+import { removalFix, settingFix, textFix } from "../../config/problems/fix";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { ValidParts } from "../../config/sections/values/validParts";
+import { valueAt } from "../../config/base/values";
 import { gitlabGroupOf } from "../tenants/gitlab";
 import { keycloakIn } from "./kinds/loginClient";
 import type { SelfService } from "./schema";

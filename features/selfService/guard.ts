@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/features/plan";
+import type { PlannedObject } from "../../config/model/features/plan";
 import { admissionPolicy, cel } from "../admission/policy";
 import { annotationCel, isOwnHostnameCel, tenantLabel } from "../tenants/requests";
 import { namespace } from "./chart";

@@ -1,8 +1,8 @@
 // @lazyImports
-import { cleanForm } from "../../config/cleanForm";
-import type { Feature } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
-import { valueAt } from "../../config/values";
+import { cleanForm } from "../../config/sections/values/cleanForm";
+import type { Feature } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
+import { valueAt } from "../../config/base/values";
 import { buckets } from "../buckets";
 import { postgres } from "../postgres";
 import { tenants } from "../tenants";

@@ -1,4 +1,4 @@
-import { textAt } from "../../config/json";
+import { textAt } from "../../config/base/json";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { referenceTo } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";

@@ -1,9 +1,9 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { resourcesOf } from "../../catalog/values";
-import type { PlannedObject, PlannedPods } from "../../config/features/plan";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import type { Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject, PlannedPods } from "../../config/model/features/plan";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import type { Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { packages } from "./chart";
 
 /** A package of Crossplane, which runs as one pod. */

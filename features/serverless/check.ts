@@ -1,20 +1,25 @@
-import type { ResolvedApp } from "../../config/apps/app";
-import { isExternal } from "../../config/apps/external";
-import { appProblem, completeAppsOf, duplicates, keyIn } from "../../config/checks/appEntries";
-import type { AppEntry } from "../../config/apps/validEntries";
-import { checkSite } from "../../config/features/siteCheck";
-import { removalFix, settingFix, textFix } from "../../config/fix";
-import { containersOf } from "../../config/planning/appContainers";
-import type { App } from "../../config/planning/apps";
-import { isHomeOnly } from "../../config/planning/homeAccess";
-import { entryOf, factsOf } from "../../config/planning/readyMadeSettings";
-import { hasScaleToZero, queueProxy } from "../../config/planning/scaleToZero";
-import { topologyOf } from "../../config/planning/topology";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
-import { valueAt } from "../../config/values";
-import { minorDistance } from "../../config/versions";
+import type { ResolvedApp } from "../../config/model/apps/app";
+import { isExternal } from "../../config/model/apps/external";
+import {
+  appProblem,
+  completeAppsOf,
+  duplicates,
+  keyIn,
+} from "../../config/checks/common/appEntries";
+import type { AppEntry } from "../../config/model/apps/validEntries";
+import { checkSite } from "../../config/model/features/siteCheck";
+import { removalFix, settingFix, textFix } from "../../config/problems/fix";
+import { containersOf } from "../../config/model/apps/containers";
+import type { App } from "../../config/model/apps/apps";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
+import { entryOf, factsOf } from "../../config/model/apps/readyMadeSettings";
+import { hasScaleToZero, queueProxy } from "../../config/model/apps/scaleToZero";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
+import { valueAt } from "../../config/base/values";
+import { minorDistance } from "../../config/base/versions";
 import { appLoginsOf } from "../login/clients";
 import { oldestKubernetes } from "./chart";
 import { type Serverless, subscriptionsOf, usesEvents } from "./schema";

@@ -1,17 +1,17 @@
 import { createHash } from "node:crypto";
 import { size } from "../../catalog/chart";
-import { serviceOf } from "../../config/apps/external";
-import type { AppExtension, PlannedObject } from "../../config/features/plan";
-import { podsOf, tcp } from "../../config/networkRules";
-import type { App } from "../../config/planning/apps";
+import { serviceOf } from "../../config/model/apps/external";
+import type { AppExtension, PlannedObject } from "../../config/model/features/plan";
+import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
+import type { App } from "../../config/model/apps/apps";
 import {
   knativeServiceName,
   kourier,
   kourierRule,
   scalesToZero,
   servingNamespace,
-} from "../../config/planning/scaleToZero";
-import type { Site } from "../../config/schema";
+} from "../../config/model/apps/scaleToZero";
+import type { Site } from "../../config/sections/settings";
 import { type Installation, installationObject } from "./installation";
 import { closedNamespace, policy } from "./network";
 import { sendsEvents, subscriptionsOf } from "./schema";

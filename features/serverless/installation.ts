@@ -1,7 +1,7 @@
 import type { ContainerSize } from "../../catalog/chart";
-import type { PlannedObject, PlannedPods } from "../../config/features/plan";
-import type { Site } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import type { PlannedObject, PlannedPods } from "../../config/model/features/plan";
+import type { Site } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 
 export const operatorApi = "operator.knative.dev/v1beta1";
 

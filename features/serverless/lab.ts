@@ -1,5 +1,12 @@
-import { type JsonObject, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { kourier, servingApi, servingNamespace } from "../../config/planning/scaleToZero";
+import {
+  type JsonObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../config/base/json";
+import { kourier, servingApi, servingNamespace } from "../../config/model/apps/scaleToZero";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { type ApiObject, uidOf } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";

@@ -1,10 +1,10 @@
-import type { PlannedObject } from "../../config/features/plan";
+import type { PlannedObject } from "../../config/model/features/plan";
 import {
   ciliumPolicy,
   type EgressRule,
   type IngressRule,
-} from "../../config/kubernetes/ciliumPolicy";
-import { tcp } from "../../config/networkRules";
+} from "../../config/base/kubernetes/ciliumPolicy";
+import { tcp } from "../../config/base/kubernetes/networkRules";
 
 /* Parts of the network policies of Knative's namespaces. */
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { App } from "../../config/apps/app";
-import { cronSchedule } from "../../config/formats";
-import type { ValidParts } from "../../config/validParts";
+import type { App } from "../../config/model/apps/app";
+import { cronSchedule } from "../../config/sections/values/formats";
+import type { ValidParts } from "../../config/sections/values/validParts";
 
 export const serverlessSchema = z
   .strictObject({

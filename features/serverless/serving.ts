@@ -1,8 +1,8 @@
 import { size } from "../../catalog/chart";
-import type { PlannedObject } from "../../config/features/plan";
-import { dns, publicAddresses, tcp } from "../../config/networkRules";
-import { kourier, queueProxy, servingNamespace } from "../../config/planning/scaleToZero";
-import type { Site } from "../../config/schema";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { dns, publicAddresses, tcp } from "../../config/base/kubernetes/networkRules";
+import { kourier, queueProxy, servingNamespace } from "../../config/model/apps/scaleToZero";
+import type { Site } from "../../config/sections/settings";
 import { images } from "./chart";
 import { type Installation, installationObject } from "./installation";
 import { closedNamespace, nodes, policy } from "./network";

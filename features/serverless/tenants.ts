@@ -1,18 +1,18 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { visitorFilters } from "../../config/kubernetes/visitorHeaders";
-import { podsOf, tcp } from "../../config/networkRules";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
+import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import {
   gatewayName,
   gatewayNamespace,
   wildcardSuffix,
-} from "../../config/planning/gatewayListeners";
+} from "../../config/model/network/gatewayListeners";
 import {
   fromKnative,
   kourier,
   kourierRule,
   servingNamespace,
   toKourier,
-} from "../../config/planning/scaleToZero";
+} from "../../config/model/apps/scaleToZero";
 import { readVerbs, type Tenant, type TenantRequest, writeVerbs } from "../tenants/requests";
 import { policy } from "./network";
 import { keptRevisions } from "./serving";

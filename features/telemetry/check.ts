@@ -1,9 +1,9 @@
-import { unreachableServer } from "../../config/checks/unreachableServer";
-import { editFix, settingFix } from "../../config/fix";
-import { topologyOf } from "../../config/planning/topology";
-import { formatValue, type Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
-import type { ValidParts } from "../../config/validParts";
+import { unreachableServer } from "../../config/checks/common/unreachableServer";
+import { editFix, settingFix } from "../../config/problems/fix";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
+import type { ValidParts } from "../../config/sections/values/validParts";
 import { collectionProblems } from "../monitoring/collection/collection";
 import { authorizationKey, namespace, nodePort, type Telemetry } from "./schema";
 

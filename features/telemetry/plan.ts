@@ -1,10 +1,10 @@
-import { privateRoots } from "../../config/certificates/roots";
-import type { AppExtension, Plan } from "../../config/features/plan";
-import { contentsOf, type Received } from "../../config/features/requests";
-import { secretVariable } from "../../config/kubernetes/secretVariable";
-import type { App } from "../../config/planning/apps";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings } from "../../config/schema";
+import { privateRoots } from "../../config/model/network/trustedRoots";
+import type { AppExtension, Plan } from "../../config/model/features/plan";
+import { contentsOf, type Received } from "../../config/model/features/requests";
+import { secretVariable } from "../../config/base/kubernetes/secretVariable";
+import type { App } from "../../config/model/apps/apps";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings } from "../../config/sections/settings";
 import { collectionPlan, scrapeConfigsOf } from "../monitoring/collection/collection";
 import {
   agent,

@@ -1,13 +1,13 @@
-import { privateRoots } from "../../config/certificates/roots";
-import type { PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { containerSecurity, nonRootPod } from "../../config/kubernetes/containerSecurity";
-import { deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
-import { rbacGroup } from "../../config/kubernetes/roles";
-import { dns, tcp } from "../../config/networkRules";
-import { isAddress } from "../../config/planning/hostnames";
-import type { CoreSettings } from "../../config/schema";
-import { onSite } from "../../config/siteLabel";
+import { privateRoots } from "../../config/model/network/trustedRoots";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
+import { deploymentObject, kubernetesObject } from "../../config/base/kubernetes/object";
+import { rbacGroup } from "../../config/base/kubernetes/roles";
+import { dns, tcp } from "../../config/base/kubernetes/networkRules";
+import { isAddress } from "../../config/model/cluster/hostnames";
+import type { CoreSettings } from "../../config/sections/settings";
+import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { inNamespace, type Tenant, writeVerbs } from "./requests";
 import { bindingOf } from "./role";
 

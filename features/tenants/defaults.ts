@@ -1,12 +1,12 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
 import {
   gatewayName,
   gatewayNamespace,
   wildcardSuffix,
-} from "../../config/planning/gatewayListeners";
-import { siteLabelKey } from "../../config/siteLabel";
-import { tenantBackupClass, tenantPriorityClass } from "../../config/tenantLabel";
+} from "../../config/model/network/gatewayListeners";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { tenantBackupClass, tenantPriorityClass } from "../../config/base/kubernetes/tenantLabel";
 import { cel } from "../admission/policy";
 import { add, mutation } from "./mutation";
 import type { StorageClasses } from "./namespace";

@@ -1,6 +1,6 @@
 import { type Check, type Finding, ok, problem } from "../../cli/health/checks/check";
 import { persistentVolumes } from "../../cli/health/doctor/volumes";
-import { type JsonObject, textAt } from "../../config/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { namespaceOf } from "./requests";
 
 const deletion = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Delete" } });

@@ -1,9 +1,9 @@
-import { backupMark } from "../../config/backups/claims";
-import type { PlannedObject } from "../../config/features/plan";
-import { visitorAddress } from "../../config/kubernetes/visitorHeaders";
-import { gatewayName, gatewayNamespace } from "../../config/planning/gatewayListeners";
-import { siteLabelKey } from "../../config/siteLabel";
-import { tenantBackupClass } from "../../config/tenantLabel";
+import { backupMark } from "../../config/model/cluster/claimBackups";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { visitorAddress } from "../../config/base/kubernetes/visitorHeaders";
+import { gatewayName, gatewayNamespace } from "../../config/model/network/gatewayListeners";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
+import { tenantBackupClass } from "../../config/base/kubernetes/tenantLabel";
 import { type AdmissionPolicy, admissionPolicy, cel, type Refusal } from "../admission/policy";
 import { changesPods, workloadResources, workloadVariables } from "../admission/workloads";
 import { parentsCel, priorityClass } from "./defaults";

@@ -1,6 +1,6 @@
 // @lazyImports
-import type { Feature } from "../../config/features/feature";
-import { lazy } from "../../config/features/lazy";
+import type { Feature } from "../../config/model/features/feature";
+import { lazy } from "../../config/model/features/lazy";
 import { admission } from "../admission";
 import { metricsServer } from "../monitoring/images";
 import { checkTenants } from "./check";

@@ -1,5 +1,5 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { boundPolicy } from "../../config/kubernetes/object";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { boundPolicy } from "../../config/base/kubernetes/object";
 import { tenantNamespaces } from "./requests";
 
 /** CEL for a patch. Both arguments are CEL. */

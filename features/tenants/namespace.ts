@@ -1,16 +1,22 @@
 import { type ContainerSize, size } from "../../catalog/chart";
 import { jobs } from "../../catalog/containers";
-import { appsIn } from "../../config/apps/resolved";
-import { scratchGiB } from "../../config/backups/claims";
-import { keepAnnotation, type PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { dns, ownNameRules, podsOf, publicAddresses, tcp } from "../../config/networkRules";
-import { isHomeOnly } from "../../config/planning/homeAccess";
-import { placementOf } from "../../config/planning/placement";
-import { volumeClassOf } from "../../config/planning/volumeClasses";
-import type { CoreSettings, Site } from "../../config/schema";
-import { tenantBackupClass } from "../../config/tenantLabel";
+import { appsIn } from "../../config/model/apps/resolved";
+import { scratchGiB } from "../../config/model/cluster/claimBackups";
+import { keepAnnotation, type PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import {
+  dns,
+  ownNameRules,
+  podsOf,
+  publicAddresses,
+  tcp,
+} from "../../config/base/kubernetes/networkRules";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
+import { placementOf } from "../../config/model/nodes/placement";
+import { volumeClassOf } from "../../config/model/storage/volumeClasses";
+import type { CoreSettings, Site } from "../../config/sections/settings";
+import { tenantBackupClass } from "../../config/base/kubernetes/tenantLabel";
 import { authentikPods } from "../login/requests";
 import { agentSize } from "./agent";
 import { inNamespace, type Tenant, tenantLabel, type TenantRequest } from "./requests";

@@ -1,9 +1,9 @@
-import { savedByServer } from "../../config/backups/savedByServer";
-import type { EnabledSection } from "../../config/features/feature";
-import type { Plan, PlannedObject } from "../../config/features/plan";
-import { contentsOf, type Received } from "../../config/features/requests";
-import type { Problem } from "../../config/problem";
-import type { CoreSettings } from "../../config/schema";
+import { savedByServer } from "../../config/model/backups/savedByServer";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import { contentsOf, type Received } from "../../config/model/features/requests";
+import type { Problem } from "../../config/problems/problem";
+import type { CoreSettings } from "../../config/sections/settings";
 import type { Admission } from "../admission/schema";
 import { tenantAccount } from "../gitops/requests";
 import { emptyGroup } from "../login/groups";

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/features/plan";
+import type { PlannedObject } from "../../config/model/features/plan";
 import { admissionPolicy, cel, type Refusal } from "../admission/policy";
 import { isNotFromKubernetes, workloadResources, workloadVariables } from "../admission/workloads";
 import { containerDefaults, type StorageClasses } from "./namespace";

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../config/features/plan";
+import type { PlannedObject } from "../../config/model/features/plan";
 import { admissionPolicy } from "../admission/policy";
 import { add, mutation } from "./mutation";
 import { annotationCel, tenantNamespaces } from "./requests";

@@ -1,7 +1,7 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { rootsFor } from "../../config/planning/hostnames";
-import type { CoreSettings } from "../../config/schema";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { rootsFor } from "../../config/model/cluster/hostnames";
+import type { CoreSettings } from "../../config/sections/settings";
 import { tenantAccount } from "../gitops/requests";
 import { isSsh, repositoryUrl } from "../gitops/repository";
 import { inNamespace, managedLabel, type Tenant } from "./requests";

@@ -1,14 +1,14 @@
-import type { EnabledSection } from "../../config/features/feature";
-import type { EgressRule, IngressRule } from "../../config/kubernetes/ciliumPolicy";
-import { placementOf } from "../../config/planning/placement";
-import type { CoreSettings, Site } from "../../config/schema";
-import { tenantLabel } from "../../config/tenantLabel";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { EgressRule, IngressRule } from "../../config/base/kubernetes/ciliumPolicy";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { CoreSettings, Site } from "../../config/sections/settings";
+import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { type GitlabGroup, gitlabGroupOf } from "./gitlab";
 import type { Tenants, TenantSettings } from "./schema";
 
 /* What other features need to serve tenants. */
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     readonly tenants: TenantRequest;
   }

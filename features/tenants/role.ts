@@ -1,6 +1,6 @@
-import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { rbacGroup } from "../../config/kubernetes/roles";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { rbacGroup } from "../../config/base/kubernetes/roles";
 import { readVerbs, type RoleRule, type Tenant, writeVerbs } from "./requests";
 
 export const roleName = "hybrid-tenant";

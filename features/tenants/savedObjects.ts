@@ -1,8 +1,8 @@
-import { objectsJob, tenantObjectsRole } from "../../config/backups/objects";
-import { backupNamespace } from "../../config/backups/server";
-import type { PlannedObject } from "../../config/features/plan";
-import { kubernetesObject } from "../../config/kubernetes/object";
-import { rbacGroup } from "../../config/kubernetes/roles";
+import { objectsJob, tenantObjectsRole } from "../../config/model/backups/objects";
+import { backupNamespace } from "../../config/model/backups/server";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { kubernetesObject } from "../../config/base/kubernetes/object";
+import { rbacGroup } from "../../config/base/kubernetes/roles";
 import type { RoleRule, Tenant } from "./requests";
 
 /** A restore must not run them again. */

@@ -1,9 +1,9 @@
-import { editFix } from "../../config/fix";
-import { gatewayNames } from "../../config/planning/hostnames";
-import { formatValue, type Problem } from "../../config/problem";
-import type { EnabledSection } from "../../config/features/feature";
-import type { CoreSettings } from "../../config/schema";
-import { textOrEmpty, valueAt } from "../../config/values";
+import { editFix } from "../../config/problems/fix";
+import { gatewayNames } from "../../config/model/cluster/hostnames";
+import { formatValue, type Problem } from "../../config/problems/problem";
+import type { EnabledSection } from "../../config/model/features/feature";
+import type { CoreSettings } from "../../config/sections/settings";
+import { textOrEmpty, valueAt } from "../../config/base/values";
 import { loginOf } from "../login/requests";
 import type { Tenant } from "./requests";
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
-import { runSync } from "../../config/processes";
+import { runSync } from "../../config/base/processes";
 
 const quickExitSeconds = 10;
 const quickExitsAllowed = 5;

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
 
 export interface ObjectMetadata extends JsonObject {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { UnreachableError } from "../../components/kubernetes/connection";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import type { ApiClient } from "./apiClient";
 import type { WatchedClient } from "./watchedClient";
 

@@ -6,7 +6,7 @@ import {
   type JsonObject,
   objectsAt,
   ownValue,
-} from "../../config/json";
+} from "../../config/base/json";
 import type { ApiObject } from "./apiObject";
 
 /** Metadata that changes without a change of what the program requested. */

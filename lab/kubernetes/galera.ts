@@ -1,5 +1,12 @@
 import { readyConditionOf } from "../../components/kubernetes/readiness";
-import { type JsonObject, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
+import {
+  type JsonObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../config/base/json";
 import { type ApiObject, isReady } from "./apiObject";
 import { modelledLabel } from "./models/render";
 

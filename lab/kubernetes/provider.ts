@@ -9,8 +9,8 @@ import {
   objectAt,
   templateText,
   textAt,
-} from "../../config/json";
-import { simulatedVariable } from "../../config/simulatedRun";
+} from "../../config/base/json";
+import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import {
   type CreateRequest,
   type ResourceModel,

@@ -8,7 +8,7 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../config/json";
+} from "../../config/base/json";
 import { hasBrokenImage } from "../nodes/brokenImages";
 import type { ApiClient, ApiReader, ListFilter } from "./apiClient";
 import {

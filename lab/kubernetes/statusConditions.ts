@@ -1,4 +1,4 @@
-import { type JsonObject, deepEqual, numberAt, objectsAt, valueAt } from "../../config/json";
+import { type JsonObject, deepEqual, numberAt, objectsAt, valueAt } from "../../config/base/json";
 import type { ApiClient } from "./apiClient";
 import { type ApiObject, referenceTo } from "./apiObject";
 

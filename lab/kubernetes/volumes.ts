@@ -1,8 +1,11 @@
 import { posix } from "node:path";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { machineProvisioner, machineVolumesDirectory } from "../../config/planning/volumeClasses";
-import { parseQuantity } from "../../config/quantity";
-import { toStrings } from "../../config/values";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import {
+  machineProvisioner,
+  machineVolumesDirectory,
+} from "../../config/model/storage/volumeClasses";
+import { parseQuantity } from "../../config/base/quantity";
+import { toStrings } from "../../config/base/values";
 import { csiDriver, proxmoxDriver } from "../../simulation/csiDrivers";
 import { changeDirectories } from "../../simulation/own/disks";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";

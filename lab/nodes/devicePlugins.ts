@@ -1,5 +1,5 @@
-import { objectsAt, textAt, valueAt } from "../../config/json";
-import { toStrings } from "../../config/values";
+import { objectsAt, textAt, valueAt } from "../../config/base/json";
+import { toStrings } from "../../config/base/values";
 import { namespace } from "../../features/devices/schema";
 import type { ApiClient } from "../kubernetes/apiClient";
 import { isReady, referenceTo } from "../kubernetes/apiObject";

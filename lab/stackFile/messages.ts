@@ -1,5 +1,5 @@
-import { editFor } from "../../config/printedFix";
-import { changesOf } from "../../config/untypedFix";
+import { editFor } from "../../config/problems/printedFix";
+import { changesOf } from "../../config/problems/untypedFix";
 import { ipv4InText } from "./endpoints";
 import type { SourceRecord } from "./source";
 

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../cli/base/terminal/shell";
-import { decryptSettings } from "../../config/encryptedSettings";
-import { formatValue } from "../../config/problem";
-import type { Settings } from "../../config/schema";
-import { readStackFile, readStackFileAt } from "../../config/stackFile";
+import { decryptSettings } from "../../config/file/encryptedSettings";
+import { formatValue } from "../../config/problems/problem";
+import type { Settings } from "../../config/sections/settings";
+import { readStackFile, readStackFileAt } from "../../config/file/stackFile";
 import { parseSettings, printWarning } from "../../config/stackSettings";
 import { features } from "../../features";
 import { LabError } from "../labError";

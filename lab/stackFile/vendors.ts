@@ -1,4 +1,4 @@
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { networkSettings } from "../../simulation/network/network";
 import { setUpOwnMachines } from "../../simulation/own/machines";

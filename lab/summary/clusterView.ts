@@ -1,5 +1,5 @@
-import { objectsAt, textAt, valueAt } from "../../config/json";
-import { siteLabelKey } from "../../config/siteLabel";
+import { objectsAt, textAt, valueAt } from "../../config/base/json";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import type { ApiReader } from "../kubernetes/apiClient";
 import { type ApiObject, conditionsOf, isReady } from "../kubernetes/apiObject";
 import { notSimulatedLabel } from "../kubernetes/chart";

@@ -1,5 +1,5 @@
 import { table } from "../../cli/base/terminal/table";
-import { isPackage } from "../../config/root";
+import { isPackage } from "../../config/base/root";
 import { makeLab } from "../stackFile/source";
 import { type ClusterView, isComplete, type WorkloadView } from "./clusterView";
 

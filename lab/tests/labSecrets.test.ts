@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/root";
-import { readStackFile } from "../../config/stackFile";
+import { root } from "../../config/base/root";
+import { readStackFile } from "../../config/file/stackFile";
 import { parseSettings } from "../../config/stackSettings";
 import { configOf, isSecret } from "../../simulation/engine/dummyStack";
 import { Lab } from "../lab";

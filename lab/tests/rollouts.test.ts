@@ -1,6 +1,6 @@
 import { containersOf } from "../../components/kubernetes/imagePulls";
-import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../config/json";
-import { neededCoreSecrets } from "../../config/neededSecrets";
+import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../config/base/json";
+import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { exampleInput } from "../../tests/support/examples";

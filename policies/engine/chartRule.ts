@@ -2,7 +2,7 @@ import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { type Release, releaseOf } from "../read/releases";
 import { resourceRule, type RuleTexts, type Settings, type Threshold } from "./rule";
 import { collectUnknowns } from "./unknown";
-import { formatJson } from "../../config/values";
+import { formatJson } from "../../config/base/values";
 
 /** A value that a release must have. */
 interface WantedValue {

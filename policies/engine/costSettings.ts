@@ -1,5 +1,5 @@
 import type { Budget } from "../read/costSummary";
-import { maximumPriceAgeDays } from "../../config/prices/lookup";
+import { maximumPriceAgeDays } from "../../config/model/cost/lookup";
 import type { CostSettings } from "../read/programCost";
 import type { Settings, Threshold } from "./rule";
 import { storageClasses } from "../read/hetznerVolumes";

@@ -1,5 +1,5 @@
-import type { StatedVolumes } from "../../config/policySettings";
-import type { StateResource } from "../../config/pulumi/state";
+import type { StatedVolumes } from "../../config/sections/policy";
+import type { StateResource } from "../../config/base/pulumi/state";
 
 interface CurrentStack {
   /** `hybrid:policy.volumes`. */

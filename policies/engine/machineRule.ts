@@ -2,7 +2,7 @@ import type { ResourceValidationArgs, ResourceValidationPolicy } from "@pulumi/p
 import { machineOf, settingName, type WantedSetting } from "../read/machines";
 import { resourceRule, type RuleTexts, type Settings, type Threshold } from "./rule";
 import { collectUnknowns } from "./unknown";
-import { formatJson } from "../../config/values";
+import { formatJson } from "../../config/base/values";
 
 /** A rule for settings that every machine must have. */
 export function machineRule<T extends Readonly<Record<string, Threshold>>>(

@@ -1,7 +1,7 @@
 import * as deserialization from "@pulumi/policy/deserialize";
 import * as proxies from "@pulumi/policy/proxy";
 import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
-import { isRecord, withoutNulls } from "../../config/values";
+import { isRecord, withoutNulls } from "../../config/base/values";
 
 /** Functions of the SDK without type declarations. */
 interface Deserialization {

@@ -1,10 +1,10 @@
 import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
-import { isAmbiguous, masked, piecesOf } from "../../config/messages/masking";
-import { valueAt } from "../../config/values";
+import { isAmbiguous, masked, piecesOf } from "../../config/problems/masking";
+import { valueAt } from "../../config/base/values";
 import { oncePerResource } from "./oncePerResource";
 import { programInputs } from "./program";
 import { markedProperties } from "./readOnce";
-import { secretMask, withoutDecrypted } from "../../config/messages/decrypted";
+import { secretMask, withoutDecrypted } from "../../config/problems/decrypted";
 
 /* The SDK gives secrets to the rules in clear, and the engine prints a violation as it is. */
 

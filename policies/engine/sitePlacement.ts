@@ -5,7 +5,7 @@ import { provisionerPlaces } from "../read/programClaims";
 import { eachProgramWorkload } from "../read/programWorkloads";
 import type { Program, Report } from "./rule";
 import { eachObject, type KubernetesObject } from "../read/kubernetesObjects";
-import { elementReaders, isRecord, toText, valueAt } from "../../config/values";
+import { elementReaders, isRecord, toText, valueAt } from "../../config/base/values";
 import { someContainer, type Workload } from "../read/workloads";
 
 /** Whether a workload is an authoritative name server. */

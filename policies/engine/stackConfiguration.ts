@@ -1,21 +1,21 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
 import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
-import { withFeatureKeys } from "../../config/apps/featureKeys";
-import { appsIn } from "../../config/apps/resolved";
-import { cleanForm } from "../../config/cleanForm";
-import { enabledFeatures } from "../../config/features/enabled";
-import type { Features } from "../../config/features/feature";
-import { stackSchemaOf } from "../../config/features/stackSchema";
-import { portText, publicPortsOf } from "../../config/planning/appPorts";
-import { policySchema } from "../../config/policySettings";
-import { parseSection } from "../../config/stackText";
+import { withFeatureKeys } from "../../config/model/apps/featureKeys";
+import { appsIn } from "../../config/model/apps/resolved";
+import { cleanForm } from "../../config/sections/values/cleanForm";
+import { enabledFeatures } from "../../config/model/features/enabled";
+import type { Features } from "../../config/model/features/feature";
+import { stackSchemaOf } from "../../config/sections/stackSchema";
+import { portText, publicPortsOf } from "../../config/model/apps/ports";
+import { policySchema } from "../../config/sections/policy";
+import { parseSection } from "../../config/file/stackText";
 import { clusterPorts } from "../read/firewalls";
 import type { DeclaredFeature } from "./enabledFeatures";
 import { shortKeys } from "./stackFileLine";
 import { topologySettings } from "./topologySettings";
 import { formerRules, noteUnknownRules } from "./unknownSettings";
-import { elementReaders, valueAt } from "../../config/values";
+import { elementReaders, valueAt } from "../../config/base/values";
 
 /** The engine's configuration by whole key, each section as JSON text. */
 type Config = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import { topologyOf, type TopologySettings } from "../../config/planning/topology";
+import { topologyOf, type TopologySettings } from "../../config/model/nodes/topology";
 
 /** etcd's default heartbeat, which fits a LAN. */
 const lanHeartbeatMilliseconds = 100;

@@ -1,11 +1,11 @@
 import type { Policies, PolicyPackConfig } from "@pulumi/policy";
-import type { Features } from "../../config/features/feature";
-import { nearest } from "../../config/nearest";
-import { projectDirectory } from "../../config/root";
-import { readStackFile, StackFileError } from "../../config/stackFile";
-import { parseStackFile } from "../../config/stackText";
-import type { ParsedStackFile } from "../../config/parsedStackFile";
-import { elementReaders, valueAt, valueAtPath } from "../../config/values";
+import type { Features } from "../../config/model/features/feature";
+import { nearest } from "../../config/base/nearest";
+import { projectDirectory } from "../../config/base/root";
+import { readStackFile, StackFileError } from "../../config/file/stackFile";
+import { parseStackFile } from "../../config/file/stackText";
+import type { ParsedStackFile } from "../../config/file/parsedStackFile";
+import { elementReaders, valueAt, valueAtPath } from "../../config/base/values";
 
 /**
  * Removed rules of earlier releases. They checked constants of the program, which unit tests cover. Their names

@@ -1,7 +1,7 @@
 import type { PolicyResource } from "@pulumi/policy";
-import { resourceType } from "../../config/resourceTypes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { known, unchecked } from "../engine/unknown";
-import { elementReaders } from "../../config/values";
+import { elementReaders } from "../../config/base/values";
 
 /** Firewalls of a server or an attachment. */
 interface AttachedFirewalls {

@@ -1,9 +1,9 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { sum } from "../../config/planning/sum";
-import { binarySuffixes, parseQuantity } from "../../config/quantity";
-import { resourceType } from "../../config/resourceTypes";
-import { type ServerType, serverTypes } from "../../config/serverTypes";
-import { elementReaders, valueAt } from "../../config/values";
+import { sum } from "../../config/base/sum";
+import { binarySuffixes, parseQuantity } from "../../config/base/quantity";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { type ServerType, serverTypes } from "../../config/sections/values/serverTypes";
+import { elementReaders, valueAt } from "../../config/base/values";
 import { currentStack } from "../engine/currentStack";
 
 /** The effective request of a pod for one resource. A limit is the default of its request. */

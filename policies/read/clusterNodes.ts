@@ -1,7 +1,7 @@
 import type { PolicyResource } from "@pulumi/policy";
 import { ancestorOfType } from "./ancestry";
-import { resourceType } from "../../config/resourceTypes";
-import { formatJson } from "../../config/values";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { formatJson } from "../../config/base/values";
 
 /** A cluster of the stack with its nodes. */
 export interface Cluster {

@@ -1,5 +1,5 @@
-import { type Bill, type BillLine, totalEuros } from "../../config/cost/bill";
-import type { Site } from "../../config/cost/billable";
+import { type Bill, type BillLine, totalEuros } from "../../config/model/cost/bill";
+import type { Site } from "../../config/model/cost/billable";
 
 /** Monthly limits, net. */
 export interface Budget {

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { hetznerStorageClasses } from "../../config/cost/volumeLedger";
-import { sum } from "../../config/planning/sum";
-import { resourceType } from "../../config/resourceTypes";
+import { hetznerStorageClasses } from "../../config/model/cost/volumeLedger";
+import { sum } from "../../config/base/sum";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { currentStack } from "../engine/currentStack";
 import { nameList } from "../engine/nameList";
 import type { Report } from "../engine/rule";

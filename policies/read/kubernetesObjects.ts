@@ -2,7 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { bundledObjects } from "./yamlBundles";
 import { showingOnce } from "../engine/oncePerResource";
 import { known, collectUnknowns } from "../engine/unknown";
-import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/values";
+import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
 /** A Kubernetes object of the program: a resource of its own, or a part of a list or YAML file. */
 export interface KubernetesObject {

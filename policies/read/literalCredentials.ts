@@ -1,5 +1,5 @@
 import { collectUnknowns } from "../engine/unknown";
-import { elementReaders, isRecord } from "../../config/values";
+import { elementReaders, isRecord } from "../../config/base/values";
 
 const word = "(?:password|passwd|token|api[-_]?key|private[-_]?key|secret[-_]?key|access[-_]?key)";
 const credentialKey = new RegExp(`${word}s?$`, "i");

@@ -1,6 +1,6 @@
 import { unchecked } from "../engine/unknown";
 import { eligibleNodes, type ProgramNode } from "./placement";
-import { resourceType } from "../../config/resourceTypes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { Program } from "../engine/rule";
 import { eachProgramWorkload } from "./programWorkloads";
 import type { Workload } from "./workloads";

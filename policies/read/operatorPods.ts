@@ -1,4 +1,4 @@
-import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/values";
+import { elementReaders, lazyRecord, textOrEmpty, valueAt } from "../../config/base/values";
 import type { KubernetesObject } from "./kubernetesObjects";
 import { dataClaims, replicasIn } from "./operatorClaims";
 import { list, required } from "./placement";

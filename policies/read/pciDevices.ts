@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { elementReaders } from "../../config/values";
+import { elementReaders } from "../../config/base/values";
 import { isNodeMachine } from "./ancestry";
 
 /** The PCI devices of a VM. A node without a GPU ignores that input. */

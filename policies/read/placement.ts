@@ -2,8 +2,8 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { allocatable } from "./capacity";
 import { machineDocuments, ofKind, settingAt } from "./machineDocuments";
-import { resourceType } from "../../config/resourceTypes";
-import { elementReaders, isRecord, textOrEmpty, valueAt } from "../../config/values";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { elementReaders, isRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
 interface Taint {
   readonly key: string;

@@ -1,6 +1,6 @@
-import { sum } from "../../config/planning/sum";
-import { binarySuffixes } from "../../config/quantity";
-import { textOrEmpty, valueAt } from "../../config/values";
+import { sum } from "../../config/base/sum";
+import { binarySuffixes } from "../../config/base/quantity";
+import { textOrEmpty, valueAt } from "../../config/base/values";
 import { podRequest } from "./capacity";
 import { list, type ProgramNode } from "./placement";
 import { containersOf, type PodGroup } from "./podGroups";

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { instanceTypeKey, instanceTypes } from "../../config/nodeLabels";
-import { valueAt } from "../../config/values";
+import { instanceTypeKey, instanceTypes } from "../../config/model/nodes/labels";
+import { valueAt } from "../../config/base/values";
 import { isOfHybrid } from "./ancestry";
 import { objectsOf } from "./kubernetesObjects";
 import {

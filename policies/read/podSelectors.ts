@@ -1,4 +1,4 @@
-import { toStrings, valueAt } from "../../config/values";
+import { toStrings, valueAt } from "../../config/base/values";
 import { known } from "../engine/unknown";
 import { hostLabel, list, meets, required } from "./placement";
 import type { Workload } from "./workloadTypes";

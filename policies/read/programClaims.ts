@@ -1,10 +1,10 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { claimedGib } from "../../config/cost/quantity";
-import { machineProvisioner } from "../../config/planning/volumeClasses";
+import { claimedGib } from "../../config/model/cost/quantity";
+import { machineProvisioner } from "../../config/model/storage/volumeClasses";
 import { eachObject, type KubernetesObject, objectsOf } from "./kubernetesObjects";
 import { releaseOf } from "./releases";
 import { known, collectUnknowns } from "../engine/unknown";
-import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../config/values";
+import { elementReaders, isRecord, lazyRecord, toText, valueAt } from "../../config/base/values";
 import { type ClaimSpec, eachWorkload, specOfClaim, type Workload } from "./workloads";
 
 /** A claim of the program. */

@@ -1,12 +1,12 @@
 import type { PolicyResource } from "@pulumi/policy";
-import type { Bill } from "../../config/cost/bill";
-import { hetznerBillables, type CostItems } from "../../config/cost/hetznerBillables";
-import { valueAtPath } from "../../config/values";
+import type { Bill } from "../../config/model/cost/bill";
+import { hetznerBillables, type CostItems } from "../../config/model/cost/hetznerBillables";
+import { valueAtPath } from "../../config/base/values";
 import { programVolumes, type ProgramVolumes, volumeCosts } from "./volumes/programVolumes";
 import { currentStack } from "../engine/currentStack";
 import { programInputs } from "../engine/program";
-import { missingPrices, type OwnCosts, ownersBill } from "../../config/cost/ownersBill";
-import { resourceType } from "../../config/resourceTypes";
+import { missingPrices, type OwnCosts, ownersBill } from "../../config/model/cost/ownersBill";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { known } from "../engine/unknown";
 
 /** Settings that the cost of a program depends on. */

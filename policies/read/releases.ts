@@ -1,9 +1,9 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type Chart, chartNameOf, chartsByName } from "../../catalog";
-import { resourceType } from "../../config/resourceTypes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { featureChart } from "../engine/enabledFeatures";
 import { unchecked } from "../engine/unknown";
-import { isRecord, textOrEmpty, valueAt } from "../../config/values";
+import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
 /** A Helm release of the program. */
 export interface Release {

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { visitorAddress } from "../../config/kubernetes/visitorHeaders";
-import { formatJson, valueAt } from "../../config/values";
+import { visitorAddress } from "../../config/base/kubernetes/visitorHeaders";
+import { formatJson, valueAt } from "../../config/base/values";
 import type { Report } from "../engine/rule";
 import { collectUnknowns } from "../engine/unknown";
 import { eachObject } from "./kubernetesObjects";

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory, projectDirectory } from "../../config/root";
+import { packageDirectory, projectDirectory } from "../../config/base/root";
 
 /** Folders of a clone without an owner's own resources. */
 const otherFolders: readonly string[] = [

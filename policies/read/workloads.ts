@@ -7,7 +7,7 @@ import { isOfHybrid } from "./ancestry";
 import { dataClaims, replicasIn } from "./operatorClaims";
 import { operatorPods } from "./operatorPods";
 import { collectUnknowns, known } from "../engine/unknown";
-import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/values";
+import { elementReaders, isRecord, lazyRecord, valueAt } from "../../config/base/values";
 import { type VisibleWorkload, visibleWorkloads } from "./visibleWorkloads";
 import type { ClaimSpec, Workload } from "./workloadTypes";
 

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { ResourceValidationArgs } from "@pulumi/policy";
 import { parseAllDocuments } from "yaml";
-import { projectDirectory } from "../../config/root";
-import { elementReaders, isRecord, toText } from "../../config/values";
+import { projectDirectory } from "../../config/base/root";
+import { elementReaders, isRecord, toText } from "../../config/base/values";
 import { unchecked } from "../engine/unknown";
 
 const bundleType = /^kubernetes:yaml(?:\/v2)?:Config(?:File|Group)$/;

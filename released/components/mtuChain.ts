@@ -1,1 +1,1 @@
-export { clusterMtu, type MtuChain, mtuChain } from "../../config/planning/mtuChain";
+export { clusterMtu, type MtuChain, mtuChain } from "../../config/model/network/mtuChain";

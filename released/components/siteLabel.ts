@@ -1,1 +1,1 @@
-export { onSite, siteLabelKey } from "../../config/siteLabel";
+export { onSite, siteLabelKey } from "../../config/base/kubernetes/siteLabel";

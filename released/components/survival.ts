@@ -1,4 +1,4 @@
 export {
   /** @deprecated Use `failureImpactSummary` of `config/planning/failureImpact`. */
   failureImpactSummary as survivalSummary,
-} from "../../config/planning/failureImpact";
+} from "../../config/model/cluster/failureImpact";

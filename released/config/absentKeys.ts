@@ -1,1 +1,1 @@
-export * from "../../config/absentKeys";
+export * from "../../config/sections/absentKeys";

@@ -1,1 +1,1 @@
-export * from "../../config/appCalls";
+export * from "../../config/sections/values/appCalls";

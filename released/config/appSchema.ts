@@ -1,1 +1,1 @@
-export * from "../../config/appSchema";
+export * from "../../config/sections/app";

@@ -1,1 +1,1 @@
-export * from "../../config/bucketSchema";
+export * from "../../config/sections/bucket";

@@ -1,1 +1,1 @@
-export * from "../../config/certificatesSchema";
+export * from "../../config/sections/certificates";

@@ -1,1 +1,1 @@
-export * from "../../config/changeRules";
+export * from "../../config/sections/changeRules";

@@ -1,1 +1,1 @@
-export * from "../../config/changedValues";
+export * from "../../config/file/changedValues";

@@ -1,1 +1,1 @@
-export * from "../../config/cidr";
+export * from "../../config/base/cidr";

@@ -1,1 +1,1 @@
-export * from "../../config/cleanForm";
+export * from "../../config/sections/values/cleanForm";

@@ -1,1 +1,1 @@
-export * from "../../config/clusterIssuer";
+export * from "../../config/base/kubernetes/clusterIssuer";

@@ -1,2 +1,2 @@
-export { ConfigError, formatProblem } from "../../config/configError";
+export { ConfigError, formatProblem } from "../../config/problems/configError";
 export { joinProblems } from "../../config/joinProblems";

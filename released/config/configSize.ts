@@ -1,1 +1,1 @@
-export * from "../../config/configSize";
+export * from "../../config/file/configSize";

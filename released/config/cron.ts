@@ -1,1 +1,1 @@
-export * from "../../config/cron";
+export * from "../../config/base/cron";

@@ -1,2 +1,2 @@
-export * from "../../config/deployedDatabases";
-export { stateReader, type ReadState } from "../../config/pulumi/cli";
+export * from "../../config/deployed/state/databases";
+export { stateReader, type ReadState } from "../../config/base/pulumi/cli";

@@ -1,1 +1,1 @@
-export * from "../../config/deployedStack";
+export * from "../../config/deployed/changes/deployedStack";

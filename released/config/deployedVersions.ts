@@ -1,1 +1,1 @@
-export * from "../../config/deployedVersions";
+export * from "../../config/deployed/state/versions";

@@ -1,1 +1,1 @@
-export * from "../../config/dnsSchema";
+export * from "../../config/sections/dns";

@@ -1,1 +1,1 @@
-export * from "../../config/editorSchema";
+export * from "../../config/sections/editorSchema";

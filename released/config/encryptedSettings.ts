@@ -1,1 +1,1 @@
-export * from "../../config/encryptedSettings";
+export * from "../../config/file/encryptedSettings";

@@ -1,1 +1,1 @@
-export * from "../../config/engineParser";
+export * from "../../config/file/engineParser";

@@ -1,1 +1,1 @@
-export * from "../../config/engineSyntax";
+export * from "../../config/file/engineSyntax";

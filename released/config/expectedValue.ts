@@ -1,1 +1,1 @@
-export * from "../../config/expectedValue";
+export * from "../../config/problems/expectedValue";

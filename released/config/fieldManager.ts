@@ -1,1 +1,1 @@
-export * from "../../config/fieldManager";
+export * from "../../config/base/kubernetes/fieldManager";

@@ -1,1 +1,1 @@
-export * from "../../config/filesBeside";
+export * from "../../config/file/filesBeside";

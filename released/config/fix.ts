@@ -1,1 +1,1 @@
-export * from "../../config/fix";
+export * from "../../config/problems/fix";

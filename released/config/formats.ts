@@ -1,1 +1,1 @@
-export * from "../../config/formats";
+export * from "../../config/sections/values/formats";

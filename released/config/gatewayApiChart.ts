@@ -1,1 +1,1 @@
-export * from "../../config/gatewayApiChart";
+export * from "../../config/base/kubernetes/gatewayApiChart";

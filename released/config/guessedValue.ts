@@ -1,1 +1,1 @@
-export * from "../../config/guessedValue";
+export * from "../../config/checks/input/guessedValue";

@@ -1,1 +1,1 @@
-export * from "../../config/inferenceSchema";
+export * from "../../config/sections/inference";

@@ -1,1 +1,1 @@
-export * from "../../config/json";
+export * from "../../config/base/json";

@@ -1,1 +1,1 @@
-export * from "../../config/messageOf";
+export * from "../../config/base/messageOf";

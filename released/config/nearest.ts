@@ -1,1 +1,1 @@
-export * from "../../config/nearest";
+export * from "../../config/base/nearest";

@@ -1,1 +1,1 @@
-export * from "../../config/networkRules";
+export * from "../../config/base/kubernetes/networkRules";

@@ -1,1 +1,1 @@
-export * from "../../config/nodeLabels";
+export * from "../../config/model/nodes/labels";

@@ -1,1 +1,1 @@
-export * from "../../config/nodeSchema";
+export * from "../../config/sections/node";

@@ -1,1 +1,1 @@
-export * from "../../config/parsedStackFile";
+export * from "../../config/file/parsedStackFile";

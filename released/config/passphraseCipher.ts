@@ -1,1 +1,1 @@
-export * from "../../config/passphraseCipher";
+export * from "../../config/base/secrets/passphraseCipher";

@@ -1,1 +1,1 @@
-export * from "../../config/placeholdersOfRun";
+export * from "../../config/deployed/state/placeholdersOfRun";

@@ -1,1 +1,1 @@
-export * from "../../config/policySettings";
+export * from "../../config/sections/policy";

@@ -1,2 +1,2 @@
-export * from "../../config/printedFix";
-export { withStack } from "../../config/untypedFix";
+export * from "../../config/problems/printedFix";
+export { withStack } from "../../config/problems/untypedFix";

@@ -1,3 +1,3 @@
-export * from "../../config/problem";
-export { type Change } from "../../config/fix";
-export { changesOf, removeCommand, setCommand } from "../../config/untypedFix";
+export * from "../../config/problems/problem";
+export { type Change } from "../../config/problems/fix";
+export { changesOf, removeCommand, setCommand } from "../../config/problems/untypedFix";

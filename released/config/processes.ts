@@ -1,1 +1,1 @@
-export * from "../../config/processes";
+export * from "../../config/base/processes";

@@ -1,1 +1,1 @@
-export * from "../../config/projectFile";
+export * from "../../config/file/projectFile";

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../config/json";
-import { resourcesSync } from "../../config/pulumi/cli";
+import type { JsonObject } from "../../config/base/json";
+import { resourcesSync } from "../../config/base/pulumi/cli";
 
 export {
   pulumiArguments,
@@ -7,7 +7,7 @@ export {
   runPulumi,
   runPulumiSync,
   withPrivateTmpdir,
-} from "../../config/pulumi/process";
+} from "../../config/base/pulumi/process";
 
 /** The resources in the state of a stack, with encrypted secrets. Empty if Pulumi cannot export it. */
 export function exportedResources(stack: string): readonly JsonObject[] {

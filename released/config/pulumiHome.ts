@@ -1,1 +1,1 @@
-export * from "../../config/pulumiHome";
+export * from "../../config/base/pulumi/home";

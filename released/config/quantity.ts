@@ -1,1 +1,1 @@
-export * from "../../config/quantity";
+export * from "../../config/base/quantity";

@@ -1,1 +1,1 @@
-export * from "../../config/replaceRun";
+export * from "../../config/base/pulumi/replaceRun";

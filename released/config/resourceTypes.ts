@@ -1,1 +1,1 @@
-export * from "../../config/resourceTypes";
+export * from "../../config/base/pulumi/resourceTypes";

@@ -1,1 +1,1 @@
-export * from "../../config/rewriteGuard";
+export * from "../../config/file/rewriteGuard";

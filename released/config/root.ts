@@ -1,1 +1,1 @@
-export * from "../../config/root";
+export * from "../../config/base/root";

@@ -1,1 +1,1 @@
-export * from "../../config/schema";
+export * from "../../config/sections/settings";

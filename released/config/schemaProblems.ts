@@ -1,1 +1,1 @@
-export * from "../../config/schemaProblems";
+export * from "../../config/checks/input/schemaProblems";

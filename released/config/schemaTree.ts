@@ -1,1 +1,1 @@
-export * from "../../config/schemaTree";
+export * from "../../config/sections/values/schemaTree";

@@ -1,1 +1,1 @@
-export * from "../../config/schematicId";
+export * from "../../config/model/nodes/schematicId";

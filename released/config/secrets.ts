@@ -1,9 +1,9 @@
-export * from "../../config/secrets";
-export { requiredSecrets, neededCoreSecrets } from "../../config/neededSecrets";
+export * from "../../config/base/secrets/coreSecrets";
+export { requiredSecrets, neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
 export {
   setSecretFix,
   secretCommand,
   secretCommands,
   backupSecretCommands,
   vaultSecretCommands,
-} from "../../config/secretFixes";
+} from "../../config/problems/secretFixes";

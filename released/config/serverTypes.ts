@@ -1,1 +1,1 @@
-export * from "../../config/serverTypes";
+export * from "../../config/sections/values/serverTypes";

@@ -1,1 +1,1 @@
-export * from "../../config/settledFixes";
+export * from "../../config/problems/settledFixes";

@@ -1,1 +1,1 @@
-export * from "../../config/sharedStorageSchema";
+export * from "../../config/sections/sharedStorage";

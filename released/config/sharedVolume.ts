@@ -1,1 +1,1 @@
-export * from "../../config/sharedVolume";
+export * from "../../config/model/storage/sharedVolume";

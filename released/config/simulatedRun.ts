@@ -1,1 +1,1 @@
-export * from "../../config/simulatedRun";
+export * from "../../config/base/pulumi/simulatedRun";

@@ -1,1 +1,1 @@
-export * from "../../config/siteLabel";
+export * from "../../config/base/kubernetes/siteLabel";

@@ -1,2 +1,2 @@
-export * from "../../config/smtp";
-export { smtpPasswordKey } from "../../config/secrets";
+export * from "../../config/sections/smtp";
+export { smtpPasswordKey } from "../../config/base/secrets/coreSecrets";

@@ -1,1 +1,1 @@
-export * from "../../config/specialNetworks";
+export * from "../../config/base/specialNetworks";

@@ -1,1 +1,1 @@
-export * from "../../config/spellings";
+export * from "../../config/sections/values/spellings";

@@ -1,1 +1,1 @@
-export * from "../../config/stackFile";
+export * from "../../config/file/stackFile";

@@ -1,1 +1,1 @@
-export * from "../../config/stackKeys";
+export * from "../../config/file/stackKeys";

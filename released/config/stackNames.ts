@@ -1,1 +1,1 @@
-export * from "../../config/stackNames";
+export * from "../../config/base/pulumi/stackNames";

@@ -1,1 +1,1 @@
-export * from "../../config/stackState";
+export * from "../../config/base/pulumi/stackState";

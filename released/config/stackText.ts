@@ -1,5 +1,5 @@
-export * from "../../config/stackText";
-export { leafPaths } from "../../config/changedValues";
-export { namespace } from "../../config/stackKeys";
-export { decodeText } from "../../config/yamlText";
-export { type ParsedStackFile } from "../../config/parsedStackFile";
+export * from "../../config/file/stackText";
+export { leafPaths } from "../../config/file/changedValues";
+export { namespace } from "../../config/file/stackKeys";
+export { decodeText } from "../../config/file/yamlText";
+export { type ParsedStackFile } from "../../config/file/parsedStackFile";

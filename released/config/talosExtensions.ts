@@ -1,1 +1,1 @@
-export * from "../../config/talosExtensions";
+export * from "../../config/model/nodes/talosExtensions";

@@ -1,1 +1,1 @@
-export * from "../../config/tenantLabel";
+export * from "../../config/base/kubernetes/tenantLabel";

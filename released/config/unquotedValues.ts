@@ -1,1 +1,1 @@
-export * from "../../config/unquotedValues";
+export * from "../../config/file/unquotedValues";

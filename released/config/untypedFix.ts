@@ -1,1 +1,1 @@
-export * from "../../config/untypedFix";
+export * from "../../config/problems/untypedFix";

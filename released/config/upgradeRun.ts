@@ -1,1 +1,1 @@
-export * from "../../config/upgradeRun";
+export * from "../../config/deployed/state/upgradeRun";

@@ -1,1 +1,1 @@
-export * from "../../config/validParts";
+export * from "../../config/sections/values/validParts";

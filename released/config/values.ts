@@ -1,1 +1,1 @@
-export * from "../../config/values";
+export * from "../../config/base/values";

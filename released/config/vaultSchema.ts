@@ -1,1 +1,1 @@
-export * from "../../config/vaultSchema";
+export * from "../../config/sections/vault";

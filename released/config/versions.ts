@@ -1,1 +1,1 @@
-export * from "../../config/versions";
+export * from "../../config/base/versions";

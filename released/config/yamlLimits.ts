@@ -1,1 +1,1 @@
-export * from "../../config/yamlLimits";
+export * from "../../config/file/yamlLimits";

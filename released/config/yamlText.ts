@@ -1,1 +1,1 @@
-export * from "../../config/yamlText";
+export * from "../../config/file/yamlText";

@@ -1,1 +1,1 @@
-export * from "../../config/zoneFileProblems";
+export * from "../../config/file/zoneFileProblems";

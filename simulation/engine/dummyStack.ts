@@ -1,21 +1,21 @@
 import { Document, visit } from "yaml";
-import { storedSecretKeys } from "../../config/apps/storedSecrets";
-import { tolerateAll } from "../../config/checks/tolerance";
-import { dummySetting } from "../../config/encryptedSettings";
-import { enabledFeatures, neededSecrets } from "../../config/features/enabled";
-import type { Features } from "../../config/features/feature";
-import { stackSchemaOf } from "../../config/features/stackSchema";
-import { messageOf } from "../../config/messageOf";
-import { isEncrypted, type SecretSpec } from "../../config/secrets";
-import { neededCoreSecrets } from "../../config/neededSecrets";
-import { StackFileError } from "../../config/stackFile";
-import { clearSecretKeys, fullKey } from "../../config/stackKeys";
+import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
+import { tolerateAll } from "../../config/checks/common/tolerance";
+import { dummySetting } from "../../config/file/encryptedSettings";
+import { enabledFeatures, neededSecrets } from "../../config/model/features/enabled";
+import type { Features } from "../../config/model/features/feature";
+import { stackSchemaOf } from "../../config/sections/stackSchema";
+import { messageOf } from "../../config/base/messageOf";
+import { isEncrypted, type SecretSpec } from "../../config/base/secrets/coreSecrets";
+import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
+import { StackFileError } from "../../config/file/stackFile";
+import { clearSecretKeys, fullKey } from "../../config/file/stackKeys";
 import { parseSettings } from "../../config/stackSettings";
-import { parseStackFile } from "../../config/stackText";
-import { engineNumber, engineTimestamp } from "../../config/unquotedValues";
+import { parseStackFile } from "../../config/file/stackText";
+import { engineNumber, engineTimestamp } from "../../config/file/unquotedValues";
 import { coreSections, validate } from "../../config/validate";
-import { validParts } from "../../config/validParts";
-import { parseYaml } from "../../config/yamlText";
+import { validParts } from "../../config/sections/values/validParts";
+import { parseYaml } from "../../config/file/yamlText";
 
 export { dummySetting, isEncrypted as isSecret };
 

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { simulatedVariable } from "../../config/simulatedRun";
+import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 
 export interface OfflineDirectories {
   /** PULUMI_HOME with the plugins. Also the directory for temporary files. */

@@ -1,6 +1,6 @@
-import { createBill as reckoned } from "../../config/cost/bill";
-import type { Billable } from "../../config/cost/billable";
-import { hetznerPrices } from "../../config/prices/hetzner";
+import { createBill as reckoned } from "../../config/model/cost/bill";
+import type { Billable } from "../../config/model/cost/billable";
+import { hetznerPrices } from "../../config/model/cost/hetznerPrices";
 import type { Store } from "../store";
 import { HetznerCloud } from "./cloud";
 import type { Volume } from "./objects";

@@ -1,6 +1,6 @@
-import type { PriceRegion } from "../../config/prices/priceTable";
-import { regionOf } from "../../config/prices/regions";
-import { type ServerType, serverTypes } from "../../config/serverTypes";
+import type { PriceRegion } from "../../config/model/cost/priceTable";
+import { regionOf } from "../../config/model/cost/regions";
+import { type ServerType, serverTypes } from "../../config/sections/values/serverTypes";
 import { type HetznerCloud, invalidInput } from "./cloud";
 import type { Image, Labels } from "./objects";
 

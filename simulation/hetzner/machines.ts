@@ -1,5 +1,5 @@
-import { hetznerDiskGiB } from "../../config/planning/systemDisk";
-import { serverTypes } from "../../config/serverTypes";
+import { hetznerDiskGiB } from "../../config/model/storage/systemDisk";
+import { serverTypes } from "../../config/sections/values/serverTypes";
 import type { MachineVendor } from "../machine";
 import type { Store } from "../store";
 import { HetznerCloud } from "./cloud";

@@ -1,4 +1,4 @@
-import { prefixLengthOf } from "../../config/cidr";
+import { prefixLengthOf } from "../../config/base/cidr";
 import { ProxmoxCluster } from "../proxmox/cluster";
 import { getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
 import { checkPrivileges, hasPrivilege } from "../proxmox/permissions";

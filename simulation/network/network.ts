@@ -1,4 +1,4 @@
-import type { Site } from "../../config/schema";
+import type { Site } from "../../config/sections/settings";
 import type { Machine, MachineVendor, Packet } from "../machine";
 import { type Outage, Outages } from "../outages";
 import { setting } from "../settings";

@@ -1,7 +1,7 @@
-import { machineVolume } from "../../config/planning/volumeClasses";
+import { machineVolume } from "../../config/model/storage/volumeClasses";
 import type { Store } from "../store";
 import type { NodeConfiguration } from "../talos/configuration";
-import { mountVolumes, type Volume } from "../../config/planning/partitions";
+import { mountVolumes, type Volume } from "../../config/model/storage/partitions";
 import { type Boot, recordsOf } from "../talos/records";
 import { rpcError } from "../talos/rpcError";
 import {

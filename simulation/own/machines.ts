@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { type Exports, machineSharesOf } from "../../config/apps/shares";
-import { type DiskSettings, diskSelector } from "../../config/planning/machineSchema";
-import { isOwnMachine } from "../../config/planning/topology";
-import type { Settings } from "../../config/schema";
+import { type Exports, machineSharesOf } from "../../config/model/apps/shares";
+import { type DiskSettings, diskSelector } from "../../config/sections/machine";
+import { isOwnMachine } from "../../config/model/nodes/topology";
+import type { Settings } from "../../config/sections/settings";
 import type { MachineVendor } from "../machine";
 import type { Collection, Store } from "../store";
-import type { Partition } from "../../config/planning/partitions";
+import type { Partition } from "../../config/model/storage/partitions";
 import type { Boot } from "../talos/records";
 
 export interface OwnPartition extends Partition {

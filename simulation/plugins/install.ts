@@ -10,7 +10,7 @@ import {
 import { homedir } from "node:os";
 import path from "node:path";
 import { type PluginName, pluginNames, plugins as pins } from "../../catalog/plugins";
-import { program } from "../../config/root";
+import { program } from "../../config/base/root";
 
 const shellQuoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 

@@ -1,4 +1,4 @@
-import { ownValue } from "../../config/json";
+import { ownValue } from "../../config/base/json";
 
 /** A property value in the engine's wire format: JSON, with special objects for secrets and outputs. */
 export type Value = null | boolean | number | string | readonly Value[] | Properties;

@@ -1,6 +1,6 @@
-import { proxmoxHosts } from "../../config/planning/proxmoxHosts";
-import { hostOf, isVm } from "../../config/planning/topology";
-import type { Settings } from "../../config/schema";
+import { proxmoxHosts } from "../../config/model/nodes/proxmoxHosts";
+import { hostOf, isVm } from "../../config/model/nodes/topology";
+import type { Settings } from "../../config/sections/settings";
 import { changeSetting, setting } from "../settings";
 import type { Store } from "../store";
 import { atlas, type Datastore, hostsSetting, type ProxmoxHost } from "./home";

@@ -1,4 +1,4 @@
-import { homeRegion } from "../../config/nodeLabels";
+import { homeRegion } from "../../config/model/nodes/labels";
 import type { MachineVendor } from "../machine";
 import { setting } from "../settings";
 import type { Store } from "../store";

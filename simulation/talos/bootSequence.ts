@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Machine } from "../machine";
 import { type MeshMember, reaches } from "../network/kubeSpan";
 import type { Network } from "../network/network";
-import { mountVolumes } from "../../config/planning/partitions";
+import { mountVolumes } from "../../config/model/storage/partitions";
 import type { TalosFaults } from "./faults";
 import { gpuModule } from "./node";
 import type { InstalledMachine, Records, Service } from "./records";

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { parseAllDocuments } from "yaml";
 import { z } from "zod";
-import { type Json, objectAt, textAt } from "../../config/json";
-import { type Volume, volumesOf } from "../../config/planning/partitions";
-import type { Role } from "../../config/schema";
-import { schematicIdOf } from "../../config/schematicId";
-import { tagOf } from "../../config/versions";
+import { type Json, objectAt, textAt } from "../../config/base/json";
+import { type Volume, volumesOf } from "../../config/model/storage/partitions";
+import type { Role } from "../../config/sections/settings";
+import { schematicIdOf } from "../../config/model/nodes/schematicId";
+import { tagOf } from "../../config/base/versions";
 import type { KubeSpanSettings } from "../network/kubeSpan";
 import type { NodeTaint } from "../simulatedNode";
 import type { ControlPlaneSecrets, KeyPair } from "./secrets";

@@ -1,5 +1,5 @@
-import { contains } from "../../config/cidr";
-import { schematicAnnotation } from "../../config/schematicId";
+import { contains } from "../../config/base/cidr";
+import { schematicAnnotation } from "../../config/model/nodes/schematicId";
 import type { SimulatedNode } from "../simulatedNode";
 import type { Machine } from "../machine";
 import type { NodeConfiguration } from "./configuration";

@@ -2,7 +2,7 @@ import type { Machine } from "../machine";
 import type { SimulatedNode } from "../simulatedNode";
 import type { Collection, Store } from "../store";
 import type { ClusterKeys, NodeConfiguration } from "./configuration";
-import type { Disk } from "../../config/planning/partitions";
+import type { Disk } from "../../config/model/storage/partitions";
 
 /** The Talos that a machine runs, and its boot entries. */
 export interface Boot {

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run, type SyncResult } from "../../config/processes";
-import type { Role } from "../../config/schema";
+import { run, type SyncResult } from "../../config/base/processes";
+import type { Role } from "../../config/sections/settings";
 import { toolDirectory } from "../installation";
 
 /** A text that `talosctl` reads as a file. Some options need `@` before the file name. */

@@ -5,7 +5,7 @@ import { type InstalledChart, charts, chartsByName } from "../../catalog";
 import type { ChartWorkload } from "../../catalog/chart";
 import { gatewayApi, gatewayApiVersion } from "../../catalog/gatewayApi";
 import { mergeValues, sizeValues } from "../../catalog/values";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 
 const installed: readonly InstalledChart[] = [
   ...Object.values(charts),

@@ -23,7 +23,7 @@ import { probeApiServer } from "../../components/gate/apiServer";
 import { takeFailedConnections } from "../../components/gate/failedConnections";
 import { callTalos } from "../../components/gate/talosApi";
 import { Connection } from "../../components/kubernetes/connection";
-import { simulatedVariable } from "../../config/simulatedRun";
+import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
 import { createFirewall } from "../../simulation/hetzner/firewalls";
 import type { FirewallRule } from "../../simulation/hetzner/objects";

@@ -2,8 +2,8 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { sinceOf, tailOf } from "../../cli/commands/app/logOptions";
 import { forTerminal } from "../../cli/commands/app/logs";
 import { ApiError } from "../../components/kubernetes/connection";
-import { type JsonObject, objectAt } from "../../config/json";
-import { run } from "../../config/processes";
+import { type JsonObject, objectAt } from "../../config/base/json";
+import { run } from "../../config/base/processes";
 import {
   closeFakes,
   deployedProject,

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import path from "node:path";
 import * as scripts from "../../components/apps/backupScripts";
 import { ApiError } from "../../components/kubernetes/connection";
-import { type JsonObject, numberAt, objectAt } from "../../config/json";
+import { type JsonObject, numberAt, objectAt } from "../../config/base/json";
 import { closeFakes, FakeCluster, fakeStackFile } from "../support/fakeCluster";
 import { backupCronJob, deployment, project, sections } from "./appProject";
 import { type BackupCluster, scriptOf, wiki } from "./backups/cluster";

@@ -1,5 +1,5 @@
 import { firstLoginOf } from "../../cli/commands/app/password";
-import type { Json, JsonObject } from "../../config/json";
+import type { Json, JsonObject } from "../../config/base/json";
 import { features } from "../../features";
 import { settingsWith } from "../support/plannedFeatures";
 

@@ -1,7 +1,11 @@
 import { stacksWithCluster } from "../../cli/stack/selectStack";
 import { ApiError } from "../../components/kubernetes/connection";
-import { authorityConfigMap, clusterMarkPath, originOf } from "../../config/kubernetes/clusterMark";
-import { packageDirectory } from "../../config/root";
+import {
+  authorityConfigMap,
+  clusterMarkPath,
+  originOf,
+} from "../../config/base/kubernetes/clusterMark";
+import { packageDirectory } from "../../config/base/root";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { fakeContext, fakeMachine } from "../support/runHybrid";
 

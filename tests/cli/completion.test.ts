@@ -5,8 +5,8 @@ import { shellWord } from "../../cli/base/terminal/shell";
 import { commands } from "../../cli/commandLine/commands";
 import { completionsOf } from "../../cli/commands/completion/candidates";
 import { scripts } from "../../cli/commands/completion/scripts";
-import { run } from "../../config/processes";
-import { program } from "../../config/root";
+import { run } from "../../config/base/processes";
+import { program } from "../../config/base/root";
 import { hangSeconds } from "../support/hang";
 
 const project = mkdtempSync(path.join(tmpdir(), "completion-"));

@@ -30,10 +30,10 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../cli/stack/state/resources";
-import { type ExportedState, parseState } from "../../config/pulumi/state";
-import { resourceType } from "../../config/resourceTypes";
-import { root } from "../../config/root";
-import { settingsSchema } from "../../config/schema";
+import { type ExportedState, parseState } from "../../config/base/pulumi/state";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { root } from "../../config/base/root";
+import { settingsSchema } from "../../config/sections/settings";
 import { Faults } from "../../simulation/faults";
 import { imageIdOf } from "../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";

@@ -1,6 +1,6 @@
 import { writeJournal } from "../../cli/backups/loss/journal";
-import type { StateResource } from "../../config/pulumi/state";
-import { resourceType } from "../../config/resourceTypes";
+import type { StateResource } from "../../config/base/pulumi/state";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { closeFakes } from "../support/fakeCluster";
 import { pulumiProgram, stateText } from "../support/fakePulumi";
 import type { CommandInput } from "../support/runHybrid";

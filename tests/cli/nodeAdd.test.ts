@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { eraseCode, type Hardware, mainboardOf } from "../../components/machines/own/hardware";
 import { machinePatch } from "../../components/talos/machine";
-import type { MachineNode } from "../../config/planning/topology";
+import type { MachineNode } from "../../config/model/nodes/topology";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import { content, disk, hardware, installed, photos, systemDisk } from "../support/hardware";

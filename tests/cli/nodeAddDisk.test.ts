@@ -11,7 +11,7 @@ import {
   eraseCode,
   momentCode,
 } from "../../components/machines/own/hardware";
-import { resourceType } from "../../config/resourceTypes";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import { content, disk, hardware, installed, systemDisk } from "../support/hardware";

@@ -9,10 +9,10 @@ import { lookUp, realRegistries } from "../../cli/deploy/versions/lookUp";
 import { newestOf, releasesIn, successorsOf } from "../../cli/deploy/versions/newer";
 import { pinsOf } from "../../cli/deploy/versions/pins";
 import { contact } from "../../cli/deploy/versions/tagList";
-import { repositoryOf } from "../../config/apps/imageName";
-import { resolveApps } from "../../config/apps/resolve";
-import { releaseOf } from "../../config/apps/tags";
-import type { AppSettings } from "../../config/appSchema";
+import { repositoryOf } from "../../config/model/images/imageName";
+import { resolveApps } from "../../config/model/apps/resolve";
+import { releaseOf } from "../../config/model/images/tags";
+import type { AppSettings } from "../../config/sections/app";
 import { exampleText } from "../support/examples";
 import { runHybrid } from "../support/runHybrid";
 

@@ -11,8 +11,8 @@ import {
 } from "../../cli/commands/app/purge/refusals";
 import { extended } from "../../cli/stack/context";
 import { readsSecretsLabel } from "../../components/secrets/serviceSecret";
-import type { Json } from "../../config/json";
-import { parseState } from "../../config/pulumi/state";
+import type { Json } from "../../config/base/json";
+import { parseState } from "../../config/base/pulumi/state";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { closeFakes, deployedProject, FakeCluster } from "../support/fakeCluster";

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { generatedFiles } from "../../cli/schema/schemaFiles";
-import { stackSchemaOf } from "../../config/features/stackSchema";
-import { type Json, objectAt, valueAt } from "../../config/json";
-import { root } from "../../config/root";
+import { stackSchemaOf } from "../../config/sections/stackSchema";
+import { type Json, objectAt, valueAt } from "../../config/base/json";
+import { root } from "../../config/base/root";
 import { features } from "../../features";
 import { ledger, madeUpFeatures } from "../support/madeUpFeatures";
 

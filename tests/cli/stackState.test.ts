@@ -1,6 +1,6 @@
 import { runEngine } from "../../cli/stack/state/runEngine";
-import { signatureKey } from "../../config/pulumi/state";
-import { resourceType } from "../../config/resourceTypes";
+import { signatureKey } from "../../config/base/pulumi/state";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { stateText } from "../support/fakePulumi";
 import { fakeMachine } from "../support/runHybrid";
 import { upContext } from "../support/upContext";

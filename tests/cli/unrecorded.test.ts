@@ -6,9 +6,9 @@ import {
 } from "../../cli/deploy/up/unrecorded";
 import { withRepeatedUpdates } from "../../cli/stack/state/stateEdits";
 import type { Call } from "../../components/kubernetes/connection";
-import type { Json, JsonObject } from "../../config/json";
-import type { StateResource } from "../../config/pulumi/state";
-import { resourceType } from "../../config/resourceTypes";
+import type { Json, JsonObject } from "../../config/base/json";
+import type { StateResource } from "../../config/base/pulumi/state";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 
 /* `make drill NAME=cancelled-runs` runs the whole command. */
 

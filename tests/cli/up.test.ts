@@ -10,7 +10,7 @@ import { type UpResult, resultScreen } from "../../cli/deploy/up/result";
 import type { CheckResult } from "../../cli/health/checks/runChecks";
 import { statusThrough } from "../../cli/health/status/clusterStatus";
 import { statusScreen } from "../../cli/health/status/screen";
-import type { JsonObject } from "../../config/json";
+import type { JsonObject } from "../../config/base/json";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import { ago, conditions, StatusCluster } from "../support/statusCluster";

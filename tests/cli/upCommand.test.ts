@@ -1,9 +1,9 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { skippable } from "../../cli/deploy/up/skippableChecks";
-import type { RunOptions } from "../../config/processes";
-import { factsVariable, type RunFact } from "../../config/pulumi/runFacts";
-import type { StateResource } from "../../config/pulumi/state";
-import { resourceType } from "../../config/resourceTypes";
+import type { RunOptions } from "../../config/base/processes";
+import { factsVariable, type RunFact } from "../../config/base/pulumi/runFacts";
+import type { StateResource } from "../../config/base/pulumi/state";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { exampleText } from "../support/examples";
 import { closeFakes, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { stateText } from "../support/fakePulumi";

@@ -3,7 +3,7 @@ import type { Plan } from "../../cli/deploy/guard/plan";
 import { DeploymentWatch } from "../../cli/deploy/up/watch";
 import type { Administrator } from "../../cli/stack/cluster/openAdministrator";
 import type { Call } from "../../components/kubernetes/connection";
-import type { Json, JsonObject } from "../../config/json";
+import type { Json, JsonObject } from "../../config/base/json";
 import { fakeContext } from "../support/runHybrid";
 
 const image = "ghcr.io/me/wiki:1.0.O";

@@ -13,7 +13,7 @@ import { failed, notChecked } from "../../cli/health/verify/diagnosis";
 import { mtuOf } from "../../cli/health/verify/probes";
 import { reportText } from "../../cli/health/verify/report";
 import { Sandbox } from "../../cli/health/verify/sandbox";
-import type { Json } from "../../config/json";
+import type { Json } from "../../config/base/json";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "../support/examples";
 import {

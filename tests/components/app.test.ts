@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
-import { reservedNamespaces } from "../../config/checks/apps";
-import type { AppSettings } from "../../config/appSchema";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
+import { reservedNamespaces } from "../../config/checks/applications/apps";
+import type { AppSettings } from "../../config/sections/app";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { everything, recordGraph } from "../support/programGraph";
 import { record } from "../support/record";
 import { settings } from "../support/settings";

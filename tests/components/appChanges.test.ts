@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { appsInState } from "../../components/apps/deployedApps";
-import type { AppSettings } from "../../config/appSchema";
-import { type Json, objectsAt, textAt } from "../../config/json";
-import { dataWarnings, volumeProblems } from "../../config/planning/appChanges";
-import { completeApp } from "../../config/planning/apps";
+import type { AppSettings } from "../../config/sections/app";
+import { type Json, objectsAt, textAt } from "../../config/base/json";
+import { dataWarnings, volumeProblems } from "../../config/deployed/apps/changes";
+import { completeApp } from "../../config/model/apps/apps";
 import { recordedFile } from "../support/recordedState";
 
 const state = JSON.parse(readFileSync(recordedFile("3ec78f5-apps", "state.json"), "utf8")) as Json;

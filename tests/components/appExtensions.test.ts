@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { App } from "../../components/app";
-import { memoryOfApps } from "../../config/checks/apps";
-import type { AppExtension } from "../../config/features/plan";
-import type { Feature } from "../../config/features/feature";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import type { App as CompleteApp } from "../../config/planning/apps";
+import { memoryOfApps } from "../../config/checks/applications/apps";
+import type { AppExtension } from "../../config/model/features/plan";
+import type { Feature } from "../../config/model/features/feature";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import type { App as CompleteApp } from "../../config/model/apps/apps";
 import { featureWith, problemsWith, settingsWith } from "../support/plannedFeatures";
 import { record } from "../support/record";
 

@@ -9,12 +9,12 @@ import {
   htpasswdLine,
 } from "../../components/backup/credentials";
 import { backupLabel } from "../../components/backup/names";
-import type { AppInput } from "../../config/appSchema";
-import { withBackupSettings } from "../../config/backups/destination";
-import { maintenanceCron } from "../../config/backups/server";
-import { appServices } from "../../config/checks/appServices";
-import { type JsonObject, textAt, valueAt } from "../../config/json";
-import { isOlder, tagOf } from "../../config/versions";
+import type { AppInput } from "../../config/sections/app";
+import { withBackupSettings } from "../../config/model/backups/destination";
+import { maintenanceCron } from "../../config/model/backups/server";
+import { appServices } from "../../config/checks/applications/services";
+import { type JsonObject, textAt, valueAt } from "../../config/base/json";
+import { isOlder, tagOf } from "../../config/base/versions";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import { everything, recordGraph } from "../support/programGraph";
 import { record, unwrapSecret } from "../support/record";

@@ -5,7 +5,7 @@ import {
   rejectedRebootHook,
   talosWaitHooks,
 } from "../../components/configurationErrors";
-import type { NodeSettings } from "../../config/schema";
+import type { NodeSettings } from "../../config/sections/settings";
 import { record } from "../support/record";
 
 describe("the error hooks of a machine configuration", () => {

@@ -1,11 +1,11 @@
 import { appsInState, textsInState } from "../../components/apps/deployedApps";
 import { identityWarnings, skippedBackupWarnings } from "../../components/apps/lastingEdits";
-import { resolvedAppsOf } from "../../config/apps/resolved";
-import { backupWarnings } from "../../config/backups/changes";
-import { exposedKeyWarnings } from "../../config/backups/exposedKey";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/json";
-import { dataWarnings } from "../../config/planning/appChanges";
-import type { Settings } from "../../config/schema";
+import { resolvedAppsOf } from "../../config/model/apps/resolved";
+import { backupWarnings } from "../../config/deployed/changes/backupChanges";
+import { exposedKeyWarnings } from "../../config/deployed/state/exposedKey";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { dataWarnings } from "../../config/deployed/apps/changes";
+import type { Settings } from "../../config/sections/settings";
 import { parseSettings } from "../../config/stackSettings";
 import { features } from "../../features";
 import { type Document, parseDocument, type YAMLSeq } from "yaml";

@@ -6,8 +6,8 @@ import {
   type Deployed,
   keyOf,
 } from "../../components/deletions/findings";
-import type { JsonObject } from "../../config/json";
-import { resourceType } from "../../config/resourceTypes";
+import type { JsonObject } from "../../config/base/json";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 
 const urnOf = (name: string, ...types: readonly string[]): string =>
   `urn:pulumi:main::own::${types.join("$")}::${name}`;

@@ -1,5 +1,5 @@
-import { valueAt } from "../../config/json";
-import { unsealKeyAnnotation } from "../../config/planning/unsealKey";
+import { valueAt } from "../../config/base/json";
+import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
 import { everything, type ProgramGraph, recordGraph } from "../support/programGraph";
 import type { Request } from "../support/recordProgram";
 

@@ -7,7 +7,7 @@ import { seededSecret, serviceSecret } from "../../components/secrets/serviceSec
 import { onSite, siteLabelKey } from "hybrid/components/siteLabel";
 import { survivalSummary } from "hybrid/components/survival";
 import { TalosNode } from "../../components/talosNode";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { settingsOf } from "../../config/stackSettings";
 import { record } from "../support/record";
 import { prodNodes, settings } from "../support/settings";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { createProgram } from "../../components/program";
-import { isList, isObject, type Json } from "../../config/json";
-import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
+import { isList, isObject, type Json } from "../../config/base/json";
+import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { features } from "../../features";
 import { exampleText } from "../support/examples";
 import { renderStack } from "../support/renderStack";

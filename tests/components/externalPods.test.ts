@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { features } from "../../features";
 import { packViolations } from "../features/packViolations";
 import { CiliumPolicies, type Pod } from "../support/ciliumPolicies";

@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { defaultVersions } from "../../catalog/images";
 import { HybridCluster } from "../../components/hybridCluster";
 import { PersistentAuth } from "../../components/persistentAuth";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { authorityEnd, machineSecrets } from "../support/machineSecrets";
 import { record, type Recorded } from "../support/record";
 import { homeNode, prodNodes, settings, vpsNode } from "../support/settings";

@@ -7,8 +7,8 @@ import path from "node:path";
 import { TLSSocket } from "node:tls";
 import { stringify } from "yaml";
 import { Connection } from "../../components/kubernetes/connection";
-import type { Json } from "../../config/json";
-import { messageOf } from "../../config/messageOf";
+import type { Json } from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
 import { certificateAuthority } from "../support/controlPlanes";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid kubeconfig "));

@@ -11,14 +11,14 @@ import {
   Vault,
 } from "../../api";
 import { publicRoute } from "../../components/publicRoute";
-import { removalFix, secretFix, settingFix } from "../../config/fix";
-import { worded, wordForCode } from "../../config/pulumi/wording";
-import { allSecretKeys } from "../../config/secrets";
+import { removalFix, secretFix, settingFix } from "../../config/problems/fix";
+import { worded, wordForCode } from "../../config/problems/wording";
+import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
 import { exampleInput } from "../support/examples";
 import { recordRequests } from "../support/recordProgram";
 import { prodNodes, settingsInput } from "../support/settings";
-import { printedFix } from "../../config/printedFix";
-import { validatedSettings } from "../../config/pulumi/settingsInCode";
+import { printedFix } from "../../config/problems/printedFix";
+import { validatedSettings } from "../../config/settingsInCode";
 
 const secrets = Object.fromEntries(allSecretKeys.map((key) => [key, `clear ${key}`]));
 const oneVps = exampleInput("one-vps") as ClusterSettings;

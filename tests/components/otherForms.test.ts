@@ -1,5 +1,5 @@
 import { App } from "../../components/app";
-import type { WrittenApp } from "../../config/appSchema";
+import type { WrittenApp } from "../../config/sections/app";
 import { appForms } from "../config/otherForms";
 import { record } from "../support/record";
 import { settings } from "../support/settings";

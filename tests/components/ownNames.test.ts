@@ -1,9 +1,9 @@
 import { nodeDocuments } from "../../components/talos/machineDocuments";
-import { objectsOf } from "../../config/features/planObjects";
-import { type JsonObject, objectAt, textAt } from "../../config/json";
-import { appSecretKeys } from "../../config/planning/apps";
-import { mtuChain } from "../../config/planning/mtuChain";
-import { parseStackFile } from "../../config/stackText";
+import { objectsOf } from "../../config/model/features/planObjects";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { appSecretKeys } from "../../config/model/apps/apps";
+import { mtuChain } from "../../config/model/network/mtuChain";
+import { parseStackFile } from "../../config/file/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { CiliumPolicies } from "../support/ciliumPolicies";

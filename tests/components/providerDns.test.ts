@@ -1,5 +1,5 @@
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
-import { allSecretKeys } from "../../config/secrets";
+import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";
 import { secret } from "../../simulation/plugins/values";
 import { engineConfig, type Sections } from "../support/featureExamples";

@@ -1,9 +1,9 @@
 import { App } from "../../components/app";
 import { registryCredentials } from "../../components/apps/registry";
 import { registryMirrors } from "../../components/talos/registries";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/json";
-import { nodeMirrors } from "../../config/planning/readyMade";
-import { settingsSchema } from "../../config/schema";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
+import { nodeMirrors } from "../../config/model/apps/readyMade";
+import { settingsSchema } from "../../config/sections/settings";
 import { validate } from "../../config/validate";
 import { record } from "../support/record";
 import { settingsInput } from "../support/settings";

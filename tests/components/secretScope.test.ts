@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { parseDocument, type YAMLSeq } from "yaml";
-import { type JsonObject, objectAt, templateText, textAt } from "../../config/json";
+import { type JsonObject, objectAt, templateText, textAt } from "../../config/base/json";
 import { features } from "../../features";
 import { configOf, dummySetting, dummyStackFile } from "../../simulation/engine/dummyStack";
 import { completeNames, completeText } from "../support/examples";

@@ -1,8 +1,8 @@
 import { parse, parseAllDocuments } from "yaml";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
 import { vendorProviders } from "../../components/vendorProviders";
-import { isList, isObject, type Json, valueAt } from "../../config/json";
-import { siteLabelKey } from "../../config/siteLabel";
+import { isList, isObject, type Json, valueAt } from "../../config/base/json";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { exampleSections, recordStack, type Sections } from "../support/featureExamples";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { TalosNode, type TalosNodeArgs } from "../../components/talosNode";
-import type { HomeNodeSettings, VpsNodeSettings } from "../../config/schema";
+import type { HomeNodeSettings, VpsNodeSettings } from "../../config/sections/settings";
 import { record } from "../support/record";
 import { homeNode, prodNodes, settings, vpsNode } from "../support/settings";
 

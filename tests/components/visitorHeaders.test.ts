@@ -1,6 +1,6 @@
 import { hybridStack } from "../../api";
-import { objectAt, objectsAt, textAt } from "../../config/json";
-import { completeAppIn } from "../../config/planning/apps";
+import { objectAt, objectsAt, textAt } from "../../config/base/json";
+import { completeAppIn } from "../../config/model/apps/apps";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { completeNames, completeText, exampleInput } from "../support/examples";

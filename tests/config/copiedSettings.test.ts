@@ -1,14 +1,14 @@
-import { copyProblems } from "../../config/pulumi/copiedSettings";
-import { warn } from "../../config/pulumi/wording";
-import { parseStackFile } from "../../config/stackText";
+import { copyProblems } from "../../config/copiedSettings";
+import { warn } from "../../config/problems/wording";
+import { parseStackFile } from "../../config/file/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { completeNames, completeText, exampleNames, exampleText } from "../support/examples";
 
 const mockState: object[] = [];
-jest.mock("../../config/stackState", () => ({ exportedResources: () => mockState }));
-jest.mock("../../config/pulumi/wording", () => ({
-  ...jest.requireActual<object>("../../config/pulumi/wording"),
+jest.mock("../../config/base/pulumi/stackState", () => ({ exportedResources: () => mockState }));
+jest.mock("../../config/problems/wording", () => ({
+  ...jest.requireActual<object>("../../config/problems/wording"),
   warn: jest.fn(),
 }));
 afterEach(() => void mockState.splice(0));

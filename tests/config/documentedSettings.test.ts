@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { StackDocument } from "../../cli/commands/init/stackDocument";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 

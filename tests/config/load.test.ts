@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { ConfigError } from "../../config/configError";
-import { newestTalos } from "../../config/versions";
+import { ConfigError } from "../../config/problems/configError";
+import { newestTalos } from "../../config/base/versions";
 import { loadConfig } from "../../config/load";
 import { prodNodes, settings, settingsInput } from "../support/settings";
 

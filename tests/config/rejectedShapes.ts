@@ -1,6 +1,6 @@
 import { defaultVersions } from "../../catalog/images";
-import { settingsSchema } from "../../config/schema";
-import { allSecretKeys } from "../../config/secrets";
+import { settingsSchema } from "../../config/sections/settings";
+import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
 import { node, nodes, web, type Rejection } from "./fixture";
 import { prodNodes } from "../support/settings";
 

@@ -1,5 +1,5 @@
-import { edited } from "./fixes/edits";
-import { printedProblems, stackText } from "./fixes/faultyFiles";
+import { edited } from "./problems/fixes/edits";
+import { printedProblems, stackText } from "./problems/fixes/faultyFiles";
 
 const valid = `${stackText({ gateway: { hostnames: ["*.example.org"] } })}encryptionsalt: v1:x\n`;
 const missingDot = ["mail.example.net.", "mail.example.net"] as const;

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type ClusterSettings, validatedSettings } from "../../config/pulumi/settingsInCode";
-import { exportedResources } from "../../config/stackState";
+import { type ClusterSettings, validatedSettings } from "../../config/settingsInCode";
+import { exportedResources } from "../../config/base/pulumi/stackState";
 import { settingsInput } from "../support/settings";
 
-jest.mock("../../config/stackState", () => ({ exportedResources: jest.fn() }));
+jest.mock("../../config/base/pulumi/stackState", () => ({ exportedResources: jest.fn() }));
 
 it("refuses a newer check's fault in settings in code only if it is not deployed", async () => {
   await pulumi.runtime.setMocks({ newResource: () => ({ id: "", state: {} }), call: () => ({}) });

@@ -1,8 +1,8 @@
 import { readPlan } from "../../cli/deploy/guard/readPlan";
 import { violations } from "../../cli/deploy/guard/violations";
-import { type JsonObject, objectsAt, textAt } from "../../config/json";
-import { replaceVariable } from "../../config/replaceRun";
-import type { Settings } from "../../config/schema";
+import { type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { replaceVariable } from "../../config/base/pulumi/replaceRun";
+import type { Settings } from "../../config/sections/settings";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { setUpProxmox } from "../../simulation/proxmox/hostsOfStack";
 import { getVm, updateVm } from "../../simulation/proxmox/vms";

@@ -1,4 +1,4 @@
-import { program } from "../../config/root";
+import { program } from "../../config/base/root";
 import { shellWord } from "../../cli/base/terminal/shell";
 import { EngineProject, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";

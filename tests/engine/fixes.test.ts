@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, parseDocument } from "yaml";
-import { changesOf } from "../../config/untypedFix";
-import { parseStackFile } from "../../config/stackText";
+import { changesOf } from "../../config/problems/untypedFix";
+import { parseStackFile } from "../../config/file/stackText";
 import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
-import { keysOf } from "../config/fixes/editor";
-import { faultyFiles, printedProblems, stackText } from "../config/fixes/faultyFiles";
-import { filledIn } from "../config/fixes/placeholders";
+import { keysOf } from "../config/problems/fixes/editor";
+import { faultyFiles, printedProblems, stackText } from "../config/problems/fixes/faultyFiles";
+import { filledIn } from "../config/problems/fixes/placeholders";
 import { type Finished, finished, root } from "../support/engine";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid fixés-"));

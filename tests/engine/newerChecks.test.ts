@@ -1,13 +1,13 @@
-import { restoreVariable } from "../../config/backups/restoreRun";
+import { restoreVariable } from "../../config/base/pulumi/restoreRun";
 import {
   toleranceOfRun,
   tolerateDeployed,
   undeployable,
   unknownStateVariable,
-} from "../../config/checks/tolerance";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/json";
-import { recoveryVariable } from "../../config/keys/recoveryRun";
-import { replaceVariable } from "../../config/replaceRun";
+} from "../../config/checks/common/tolerance";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import { recoveryVariable } from "../../config/base/pulumi/recoveryRun";
+import { replaceVariable } from "../../config/base/pulumi/replaceRun";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { configOf, dummySecrets } from "../../simulation/engine/dummyStack";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { resourceType } from "../../config/resourceTypes";
-import { simulatedVariable } from "../../config/simulatedRun";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import { configOf } from "../../simulation/engine/dummyStack";
 import { EngineProject, root } from "../support/engine";
 

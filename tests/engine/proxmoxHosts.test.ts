@@ -1,4 +1,4 @@
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { loseHost, restoreHost } from "../../simulation/proxmox/haManager";
 import { setUpProxmox } from "../../simulation/proxmox/hostsOfStack";

@@ -3,8 +3,8 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
-import { objectAt, objectsAt, textAt } from "../../config/json";
-import { withoutEmptyValues } from "../../config/kubernetes/emptyValues";
+import { objectAt, objectsAt, textAt } from "../../config/base/json";
+import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { offlinePreview } from "../../cli/commands/preview/previewStack";
 import { fakeContext } from "../support/runHybrid";
-import { configBytes, maximumConfigBytes } from "../../config/configSize";
-import { checkWithEngine } from "../../config/engineParser";
-import { parseStackFile } from "../../config/stackText";
+import { configBytes, maximumConfigBytes } from "../../config/file/configSize";
+import { checkWithEngine } from "../../config/file/engineParser";
+import { parseStackFile } from "../../config/file/stackText";
 import { stackFileYaml } from "../../simulation/engine/dummyStack";
-import { acceptedFile, refusedForms, withLine } from "../config/engineForms";
+import { acceptedFile, refusedForms, withLine } from "../config/file/engineForms";
 import { EngineProject } from "../support/engine";
 
 const project = EngineProject.ofProgram();

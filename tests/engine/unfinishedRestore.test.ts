@@ -1,4 +1,4 @@
-import { recordPath, restoreVariable } from "../../config/backups/restoreRun";
+import { recordPath, restoreVariable } from "../../config/base/pulumi/restoreRun";
 import { EngineProject } from "../support/engine";
 import { closeFakes, FakeCluster } from "../support/fakeCluster";
 

@@ -1,6 +1,6 @@
-import { hasSite } from "../../config/planning/topology";
-import { neededCoreSecrets } from "../../config/neededSecrets";
-import { parseStackFile } from "../../config/stackText";
+import { hasSite } from "../../config/model/nodes/topology";
+import { neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
+import { parseStackFile } from "../../config/file/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import {

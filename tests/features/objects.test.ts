@@ -1,19 +1,23 @@
 import { atHome } from "../../components/platform/placement";
-import type { Plan, PlannedObject } from "../../config/features/plan";
-import { ciliumPolicy } from "../../config/kubernetes/ciliumPolicy";
-import { boundPolicy, deploymentObject, kubernetesObject } from "../../config/kubernetes/object";
-import { podsOfPlan } from "../../config/kubernetes/pods";
-import { memoryOnOneVps } from "../../config/planning/memory";
-import { parseStackFile } from "../../config/stackText";
+import type { Plan, PlannedObject } from "../../config/model/features/plan";
+import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import {
+  boundPolicy,
+  deploymentObject,
+  kubernetesObject,
+} from "../../config/base/kubernetes/object";
+import { podsOfPlan } from "../../config/model/cluster/pods";
+import { memoryOnOneVps } from "../../config/model/cluster/memory";
+import { parseStackFile } from "../../config/file/stackText";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { completeNames, completeText } from "../support/examples";
 import { exampleSections } from "../support/featureExamples";
 import { settingsWith } from "../support/plannedFeatures";
 
-jest.mock("../../config/kubernetes/object", () => {
+jest.mock("../../config/base/kubernetes/object", () => {
   const builders = jest.requireActual<Record<string, () => unknown>>(
-    "../../config/kubernetes/object",
+    "../../config/base/kubernetes/object",
   );
   return Object.fromEntries(Object.entries(builders).map(([name, one]) => [name, jest.fn(one)]));
 });

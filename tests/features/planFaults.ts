@@ -1,9 +1,9 @@
 import { charts as coreCharts } from "../../catalog";
-import type { Feature } from "../../config/features/feature";
-import type { Plan } from "../../config/features/plan";
-import { objectsOf, qualifiedName } from "../../config/features/planObjects";
-import { podsOfPlan } from "../../config/kubernetes/pods";
-import { backupSecretKeys, smtpPasswordKey } from "../../config/secrets";
+import type { Feature } from "../../config/model/features/feature";
+import type { Plan } from "../../config/model/features/plan";
+import { objectsOf, qualifiedName } from "../../config/model/features/planObjects";
+import { podsOfPlan } from "../../config/model/cluster/pods";
+import { backupSecretKeys, smtpPasswordKey } from "../../config/base/secrets/coreSecrets";
 
 const repeated = (names: readonly string[]): readonly string[] =>
   names.filter((name, index) => names.indexOf(name) !== index);

@@ -1,14 +1,14 @@
 import { z } from "zod";
-import type { Feature, Features } from "../../config/features/feature";
-import type { Plan } from "../../config/features/plan";
-import type { Received } from "../../config/features/requests";
-import { valueAt } from "../../config/values";
+import type { Feature, Features } from "../../config/model/features/feature";
+import type { Plan } from "../../config/model/features/plan";
+import type { Received } from "../../config/model/features/requests";
+import { valueAt } from "../../config/base/values";
 import { postgres } from "../../features/postgres";
 import { featureWith, settingsWith } from "../support/plannedFeatures";
 import { audit, queue, shop, totalOf } from "./fixtures/formerFeatures";
 import { partOf, peakOf, steadyMiB, withPeak } from "./fixtures/formerSizes";
 
-declare module "../../config/features/plan" {
+declare module "../../config/model/features/plan" {
   interface Requests {
     readonly testStore: { readonly sizeGiB: number };
   }

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { rulePage, withRuleTable } from "../../cli/schema/ruleTable";
-import type { Features } from "../../config/features/feature";
-import { root } from "../../config/root";
+import type { Features } from "../../config/model/features/feature";
+import { root } from "../../config/base/root";
 import { features } from "../../features";
 import { formerRules } from "../../policies/engine/unknownSettings";
 import { rules } from "../../policies/rules";

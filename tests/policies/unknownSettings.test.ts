@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { parseStackFile } from "../../config/stackText";
+import { parseStackFile } from "../../config/file/stackText";
 import { openPortsAreAllowlisted } from "../../policies/rules/network/openPortsAreAllowlisted";
 import { serversAreAsAgreed } from "../../policies/rules/nodes/serversAreAsAgreed";
 import { rulesConfiguration } from "../../policies/engine/stackConfiguration";

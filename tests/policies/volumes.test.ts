@@ -1,6 +1,6 @@
-import { restoreVariable } from "../../config/backups/restoreRun";
-import type { StatedVolumes } from "../../config/policySettings";
-import type { StateResource } from "../../config/pulumi/state";
+import { restoreVariable } from "../../config/base/pulumi/restoreRun";
+import type { StatedVolumes } from "../../config/sections/policy";
+import type { StateResource } from "../../config/base/pulumi/state";
 import { setCurrentStack } from "../../policies/engine/currentStack";
 import { programVolumes } from "../../policies/read/volumes/programVolumes";
 import { storedResource } from "../../policies/read/volumes/storedResource";

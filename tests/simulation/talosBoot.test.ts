@@ -1,9 +1,9 @@
 import { serializeDocument } from "../../components/talos/document";
 import { localPathVolumes, volumeDocuments } from "../../components/talos/volumes";
-import { systemDiskGiB } from "../../config/planning/systemDisk";
+import { systemDiskGiB } from "../../config/model/storage/systemDisk";
 import { desiredOf } from "../../simulation/desired";
 import { nodeConfiguration } from "../../simulation/talos/configuration";
-import { mountVolumes } from "../../config/planning/partitions";
+import { mountVolumes } from "../../config/model/storage/partitions";
 import { TalosFaults } from "../../simulation/talos/faults";
 import { recordsOf } from "../../simulation/talos/records";
 import { patchConfiguration } from "../../simulation/talos/talosctl";

@@ -4,9 +4,9 @@ import path from "node:path";
 import { kubePrismUrl } from "../../components/talos/cluster";
 import { serializeDocument } from "../../components/talos/document";
 import { addressDocument, machineDocuments } from "../../components/talos/machineDocuments";
-import { mtuChain } from "../../config/planning/mtuChain";
-import { systemDiskGiB } from "../../config/planning/systemDisk";
-import type { NodeSettings } from "../../config/schema";
+import { mtuChain } from "../../config/model/network/mtuChain";
+import { systemDiskGiB } from "../../config/model/storage/systemDisk";
+import type { NodeSettings } from "../../config/sections/settings";
 import type { Machine, MachineVendor, Packet } from "../../simulation/machine";
 import {
   newMachineSecrets,

@@ -1,6 +1,6 @@
 import { defaultVersions } from "../../catalog/images";
 import { schematic } from "../../components/schematic";
-import { schematicAnnotation } from "../../config/schematicId";
+import { schematicAnnotation } from "../../config/model/nodes/schematicId";
 import { desiredOf } from "../../simulation/desired";
 import { Outages } from "../../simulation/outages";
 import { type TalosFaultKind, TalosFaults } from "../../simulation/talos/faults";

@@ -1,4 +1,4 @@
-import { hasGpu } from "../../config/nodeLabels";
+import { hasGpu } from "../../config/model/nodes/labels";
 import { prodNodes } from "./settings";
 
 /** The nodes of prod, with one GPU node for each card. A card overrides the keys of an RTX 5090 in its own slot. */

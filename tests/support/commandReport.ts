@@ -5,7 +5,7 @@ import type { CommandDefinition } from "../../cli/base/command/definition";
 import { exitCodes } from "../../cli/base/command/exitCodes";
 import { flagsOf, isCommand, optionsOf } from "../../cli/base/command/parser";
 import { coreChecks } from "../../cli/health/doctor";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { rules } from "../../policies/rules";
 
 /* `node start.js tests/support/commandReport.ts` prints `commands.txt` of a release. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/root";
-import { parseStackFile } from "../../config/stackText";
+import { root } from "../../config/base/root";
+import { parseStackFile } from "../../config/file/stackText";
 import { features } from "../../features";
 
 const directory = path.join(root, "examples");

@@ -1,9 +1,9 @@
 import { generateKeyPairSync } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
-import type { Feature, Features } from "../../config/features/feature";
-import { relationsOf } from "../../config/features/relations";
-import { allSecretKeys } from "../../config/secrets";
+import type { Feature, Features } from "../../config/model/features/feature";
+import { relationsOf } from "../../config/model/features/relations";
+import { allSecretKeys } from "../../config/base/secrets/coreSecrets";
 import { secret } from "../../simulation/plugins/values";
 import { generatedNames, providerMocks } from "./generatedSecrets";
 import type { Simulation } from "./record";

@@ -1,5 +1,5 @@
 import type { Content, Disk, Hardware } from "../../components/machines/own/hardware";
-import type { MachineNode } from "../../config/planning/topology";
+import type { MachineNode } from "../../config/model/nodes/topology";
 import { parseSettings } from "../../config/stackSettings";
 import { exampleText } from "./examples";
 

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { InstalledChart } from "../../catalog";
 import { reloader } from "../../catalog/reloader";
-import type { Feature, Features } from "../../config/features/feature";
-import { settingFix } from "../../config/fix";
-import { hostname } from "../../config/formats";
+import type { Feature, Features } from "../../config/model/features/feature";
+import { settingFix } from "../../config/problems/fix";
+import { hostname } from "../../config/sections/values/formats";
 
 /* Features that exist in tests only: `wiki` needs `ledger`. */
 

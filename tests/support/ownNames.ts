@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { resolveOwnNames } from "../../components/platform/ownNames";
-import type { Settings } from "../../config/schema";
+import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../config/validate";
 import { features } from "../../features";
 import { exampleInput } from "./examples";

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { Feature, Features } from "../../config/features/feature";
-import type { Plan } from "../../config/features/plan";
-import type { Settings } from "../../config/schema";
+import type { Feature, Features } from "../../config/model/features/feature";
+import type { Plan } from "../../config/model/features/plan";
+import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../config/validate";
 import { settingsInput } from "./settings";
 

@@ -5,8 +5,8 @@ import {
   type SecretKey,
   vaultSecretKeys,
   type VaultSecretKey,
-} from "../../config/secrets";
-import { requiredSecrets } from "../../config/neededSecrets";
+} from "../../config/base/secrets/coreSecrets";
+import { requiredSecrets } from "../../config/model/cluster/neededSecrets";
 import type { Secret } from "./secretsSearch";
 import fc from "./properties";
 import { type Overrides, type SettingsInput, settings, settingsInput } from "./settings";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { messageOf } from "../../config/messageOf";
+import { messageOf } from "../../config/base/messageOf";
 import { providers } from "../../simulation/plugins/providers";
 import { startPlugin } from "../../simulation/plugins/serve";
 

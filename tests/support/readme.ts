@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 
 export const readme = readFileSync(path.join(root, "README.md"), "utf8");
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { setMocks } from "../../components/mocks";
-import { isObject, type Json } from "../../config/json";
+import { isObject, type Json } from "../../config/base/json";
 
 // The SDK records the stack trace of each resource for the engine, and Jest maps every frame to its source.
 Object.assign(pulumi.Resource, { callsites: () => [] });

@@ -2,9 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { registryLogin } from "../../catalog/registry";
 import { App } from "../../components/app";
 import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
-import type { JsonObject } from "../../config/json";
-import { appSecretKeys } from "../../config/planning/apps";
-import type { Settings } from "../../config/schema";
+import type { JsonObject } from "../../config/base/json";
+import { appSecretKeys } from "../../config/model/apps/apps";
+import type { Settings } from "../../config/sections/settings";
 import { record, unwrapSecret } from "./record";
 
 /**

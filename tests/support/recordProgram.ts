@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { setMocks } from "../../components/mocks";
-import type { Features } from "../../config/features/feature";
+import type { Features } from "../../config/model/features/feature";
 import type { Properties } from "../../simulation/plugins/values";
 import type { Simulation } from "./record";
 

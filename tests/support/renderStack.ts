@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { setMocks } from "../../components/mocks";
-import type { Features } from "../../config/features/feature";
-import { type JsonObject, templateText } from "../../config/json";
-import { resourceType } from "../../config/resourceTypes";
+import type { Features } from "../../config/model/features/feature";
+import { type JsonObject, templateText } from "../../config/base/json";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { features } from "../../features";
 import { configOf, dummyStackFile } from "../../simulation/engine/dummyStack";
 import { stackMocks } from "./featureExamples";

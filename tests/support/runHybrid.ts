@@ -7,9 +7,14 @@ import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
 import { Hetzner } from "../../cli/stack/vendors/hetzner";
 import type { Hardware } from "../../components/machines/own/hardware";
-import { messageOf } from "../../config/messageOf";
-import { PassphraseCipher } from "../../config/passphraseCipher";
-import { MissingProgramError, run, type RunOptions, type RunResult } from "../../config/processes";
+import { messageOf } from "../../config/base/messageOf";
+import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
+import {
+  MissingProgramError,
+  run,
+  type RunOptions,
+  type RunResult,
+} from "../../config/base/processes";
 
 type Answer = Partial<Pick<RunResult, "code" | "stdout" | "stderr" | "bytes">>;
 

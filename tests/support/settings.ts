@@ -4,7 +4,7 @@ import {
   type Settings,
   type VpsNodeSettings,
   settingsSchema,
-} from "../../config/schema";
+} from "../../config/sections/settings";
 
 /** The settings of a stack file before the schema adds defaults. */
 export type SettingsInput = z.input<typeof settingsSchema>;

@@ -4,10 +4,10 @@ import { readers } from "../../cli/health/status/operatorKinds";
 import { platformParts } from "../../cli/health/status/platformParts";
 import { type ListName, listPaths } from "../../cli/health/status/snapshot";
 import { ApiError } from "../../components/kubernetes/connection";
-import { appsIn } from "../../config/apps/resolved";
-import { type Json, type JsonObject, mergeJson, ownValue, textAt } from "../../config/json";
-import type { Settings } from "../../config/schema";
-import { siteLabelKey } from "../../config/siteLabel";
+import { appsIn } from "../../config/model/apps/resolved";
+import { type Json, type JsonObject, mergeJson, ownValue, textAt } from "../../config/base/json";
+import type { Settings } from "../../config/sections/settings";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { FakeCluster, type FakeClusterOptions } from "./fakeCluster";
 
 export const ago = (seconds: number): string =>

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import path from "node:path";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import { dummySecrets } from "../../simulation/engine/dummyStack";
 import { exampleInput } from "../support/examples";
 

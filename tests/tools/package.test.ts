@@ -6,8 +6,8 @@ import path from "node:path";
 import { writeProjectFiles } from "../../cli/deploy/interview/project";
 import { projectFiles } from "../../cli/stack/project/templates";
 import { readOverrides } from "../../cli/deploy/guard/overrides";
-import { packageDirectory, projectDirectory, root } from "../../config/root";
-import { supportedNode } from "../../config/versions";
+import { packageDirectory, projectDirectory, root } from "../../config/base/root";
+import { supportedNode } from "../../config/base/versions";
 import manifest from "../../package.json";
 
 /* The drill `package` installs and runs the package. */

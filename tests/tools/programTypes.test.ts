@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 
 /* A clone with a stub for tsc, which rejects the word "wrong" in custom/. */
 

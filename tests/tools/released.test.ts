@@ -3,7 +3,7 @@ import { globSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { preProcessFile } from "typescript";
-import { root } from "../../config/root";
+import { root } from "../../config/base/root";
 import type { TypeGraph } from "../support/typeBreaks";
 
 const read = (file: string): Buffer => readFileSync(path.join(root, file));

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { type InstalledChart, charts } from "../../catalog";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { defaultVersions, images, vaultImages } from "../../catalog/images";
-import { isList, isObject, type Json, textAt } from "../../config/json";
+import { isList, isObject, type Json, textAt } from "../../config/base/json";
 import { features } from "../../features";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 import { everything, recordGraph } from "../support/programGraph";

@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run } from "../../config/processes";
-import { root } from "../../config/root";
+import { run } from "../../config/base/processes";
+import { root } from "../../config/base/root";
 
 const cwd = mkdtempSync(path.join(tmpdir(), "summary-"));
 afterAll(() => {

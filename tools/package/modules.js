@@ -88,10 +88,10 @@ function requiredNames(code) {
   return names;
 }
 
-/** A file that `program()` of config/root.ts starts as a process. */
+/** A file that `program()` of config/base/root.ts starts as a process. */
 const startedFile = /"((?:cli|lab|simulation)\/[\w/]+\.ts)"/g;
 
-/** A script that `scriptFile()` of config/kubernetes/scriptFile.ts reads beside its module. */
+/** A script that `scriptFile()` of config/base/kubernetes/scriptFile.ts reads beside its module. */
 const scriptBeside = /\bscriptFile\(\s*__dirname,\s*"([\w.]+)"/g;
 
 /**

@@ -1,6 +1,6 @@
 import { hasOldRepositories } from "../../../components/backup/pods";
-import { repositoriesFolder } from "../../../config/backups/server";
-import type { BucketSettings } from "../../../config/bucketSchema";
+import { repositoriesFolder } from "../../../config/model/backups/server";
+import type { BucketSettings } from "../../../config/sections/bucket";
 import type { BucketClient } from "../../stack/bucket/bucket";
 import type { Backup } from "./holder";
 

@@ -6,8 +6,8 @@ import {
   bucketTestScript,
   bucketVerifyScript,
 } from "../../../components/backup/buckets/scripts";
-import { bucketJobName } from "../../../config/backups/buckets";
-import type { Json } from "../../../config/json";
+import { bucketJobName } from "../../../config/model/backups/buckets";
+import type { Json } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
 import { Application } from "../../stack/cluster/application";
 import { claimsOfCronJob, runStep } from "../../stack/cluster/job";

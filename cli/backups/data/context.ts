@@ -1,4 +1,4 @@
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import { once } from "../../base/once";
 import { databasesPath } from "../../stack/cluster/objects";
 import { extended, type StackContext } from "../../stack/context";

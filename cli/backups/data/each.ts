@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { groupBy } from "../../base/groupBy";
 import type { Progress } from "../../base/terminal/progress";
 import { inParallel } from "../../stack/inParallel";

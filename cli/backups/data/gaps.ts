@@ -1,9 +1,9 @@
-import { appsIn } from "../../../config/apps/resolved";
-import { savedDirectoriesOf } from "../../../config/apps/shares";
-import { inventoryOf, otherDirectories } from "../../../config/backups/inventory";
-import type { DataEntry } from "../../../config/backups/dataEntry";
-import type { Settings } from "../../../config/schema";
-import { savedClaimName } from "../../../config/sharedVolume";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { savedDirectoriesOf } from "../../../config/model/apps/shares";
+import { inventoryOf, otherDirectories } from "../../../config/model/backups/inventory";
+import type { DataEntry } from "../../../config/model/backups/dataEntry";
+import type { Settings } from "../../../config/sections/settings";
+import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { groupBy } from "../../base/groupBy";
 import type { Holder } from "./holder";
 

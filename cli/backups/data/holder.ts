@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../../config/json";
+import type { Json, JsonObject } from "../../../config/base/json";
 import type { ClusterWork } from "../../stack/cluster/application";
 import type { StackContext } from "../../stack/context";
 

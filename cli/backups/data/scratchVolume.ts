@@ -1,10 +1,10 @@
 import { nodeAnnotation } from "../../../components/backup/claims/search";
-import { backupMark } from "../../../config/backups/claims";
-import { type Json, objectAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { siteOfClass } from "../../../config/planning/volumeClasses";
-import { parseQuantity } from "../../../config/quantity";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { backupMark } from "../../../config/model/cluster/claimBackups";
+import { type Json, objectAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { siteOfClass } from "../../../config/model/storage/volumeClasses";
+import { parseQuantity } from "../../../config/base/quantity";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";

@@ -1,6 +1,6 @@
-import { featureFile } from "../../../config/features/featureFile";
-import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
+import { featureFile } from "../../../config/model/features/featureFile";
+import { messageOf } from "../../../config/base/messageOf";
+import type { Settings } from "../../../config/sections/settings";
 import { appVolumes } from "../volumes/volumes";
 import { foundClaims } from "./claims/holders";
 import type { BackupContext, Holder, HolderSearch } from "./holder";

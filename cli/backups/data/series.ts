@@ -1,5 +1,5 @@
 import { listSeriesScript, type SeriesKind, undoHost } from "../../../components/backup/series";
-import { type JsonObject, templateText, valueAt } from "../../../config/json";
+import { type JsonObject, templateText, valueAt } from "../../../config/base/json";
 import type { Application } from "../../stack/cluster/application";
 import type { JobStep } from "../../stack/cluster/job";
 import { backupOfSnapshot, readSnapshots, saveSnapshot, tagsOf } from "../volumes/snapshots";

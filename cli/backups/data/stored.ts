@@ -1,10 +1,10 @@
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
-import { appsIn } from "../../../config/apps/resolved";
-import { backupPrefix } from "../../../config/backups/destination";
-import { ownBuckets, settingOf } from "../../../config/backups/schema";
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { backupPrefix } from "../../../config/model/backups/destination";
+import { ownBuckets, settingOf } from "../../../config/sections/backup";
+import type { BucketSettings } from "../../../config/sections/bucket";
+import { messageOf } from "../../../config/base/messageOf";
+import type { Settings } from "../../../config/sections/settings";
 import { platformJobs } from "../jobs";
 import { bucketFiles, type Lister, snapshotFiles } from "./bucketFiles";
 import type { Backup, BackupContext } from "./holder";

@@ -1,5 +1,5 @@
-import { backupNamespace } from "../../../config/backups/server";
-import { type Json, objectAt, textAt } from "../../../config/json";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { type Json, objectAt, textAt } from "../../../config/base/json";
 import type { StackContext } from "../../stack/context";
 
 /* The results of `hybrid backup --test`: a ConfigMap with `<outcome> <time>` for each owner. */

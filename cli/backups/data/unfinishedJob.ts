@@ -1,5 +1,9 @@
-import { type CopyMark, copyMarkOf, unfinishedJobError } from "../../../config/apps/copyMark";
-import { textAt } from "../../../config/json";
+import {
+  type CopyMark,
+  copyMarkOf,
+  unfinishedJobError,
+} from "../../../config/deployed/apps/copyMark";
+import { textAt } from "../../../config/base/json";
 import type { Application } from "../../stack/cluster/application";
 import { Workloads } from "./workloads";
 

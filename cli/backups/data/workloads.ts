@@ -1,4 +1,4 @@
-import { restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
+import { restoringAnnotation, stoppedAnnotation } from "../../../config/model/apps/stopped";
 import {
   type JsonObject,
   numberAt,
@@ -6,7 +6,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
 import { hasBackupLabel, isVolumeBackup } from "../../stack/cluster/cronJob";

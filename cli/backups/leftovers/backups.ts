@@ -1,5 +1,5 @@
-import { repositoriesFolder } from "../../../config/backups/server";
-import type { BucketSettings } from "../../../config/bucketSchema";
+import { repositoriesFolder } from "../../../config/model/backups/server";
+import type { BucketSettings } from "../../../config/sections/bucket";
 import type { Folder } from "../../stack/bucket/bucket";
 import type { Leftover, LeftoverSearch, PurgeContext } from "./leftover";
 

@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { ClusterWork } from "../../stack/cluster/application";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
 import type { Leftover, LeftoverSearch } from "./leftover";

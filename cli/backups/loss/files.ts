@@ -1,8 +1,8 @@
 import { gunzipSync } from "node:zlib";
 import { noRepository } from "../../../components/backup/client";
-import { repositoriesFolder } from "../../../config/backups/server";
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { messageOf } from "../../../config/messageOf";
+import { repositoriesFolder } from "../../../config/model/backups/server";
+import type { BucketSettings } from "../../../config/sections/bucket";
+import { messageOf } from "../../../config/base/messageOf";
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup, Holder, Log } from "../data/holder";
 import { regularOf } from "../data/selection";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { journalName } from "../../../config/backups/restoreRun";
-import { messageOf } from "../../../config/messageOf";
+import { journalName } from "../../../config/base/pulumi/restoreRun";
+import { messageOf } from "../../../config/base/messageOf";
 import { replaceFile } from "../../base/files/newFile";
 import type { Invocation } from "../../stack/command";
 import type { Recovery } from "./record";

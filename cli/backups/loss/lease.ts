@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
-import { type Json, textAt } from "../../../config/json";
+import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
+import { type Json, textAt } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import type { ClusterWork } from "../../stack/cluster/application";

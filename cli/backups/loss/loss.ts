@@ -1,5 +1,5 @@
-import { databaseLabel } from "../../../config/backups/claims";
-import { type JsonObject, objectAt } from "../../../config/json";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { type JsonObject, objectAt } from "../../../config/base/json";
 import { labelOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Backup, BackupContext } from "../data/holder";
 

@@ -1,4 +1,4 @@
-import { type JsonObject, mergeJson, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, mergeJson, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { ignoreMissing } from "../../stack/cluster/cluster";
 import { nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

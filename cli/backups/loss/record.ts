@@ -3,8 +3,8 @@ import {
   recordName,
   recordNamespace,
   recordPath as path,
-} from "../../../config/backups/restoreRun";
-import { objectAt, templateText } from "../../../config/json";
+} from "../../../config/base/pulumi/restoreRun";
+import { objectAt, templateText } from "../../../config/base/json";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Backup, Holder } from "../data/holder";
 import type { Loss } from "./loss";

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import type { JsonObject } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import type { Backup, Holder, Log } from "../data/holder";
 import type { BucketContext, DataContext } from "./loss";
 

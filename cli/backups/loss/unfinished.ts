@@ -1,7 +1,7 @@
 import { apiUrl } from "../../../components/kubeconfig";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { unfinishedRestore } from "../../../config/backups/restoreRun";
-import { mayConnectTo } from "../../../config/simulatedRun";
+import { unfinishedRestore } from "../../../config/base/pulumi/restoreRun";
+import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import type { StackContext } from "../../stack/context";
 import { type Place, readJournal } from "./journal";
 import { unfinishedRecovery } from "./record";

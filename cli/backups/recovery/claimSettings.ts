@@ -1,8 +1,8 @@
 import { inferenceNamespace, modelsClaim } from "../../../components/inference/names";
-import { appsIn } from "../../../config/apps/resolved";
-import { volumeName } from "../../../config/planning/appNames";
-import { hcloudStorageClass, homeClassOfVolume } from "../../../config/planning/volumeClasses";
-import type { Settings } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { volumeName } from "../../../config/model/apps/names";
+import { hcloudStorageClass, homeClassOfVolume } from "../../../config/model/storage/volumeClasses";
+import type { Settings } from "../../../config/sections/settings";
 
 interface ClaimSetting {
   readonly claim?: string;

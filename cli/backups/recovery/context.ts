@@ -1,12 +1,12 @@
 import { repositoryKey } from "../../../components/backup/key";
 import { platformSecret } from "../../../components/backup/names";
 import { statedValues } from "../../../components/keys/storedValues";
-import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
-import { backupNamespace } from "../../../config/backups/server";
-import { textAt } from "../../../config/json";
-import { deriveKey } from "../../../config/keys/derive";
-import { keyNumberOf } from "../../../config/keys/keyNumbers";
-import { seedIn } from "../../../config/keys/seed";
+import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { textAt } from "../../../config/base/json";
+import { deriveKey } from "../../../config/base/secrets/derive";
+import { keyNumberOf } from "../../../config/sections/keyNumbers";
+import { seedIn } from "../../../config/deployed/state/seed";
 import type { BucketContext } from "../loss/loss";
 import { extended, type StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";

@@ -5,7 +5,7 @@ import {
   galeraPrimary,
 } from "../../../components/dns/names";
 import { synchronizeZones } from "../../../components/dns/synchronize";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { readSealed, timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";
 import type { Store } from "../loss/store";

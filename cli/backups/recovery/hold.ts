@@ -1,9 +1,9 @@
 import { databaseSecretSuffix } from "../../../components/backup/claims/pods";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { backupLabel } from "../../../components/backup/names";
-import { recordName } from "../../../config/backups/restoreRun";
-import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/json";
-import { parseQuantity } from "../../../config/quantity";
+import { recordName } from "../../../config/base/pulumi/restoreRun";
+import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/base/json";
+import { parseQuantity } from "../../../config/base/quantity";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, patch } from "../loss/manifest";

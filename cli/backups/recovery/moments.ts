@@ -1,7 +1,7 @@
-import { appsIn } from "../../../config/apps/resolved";
-import { directoryIn, placeOf, sharedDirectoriesOf } from "../../../config/apps/shares";
-import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { directoryIn, placeOf, sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import { messageOf } from "../../../config/base/messageOf";
+import type { Settings } from "../../../config/sections/settings";
 import type { Backup } from "../data/holder";
 import { secondsText } from "../data/text";
 import type { BucketContext } from "../loss/loss";

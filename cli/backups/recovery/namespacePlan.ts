@@ -2,21 +2,25 @@ import { snapshotHosts } from "../../../components/apps/snapshotScripts";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../components/backup/claims/search";
-import { appsIn } from "../../../config/apps/resolved";
+import { appsIn } from "../../../config/model/apps/resolved";
 import {
   bucketJobName,
   bucketRepository,
   bucketRunMilliseconds,
   presentTag,
-} from "../../../config/backups/buckets";
-import { backupMark, savedDirectoryMark, tenantNamespacesOf } from "../../../config/backups/claims";
-import { inventoryOf } from "../../../config/backups/inventory";
-import { type JsonObject, objectAt } from "../../../config/json";
-import { volumeName } from "../../../config/planning/appNames";
-import { namespaceOwners } from "../../../config/planning/installedParts";
-import type { Settings } from "../../../config/schema";
-import { sharesNamespace } from "../../../config/sharedStorageSchema";
-import { savedNameIn } from "../../../config/sharedVolume";
+} from "../../../config/model/backups/buckets";
+import {
+  backupMark,
+  savedDirectoryMark,
+  tenantNamespacesOf,
+} from "../../../config/model/cluster/claimBackups";
+import { inventoryOf } from "../../../config/model/backups/inventory";
+import { type JsonObject, objectAt } from "../../../config/base/json";
+import { volumeName } from "../../../config/model/apps/names";
+import { namespaceOwners } from "../../../config/model/cluster/installedParts";
+import type { Settings } from "../../../config/sections/settings";
+import { sharesNamespace } from "../../../config/sections/sharedStorage";
+import { savedNameIn } from "../../../config/model/storage/sharedVolume";
 import { findClaims } from "../data/claims/search";
 import { nearestBackup } from "../data/selection";
 import { timeText } from "../data/text";

@@ -1,7 +1,7 @@
-import { recordName } from "../../../config/backups/restoreRun";
-import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/json";
-import { boundPolicy } from "../../../config/kubernetes/object";
-import { parseQuantity } from "../../../config/quantity";
+import { recordName } from "../../../config/base/pulumi/restoreRun";
+import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/base/json";
+import { boundPolicy } from "../../../config/base/kubernetes/object";
+import { parseQuantity } from "../../../config/base/quantity";
 import { phaseOf, qualifiedName } from "../../stack/cluster/objects";
 import { claimOfVolume, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, manifestOf, patch } from "../loss/manifest";

@@ -1,5 +1,5 @@
 import { snapshotTags } from "../../../components/backup/series";
-import { formatValue } from "../../../config/problem";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Backup } from "../data/holder";
 import { backupText, shortId } from "../data/text";

@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
-import { appsIn } from "../../../config/apps/resolved";
-import { backupMark, tenantNamespacesOf } from "../../../config/backups/claims";
-import { inventoryOf } from "../../../config/backups/inventory";
-import { type JsonObject, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
-import { sharesNamespace } from "../../../config/sharedStorageSchema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { backupMark, tenantNamespacesOf } from "../../../config/model/cluster/claimBackups";
+import { inventoryOf } from "../../../config/model/backups/inventory";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import type { Settings } from "../../../config/sections/settings";
+import { sharesNamespace } from "../../../config/sections/sharedStorage";
 import { lastUntil } from "../loss/files";
 import {
   areLost,

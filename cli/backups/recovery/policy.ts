@@ -1,11 +1,11 @@
 import { accountName } from "../../../components/backup/claims/access";
 import { backupLabel } from "../../../components/backup/names";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { databaseLabel } from "../../../config/backups/claims";
-import { objectsJob } from "../../../config/backups/objects";
-import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
-import { backupNamespace } from "../../../config/backups/server";
-import type { JsonObject } from "../../../config/json";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { objectsJob } from "../../../config/model/backups/objects";
+import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
+import { backupNamespace } from "../../../config/model/backups/server";
+import type { JsonObject } from "../../../config/base/json";
 import { admissionPolicy, cel, type Refusal } from "../../../features/admission/policy";
 import { tenantAccount } from "../../../features/gitops/requests";
 import type { DataContext } from "../loss/loss";

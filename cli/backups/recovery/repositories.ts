@@ -2,8 +2,8 @@ import { snapshotHosts, volumeDirectory } from "../../../components/apps/snapsho
 import { clientCredentials } from "../../../components/backup/credentials";
 import { hasOldRepositories } from "../../../components/backup/pods";
 import { snapshotTags, undoHost } from "../../../components/backup/series";
-import { repositoriesFolder } from "../../../config/backups/server";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { repositoriesFolder } from "../../../config/model/backups/server";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { bucketFiles } from "../data/bucketFiles";
 import type { Backup } from "../data/holder";
 import type { BucketContext } from "../loss/loss";

@@ -1,17 +1,17 @@
 import { posix } from "node:path";
-import { appsIn } from "../../../config/apps/resolved";
+import { appsIn } from "../../../config/model/apps/resolved";
 import {
   directoryIn,
   exportsOf,
   placeOf,
   savedDirectoriesOf,
   sharedDirectoriesOf,
-} from "../../../config/apps/shares";
-import { savedDirectoryMark } from "../../../config/backups/claims";
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
-import { type AnyShare, sharedStorageClass } from "../../../config/sharedStorageSchema";
-import { savedClaimName, savedNameIn } from "../../../config/sharedVolume";
+} from "../../../config/model/apps/shares";
+import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
+import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
+import { type AnyShare, sharedStorageClass } from "../../../config/sections/sharedStorage";
+import { savedClaimName, savedNameIn } from "../../../config/model/storage/sharedVolume";
 import { annotationOf, findNamed, namespaceOf } from "../../stack/cluster/objects";
 import { inputsOf, type Resource } from "../../stack/state/resources";
 

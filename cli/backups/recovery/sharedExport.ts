@@ -1,5 +1,5 @@
-import { isOnMachine, shareKey, shareName } from "../../../config/apps/machineShares";
-import { appsIn } from "../../../config/apps/resolved";
+import { isOnMachine, shareKey, shareName } from "../../../config/model/storage/machineShares";
+import { appsIn } from "../../../config/model/apps/resolved";
 import {
   exportsOf,
   inheritedBackupsOf,
@@ -8,16 +8,20 @@ import {
   savedDirectoriesOf,
   savedExportsOf,
   sharedDirectoriesOf,
-} from "../../../config/apps/shares";
-import { backupMark } from "../../../config/backups/claims";
-import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+} from "../../../config/model/apps/shares";
+import { backupMark } from "../../../config/model/cluster/claimBackups";
+import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import {
   type AnyShare,
   sharedStorageClass,
   sharesNamespace,
-} from "../../../config/sharedStorageSchema";
-import { savedClaimName, savedNameIn, sharedClaimName } from "../../../config/sharedVolume";
+} from "../../../config/sections/sharedStorage";
+import {
+  savedClaimName,
+  savedNameIn,
+  sharedClaimName,
+} from "../../../config/model/storage/sharedVolume";
 import type { DataContext, Loss, ShareFate } from "../loss/loss";
 import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";

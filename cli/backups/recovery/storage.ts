@@ -1,8 +1,8 @@
-import { backupFolder } from "../../../config/backups/destination";
-import { objectsSuffix, storagePaths } from "../../../config/backups/objects";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import type { StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import { backupFolder } from "../../../config/model/backups/destination";
+import { objectsSuffix, storagePaths } from "../../../config/model/backups/objects";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import type { StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,

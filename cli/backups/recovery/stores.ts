@@ -1,6 +1,6 @@
-import { hasRaftStorage } from "../../../config/backups/destination";
-import { featureFile } from "../../../config/features/featureFile";
-import type { Settings } from "../../../config/schema";
+import { hasRaftStorage } from "../../../config/model/backups/destination";
+import { featureFile } from "../../../config/model/features/featureFile";
+import type { Settings } from "../../../config/sections/settings";
 import type { FeatureLoss, Store } from "../loss/store";
 import { dnsStore } from "./dns";
 import { vaultStore } from "./vault";

@@ -6,11 +6,11 @@ import { accountTokenFile, jobDirectories } from "../../../components/vault/init
 import { initializationCommand } from "../../../components/vault/initializationScript";
 import { accounts, vaultClientLabel, vaultNamespace } from "../../../components/vault/names";
 import { snapshotSpec } from "../../../components/vault/snapshots";
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/json";
-import { placementOf } from "../../../config/planning/placement";
-import { topologyOf } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import type { BucketSettings } from "../../../config/sections/bucket";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import { placementOf } from "../../../config/model/nodes/placement";
+import { topologyOf } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import type { Backup, Log } from "../data/holder";
 import { timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";

@@ -1,5 +1,5 @@
-import { backupNamespace } from "../../../config/backups/server";
-import type { Json } from "../../../config/json";
+import { backupNamespace } from "../../../config/model/backups/server";
+import type { Json } from "../../../config/base/json";
 import { Application } from "../../stack/cluster/application";
 import { runStep, type JobStep } from "../../stack/cluster/job";
 import { maintenanceCronJob } from "./maintenance";

@@ -1,6 +1,6 @@
 import type { Connection } from "../../../components/kubernetes/connection";
-import { backupNamespace, maintenanceName } from "../../../config/backups/server";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { ignoreMissing } from "../../stack/cluster/cluster";
 
 type Requests = Pick<Connection, "ask">;

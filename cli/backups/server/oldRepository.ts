@@ -4,8 +4,8 @@ import {
   oldPasswordVariable,
 } from "../../../components/backup/scripts";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import type { Application } from "../../stack/cluster/application";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { runBesideServer, serverTemplate } from "./jobs";

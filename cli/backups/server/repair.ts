@@ -5,7 +5,7 @@ import {
   findLossScript,
   repairSnapshotsScript,
 } from "../../../components/backup/scripts";
-import { mergeJson } from "../../../config/json";
+import { mergeJson } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
 import type { Terminal } from "../../base/terminal/terminal";
 import type { Application } from "../../stack/cluster/application";

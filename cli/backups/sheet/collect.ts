@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { canonicalRoots } from "../../../config/certificates/roots";
-import { decodeText } from "../../../config/yamlText";
+import { canonicalRoots } from "../../../config/model/network/trustedRoots";
+import { decodeText } from "../../../config/file/yamlText";
 import type { Sheet } from "./sheet";
 import { authenticationKeyOf, passphrasesOf, matchingPassphrase } from "../state/authentication";
 import type { StateSource } from "../state/backUp";

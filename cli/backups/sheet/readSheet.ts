@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { decodeText } from "../../../config/yamlText";
+import { decodeText } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import { bucketFields, parseSheet, type Sheet, type SheetField } from "./sheet";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { isOlder } from "../../../config/versions";
+import { isOlder } from "../../../config/base/versions";
 import { checksumOf } from "../../base/files/checksum";
 import { replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";

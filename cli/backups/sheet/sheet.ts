@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { nearestKey } from "../../../config/nearest";
+import { nearestKey } from "../../../config/base/nearest";
 import { UsageError } from "../../base/command/exitCodes";
 import { shellWord } from "../../base/terminal/shell";
 import type { BucketClient } from "../../stack/bucket/bucket";

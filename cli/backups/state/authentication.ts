@@ -1,10 +1,10 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { existsSync } from "node:fs";
-import { textAt, tryParseJson } from "../../../config/json";
-import { deriveKey } from "../../../config/keys/derive";
-import { readSeed } from "../../../config/keys/seed";
-import { PassphraseCipher } from "../../../config/passphraseCipher";
-import type { PulumiCli } from "../../../config/pulumi/cli";
+import { textAt, tryParseJson } from "../../../config/base/json";
+import { deriveKey } from "../../../config/base/secrets/derive";
+import { readSeed } from "../../../config/deployed/state/seed";
+import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import { BackupError } from "../../stack/bucket/backupError";
 import { passphraseFile } from "../../stack/passphrase";
 import { readText } from "../../stack/texts";

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { journalName } from "../../../config/backups/restoreRun";
-import { withFilesBeside } from "../../../config/filesBeside";
-import { messageOf } from "../../../config/messageOf";
-import type { StackInfo } from "../../../config/pulumi/cli";
-import { isEmpty, parseState, pendingOperations } from "../../../config/pulumi/state";
-import { readStackFileAt } from "../../../config/stackFile";
+import { journalName } from "../../../config/base/pulumi/restoreRun";
+import { withFilesBeside } from "../../../config/file/filesBeside";
+import { messageOf } from "../../../config/base/messageOf";
+import type { StackInfo } from "../../../config/base/pulumi/cli";
+import { isEmpty, parseState, pendingOperations } from "../../../config/base/pulumi/state";
+import { readStackFileAt } from "../../../config/file/stackFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";

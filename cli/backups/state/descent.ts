@@ -1,5 +1,5 @@
-import { type Json, textAt } from "../../../config/json";
-import type { ExportedState } from "../../../config/pulumi/state";
+import { type Json, textAt } from "../../../config/base/json";
+import type { ExportedState } from "../../../config/base/pulumi/state";
 import { checksumOf } from "../../base/files/checksum";
 import { generationOf } from "../../stack/state/generation";
 import type { Archive } from "./archive";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { BackupError } from "../../stack/bucket/backupError";
 
 /** The library is an ES module; the program is compiled to CommonJS. */

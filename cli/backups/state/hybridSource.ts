@@ -1,7 +1,7 @@
 import path from "node:path";
-import { textAt } from "../../../config/json";
-import { runSync } from "../../../config/processes";
-import { packageDirectory } from "../../../config/root";
+import { textAt } from "../../../config/base/json";
+import { runSync } from "../../../config/base/processes";
+import { packageDirectory } from "../../../config/base/root";
 import { tryReadJson } from "../../base/files/tryRead";
 
 /** How to install the same `hybrid` again. */

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { BackupError } from "../../stack/bucket/backupError";
 import { identityFile } from "../../stack/passphrase";
 import { readText } from "../../stack/texts";

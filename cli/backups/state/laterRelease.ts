@@ -1,6 +1,6 @@
-import { textAt, tryParseJson } from "../../../config/json";
-import { isRecord, valueAt } from "../../../config/values";
-import { isOlder } from "../../../config/versions";
+import { textAt, tryParseJson } from "../../../config/base/json";
+import { isRecord, valueAt } from "../../../config/base/values";
+import { isOlder } from "../../../config/base/versions";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import { authenticates, type OwnerKeys } from "./authentication";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import { type BucketClient, RcloneError } from "../../stack/bucket/bucket";

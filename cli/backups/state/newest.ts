@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import { type ExportedState, parseState } from "../../../config/pulumi/state";
+import { messageOf } from "../../../config/base/messageOf";
+import { type ExportedState, parseState } from "../../../config/base/pulumi/state";
 import type { StackContext } from "../../stack/context";
 import { identityFile } from "../../stack/passphrase";
 import { projectName } from "../../stack/project/pulumiFiles";

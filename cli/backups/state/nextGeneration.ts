@@ -1,6 +1,6 @@
-import { messageOf } from "../../../config/messageOf";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import { parseState, pendingOperations } from "../../../config/pulumi/state";
+import { messageOf } from "../../../config/base/messageOf";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
 import { BackupError } from "../../stack/bucket/backupError";
 import { generationOf, withGeneration } from "../../stack/state/generation";
 import type { Archive } from "./archive";

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory } from "../../../config/root";
+import { packageDirectory } from "../../../config/base/root";
 import { tryRead } from "../../base/files/tryRead";
 import { projectFiles } from "../../stack/project/templates";
 import type { ProjectContent } from "./archive";

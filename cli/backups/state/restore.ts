@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { isEmpty, parseState } from "../../../config/pulumi/state";
-import { refuseMisreadValues } from "../../../config/rewriteGuard";
+import { isEmpty, parseState } from "../../../config/base/pulumi/state";
+import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";

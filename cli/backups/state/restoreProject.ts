@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { journalName } from "../../../config/backups/restoreRun";
-import { staysInside } from "../../../config/projectFile";
-import { stackNames } from "../../../config/stackNames";
+import { journalName } from "../../../config/base/pulumi/restoreRun";
+import { staysInside } from "../../../config/file/projectFile";
+import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { replaceFile } from "../../base/files/newFile";
 import { tryRead } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";

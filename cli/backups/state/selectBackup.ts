@@ -1,5 +1,5 @@
-import { parseState, pendingOperations } from "../../../config/pulumi/state";
-import { isOlder } from "../../../config/versions";
+import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
+import { isOlder } from "../../../config/base/versions";
 import { checksumOf } from "../../base/files/checksum";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";

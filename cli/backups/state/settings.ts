@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
-import { expectedValue } from "../../../config/expectedValue";
-import { isRecord } from "../../../config/values";
+import { expectedValue } from "../../../config/problems/expectedValue";
+import { isRecord } from "../../../config/base/values";
 import { readYaml, schemaProblems, type YamlFile } from "../../base/files/yamlFile";
 import { BackupSettingsError } from "../../stack/bucket/backupError";
 import { identityFile } from "../../stack/passphrase";

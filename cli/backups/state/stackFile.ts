@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { staysInside } from "../../../config/projectFile";
-import { parseYaml } from "../../../config/yamlText";
+import { staysInside } from "../../../config/file/projectFile";
+import { parseYaml } from "../../../config/file/yamlText";
 import { replaceFile } from "../../base/files/newFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";

@@ -1,4 +1,4 @@
-import { type ExportedState, signatureKey } from "../../../config/pulumi/state";
+import { type ExportedState, signatureKey } from "../../../config/base/pulumi/state";
 import { withGeneration } from "../../stack/state/generation";
 
 const withoutCiphertexts = (value: unknown): unknown => {

@@ -8,7 +8,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import type { Application } from "../../stack/cluster/application";
 import { type JobStep, runStep } from "../../stack/cluster/job";
 import type { Backup } from "../data/holder";

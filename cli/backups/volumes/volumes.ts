@@ -1,7 +1,7 @@
 import { compareScript, testScript, verifyScript } from "../../../components/apps/backupScripts";
 import { saveScript } from "../../../components/apps/snapshotScripts";
-import { volumeName } from "../../../config/planning/appNames";
-import { type Json, mergeJson, objectsAt } from "../../../config/json";
+import { volumeName } from "../../../config/model/apps/names";
+import { type Json, mergeJson, objectsAt } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";

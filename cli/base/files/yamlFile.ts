@@ -1,14 +1,14 @@
 import { visit } from "yaml";
 import { z } from "zod";
-import { isUnquoted, tagProblem } from "../../../config/changedValues";
-import { allowedValues } from "../../../config/expectedValue";
-import { nearest, nearestKey } from "../../../config/nearest";
-import { formatValue } from "../../../config/problem";
-import { knownKeys } from "../../../config/schemaTree";
-import { engineNumber, engineTimestamp } from "../../../config/unquotedValues";
-import { valueAtPath } from "../../../config/values";
-import { sizeError } from "../../../config/yamlLimits";
-import { decodeText, encodingErrors, parseYaml, type Path } from "../../../config/yamlText";
+import { isUnquoted, tagProblem } from "../../../config/file/changedValues";
+import { allowedValues } from "../../../config/problems/expectedValue";
+import { nearest, nearestKey } from "../../../config/base/nearest";
+import { formatValue } from "../../../config/problems/problem";
+import { knownKeys } from "../../../config/sections/values/schemaTree";
+import { engineNumber, engineTimestamp } from "../../../config/file/unquotedValues";
+import { valueAtPath } from "../../../config/base/values";
+import { sizeError } from "../../../config/file/yamlLimits";
+import { decodeText, encodingErrors, parseYaml, type Path } from "../../../config/file/yamlText";
 
 /** The content of a YAML file. `problems` are syntax errors, one line each. */
 export interface YamlFile {

@@ -1,7 +1,7 @@
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { readdirSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import { checksumOf } from "../files/checksum";
 import type { Directories } from "./cache";
 import { makeChart } from "./chart";

@@ -5,7 +5,7 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import tls from "node:tls";
 import { SocksProxyAgent } from "socks-proxy-agent";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { redirectLimit, redirectTarget } from "../http/redirect";
 import type { Installation } from "./installation";
 

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { projectDirectory } from "../../../config/root";
-import { talosctlFor } from "../../../config/versions";
+import { projectDirectory } from "../../../config/base/root";
+import { talosctlFor } from "../../../config/base/versions";
 import { isInsideLab } from "../lab/insideLab";
 import { Progress } from "../terminal/progress";
 import { shellWord } from "../terminal/shell";

@@ -1,7 +1,7 @@
 /** The first release of each line that fixes CVE-2026-123866 and CVE-2026-111943. Node.js 25 has none. */
 const lowestSafe = ["22.23.5", "24.22.3", "26.13.1"] as const;
 
-/** Without the library of `config/versions.ts`, because every command loads this file. */
+/** Without the library of `config/base/versions.ts`, because every command loads this file. */
 const isBefore = (release: string, other: string): boolean => {
   const rank = (text: string): number =>
     text.split(".", 3).reduce((sum, part) => 1_000 * sum + parseInt(part), 0);

@@ -1,8 +1,8 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../config/processes";
-import { pulumiEnvironment } from "../../../config/pulumi/process";
-import { versionIn } from "../../../config/versions";
+import { run } from "../../../config/base/processes";
+import { pulumiEnvironment } from "../../../config/base/pulumi/process";
+import { versionIn } from "../../../config/base/versions";
 import type { Installation } from "./installation";
 import type { OwnProgram } from "./recipes";
 

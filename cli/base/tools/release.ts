@@ -2,8 +2,8 @@ import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "n
 import path from "node:path";
 import { unzipSync } from "fflate";
 import { extract } from "tar";
-import { messageOf } from "../../../config/messageOf";
-import { run } from "../../../config/processes";
+import { messageOf } from "../../../config/base/messageOf";
+import { run } from "../../../config/base/processes";
 import type { Directories } from "./cache";
 import { makeChart } from "./chart";
 import { downloadFile, urlOf, withoutPasswords } from "./download";

@@ -1,7 +1,7 @@
-import { readStackFile } from "../../../config/stackFile";
-import { stackNames } from "../../../config/stackNames";
-import { parseStackFile } from "../../../config/stackText";
-import { valueAt } from "../../../config/values";
+import { readStackFile } from "../../../config/file/stackFile";
+import { stackNames } from "../../../config/base/pulumi/stackNames";
+import { parseStackFile } from "../../../config/file/stackText";
+import { valueAt } from "../../../config/base/values";
 
 /** The versions of Talos that the stack files of a project name. The commands of a stack report a broken file. */
 export const writtenTalosVersions = (directory: string): readonly string[] =>

@@ -1,4 +1,4 @@
-import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
+import { type Json, numberAt, textAt, valueAt } from "../../../config/base/json";
 import { nameOf } from "../../stack/cluster/objects";
 import type { PodContainer } from "./containers";
 import { type DeployedApp, pathOf } from "./deployedApp";

@@ -1,6 +1,6 @@
 import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { formatValue } from "../../../config/problem";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 
 /** A container of one pod. */

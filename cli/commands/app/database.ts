@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { formatValue } from "../../../config/problem";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { formatValue } from "../../../config/problems/problem";
 import { inPrimary } from "../../../features/postgres/backups";
 import { cnpgApi, namespace } from "../../../features/postgres/databases";
 import { Session } from "../../../features/postgres/session";

@@ -1,6 +1,6 @@
 import { ApiError } from "../../../components/kubernetes/connection";
-import { variablesSecret } from "../../../config/apps/external";
-import { stoppedAnnotation } from "../../../config/apps/stopped";
+import { variablesSecret } from "../../../config/model/apps/external";
+import { stoppedAnnotation } from "../../../config/model/apps/stopped";
 import {
   type Json,
   type JsonObject,
@@ -8,11 +8,11 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { nearest } from "../../../config/nearest";
-import { volumeName } from "../../../config/planning/appNames";
-import { knativeServiceName, servingApi } from "../../../config/planning/scaleToZero";
-import { formatValue } from "../../../config/problem";
+} from "../../../config/base/json";
+import { nearest } from "../../../config/base/nearest";
+import { volumeName } from "../../../config/model/apps/names";
+import { knativeServiceName, servingApi } from "../../../config/model/apps/scaleToZero";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { annotationOf, createdAt } from "../../stack/cluster/objects";

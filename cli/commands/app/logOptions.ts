@@ -1,4 +1,4 @@
-import { formatValue } from "../../../config/problem";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { readTime } from "../../base/time";
 

@@ -1,7 +1,7 @@
 import { ApiError } from "../../../components/kubernetes/connection";
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { queueProxy } from "../../../config/planning/scaleToZero";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { queueProxy } from "../../../config/model/apps/scaleToZero";
 import { NotYet } from "../../base/wait";
 import { nodeNameOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

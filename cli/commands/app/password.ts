@@ -1,14 +1,18 @@
-import type { ResolvedApp } from "../../../config/apps/app";
-import { isExternal, serviceOf } from "../../../config/apps/external";
-import { lanNodesOf, lanPagesOf } from "../../../config/apps/lanAddress";
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { lanEdit } from "../../../config/checks/lanAddress";
-import type { PlannedAccount } from "../../../config/features/plan";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { entryOf, factsOf } from "../../../config/planning/readyMadeSettings";
-import { knativeServiceName, scalesToZero, servingApi } from "../../../config/planning/scaleToZero";
-import { formatValue } from "../../../config/problem";
-import type { Settings } from "../../../config/schema";
+import type { ResolvedApp } from "../../../config/model/apps/app";
+import { isExternal, serviceOf } from "../../../config/model/apps/external";
+import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { lanEdit } from "../../../config/checks/network/lanAddress";
+import type { PlannedAccount } from "../../../config/model/features/plan";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { entryOf, factsOf } from "../../../config/model/apps/readyMadeSettings";
+import {
+  knativeServiceName,
+  scalesToZero,
+  servingApi,
+} from "../../../config/model/apps/scaleToZero";
+import { formatValue } from "../../../config/problems/problem";
+import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { secretText } from "../../stack/cluster/objects";

@@ -1,7 +1,13 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { unfinishedJobError } from "../../../config/apps/copyMark";
-import { restoringAnnotation } from "../../../config/apps/stopped";
-import { type Json, type JsonObject, numberAt, objectsAt, valueAt } from "../../../config/json";
+import { unfinishedJobError } from "../../../config/deployed/apps/copyMark";
+import { restoringAnnotation } from "../../../config/model/apps/stopped";
+import {
+  type Json,
+  type JsonObject,
+  numberAt,
+  objectsAt,
+  valueAt,
+} from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";

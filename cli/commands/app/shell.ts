@@ -1,7 +1,7 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { externalProxy } from "../../../config/apps/external";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import { formatValue } from "../../../config/problem";
+import { externalProxy } from "../../../config/model/apps/external";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";

@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import type { Settings } from "../../../config/schema";
+import { messageOf } from "../../../config/base/messageOf";
+import type { Settings } from "../../../config/sections/settings";
 import { backupContext, deployedSettings } from "../../backups/data/context";
 import type { HolderSearch } from "../../backups/data/holder";
 import { state } from "../../backups/data/state";

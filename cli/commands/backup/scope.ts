@@ -1,6 +1,6 @@
-import { appsIn } from "../../../config/apps/resolved";
-import { nearest } from "../../../config/nearest";
-import { formatValue } from "../../../config/problem";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { nearest } from "../../../config/base/nearest";
+import { formatValue } from "../../../config/problems/problem";
 import { ownersOf } from "../../backups/data/each";
 import { type Gap, gapsOf } from "../../backups/data/gaps";
 import type { BackupContext, Holder } from "../../backups/data/holder";

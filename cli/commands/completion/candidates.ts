@@ -1,4 +1,4 @@
-import { stackNames } from "../../../config/stackNames";
+import { stackNames } from "../../../config/base/pulumi/stackNames";
 import type {
   CommandDefinition,
   GroupDefinition,

@@ -1,6 +1,6 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { machineStorageClass } from "../../../config/planning/volumeClasses";
-import { resourceType } from "../../../config/resourceTypes";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Claim } from "../../stack/state/destruction";
 import { qualifiedName } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import { resourceType } from "../../../config/resourceTypes";
+import { messageOf } from "../../../config/base/messageOf";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isTransient, NotYet } from "../../base/wait";
 import type { Accounts } from "../../deploy/removal/accounts";
 import { without } from "../../deploy/removal/stateEdits";

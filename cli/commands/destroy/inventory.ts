@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import type { Site } from "../../../config/schema";
+import { messageOf } from "../../../config/base/messageOf";
+import type { Site } from "../../../config/sections/settings";
 import type { Account, Accounts } from "../../deploy/removal/accounts";
 import {
   type ProxmoxObjects,

@@ -1,5 +1,5 @@
-import { isOwnMachine } from "../../../config/planning/topology";
-import type { NodeSettings } from "../../../config/schema";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
+import type { NodeSettings } from "../../../config/sections/settings";
 import { NotYet } from "../../base/wait";
 import { type Destruction, remainsIn } from "../../stack/state/destruction";
 import type { StackContext } from "../../stack/context";

@@ -1,5 +1,5 @@
-import { numberAt, objectsAt, textAt } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
+import { numberAt, objectsAt, textAt } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Accounts } from "../../deploy/removal/accounts";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../stack/state/destruction";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { journalName } from "../../../config/backups/restoreRun";
-import { messageOf } from "../../../config/messageOf";
-import { type ExportedState, pendingOperations } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Site } from "../../../config/schema";
+import { journalName } from "../../../config/base/pulumi/restoreRun";
+import { messageOf } from "../../../config/base/messageOf";
+import { type ExportedState, pendingOperations } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Site } from "../../../config/sections/settings";
 import { type StoredData, storedData } from "../../backups/data/stored";
 import { removeJournal } from "../../backups/loss/journal";
 import { backUpStateNow } from "../../backups/state/backUp";

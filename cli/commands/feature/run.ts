@@ -1,4 +1,4 @@
-import { formatValue } from "../../../config/problem";
+import { formatValue } from "../../../config/problems/problem";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { isCommand, parseCommandLine } from "../../base/command/parser";

@@ -1,9 +1,9 @@
-import { imageNameOf } from "../../../config/apps/imageName";
-import { releaseOf } from "../../../config/apps/tags";
-import { marked } from "../../../config/checks/markedValues";
-import { ownValue } from "../../../config/json";
-import { postgresRootOf } from "../../../config/planning/databaseImages";
-import { isRecord, textOrEmpty, valueAt } from "../../../config/values";
+import { imageNameOf } from "../../../config/model/images/imageName";
+import { releaseOf } from "../../../config/model/images/tags";
+import { marked } from "../../../config/checks/input/markedValues";
+import { ownValue } from "../../../config/base/json";
+import { postgresRootOf } from "../../../config/model/images/databaseImages";
+import { isRecord, textOrEmpty, valueAt } from "../../../config/base/values";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";
 import { argumentsOf, environmentOf } from "./environment";

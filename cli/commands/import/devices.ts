@@ -1,4 +1,4 @@
-import { textOrEmpty } from "../../../config/values";
+import { textOrEmpty } from "../../../config/base/values";
 import { appKeys, type DeviceKeys } from "../../../features/devices/schema";
 import type { AppDraft } from "./draft";
 import { asList, textIn } from "./service";

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { PassphraseCipher } from "../../../config/passphraseCipher";
-import type { ParsedStackFile } from "../../../config/parsedStackFile";
-import { parseYaml } from "../../../config/yamlText";
+import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import type { StackContext } from "../../stack/context";

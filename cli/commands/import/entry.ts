@@ -1,6 +1,6 @@
-import { seemsToUseSqlite, sqlitePatterns } from "../../../config/backups/sqliteUsers";
-import { marked } from "../../../config/checks/markedValues";
-import { valueAt } from "../../../config/values";
+import { seemsToUseSqlite, sqlitePatterns } from "../../../config/model/images/sqliteUsers";
+import { marked } from "../../../config/checks/input/markedValues";
+import { valueAt } from "../../../config/base/values";
 import type { Entries } from "./composeFile";
 import {
   capabilitiesOf,

@@ -1,4 +1,4 @@
-import { marked } from "../../../config/checks/markedValues";
+import { marked } from "../../../config/checks/input/markedValues";
 import type { AppDraft } from "./draft";
 import { parseAddress, isOwnVariable } from "./ownHosts";
 import type { Pod } from "./pods";

@@ -1,4 +1,4 @@
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { type ServiceAddress, allAddressesOf } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";

@@ -1,5 +1,5 @@
-import { marked } from "../../../config/checks/markedValues";
-import { cachePort } from "../../../config/planning/appContainers";
+import { marked } from "../../../config/checks/input/markedValues";
+import { cachePort } from "../../../config/model/apps/containers";
 import { allAddressesOf } from "./addresses";
 import type { Entries } from "./composeFile";
 import type { AppDraft } from "./draft";

@@ -1,8 +1,8 @@
 import { Document, isPair, isScalar, visit } from "yaml";
-import { marksIn } from "../../../config/checks/markedValues";
-import { programSecret } from "../../../config/planning/appNames";
-import { entryOf } from "../../../config/planning/readyMadeSettings";
-import { isRecord } from "../../../config/values";
+import { marksIn } from "../../../config/checks/input/markedValues";
+import { programSecret } from "../../../config/model/apps/names";
+import { entryOf } from "../../../config/model/apps/readyMadeSettings";
+import { isRecord } from "../../../config/base/values";
 import { indentedLines } from "../../stack/project/stackEdit";
 import { defaultLimitMiB } from "./container";
 import { membersOf } from "./pods";

@@ -1,8 +1,8 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
-import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
-import { ownValue } from "../../../config/json";
-import { databaseImageOf, databasePorts } from "../../../config/planning/databaseImages";
+import { imageNameOf, repositoryOf } from "../../../config/model/images/imageName";
+import { ownValue } from "../../../config/base/json";
+import { databaseImageOf, databasePorts } from "../../../config/model/images/databaseImages";
 import type { Service } from "./service";
 
 /* What a service is, by its image. */

@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import path from "node:path";
-import { cleanArguments } from "../../../config/cleanForm";
-import { dnsName } from "../../../config/formats";
-import { messageOf } from "../../../config/messageOf";
-import { formatValue } from "../../../config/problem";
+import { cleanArguments } from "../../../config/sections/values/cleanForm";
+import { dnsName } from "../../../config/sections/values/formats";
+import { messageOf } from "../../../config/base/messageOf";
+import { formatValue } from "../../../config/problems/problem";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { printableLines } from "../../base/terminal/printable";
 import type { Invocation } from "../../stack/command";

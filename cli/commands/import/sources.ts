@@ -2,10 +2,10 @@ import { isUtf8 } from "node:buffer";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
-import { staysInside } from "../../../config/projectFile";
-import { formatCount, yamlLimits } from "../../../config/yamlLimits";
-import { decodeText, encodingErrors } from "../../../config/yamlText";
+import { messageOf } from "../../../config/base/messageOf";
+import { staysInside } from "../../../config/file/projectFile";
+import { formatCount, yamlLimits } from "../../../config/file/yamlLimits";
+import { decodeText, encodingErrors } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { parseVariables, type Variables, withoutUnset, withTilde } from "./variables";
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { marked } from "../../../config/checks/markedValues";
-import { valueAt } from "../../../config/values";
+import { marked } from "../../../config/checks/input/markedValues";
+import { valueAt } from "../../../config/base/values";
 import { shellWord } from "../../base/terminal/shell";
 import { dataDirectoryOf } from "./container";
 import { variablesOfSecretFile } from "./databaseLogin";

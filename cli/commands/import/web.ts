@@ -1,5 +1,5 @@
-import { mayBeHttp } from "../../../config/planning/knownPorts";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { mayBeHttp } from "../../../config/model/network/knownPorts";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import type { ServiceAddress } from "./addresses";
 import { ownHostsOf } from "./ownHosts";
 import type { ImageFacts } from "./registry";

@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { marksIn } from "../../../config/checks/markedValues";
-import { projectDirectory } from "../../../config/root";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import type { ParsedStackFile } from "../../../config/parsedStackFile";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { marksIn } from "../../../config/checks/input/markedValues";
+import { projectDirectory } from "../../../config/base/root";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
+import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";
 import { rewriteFile } from "../../base/files/newFile";

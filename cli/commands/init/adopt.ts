@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { isMap, parseDocument } from "yaml";
-import { neededCoreSecrets } from "../../../config/neededSecrets";
+import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
 import { parseSettings } from "../../../config/stackSettings";
-import { valueAt } from "../../../config/values";
-import { decodeText } from "../../../config/yamlText";
+import { valueAt } from "../../../config/base/values";
+import { decodeText } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 import { urlSecrets } from "../../../features/monitoring/schema";
 import type { Interview } from "../../deploy/interview/interview";

@@ -1,9 +1,9 @@
-import { bucketNameIn, vendorAddress } from "../../../config/backups/bucketAddress";
-import { isPrivateHost } from "../../../config/backups/privateHost";
-import { bucketKeys } from "../../../config/bucketSchema";
-import { rootProblems } from "../../../config/checks/certificateAuthority";
-import { credentialProblems } from "../../../config/checks/endpoints";
-import { readProjectFile } from "../../../config/projectFile";
+import { bucketNameIn, vendorAddress } from "../../../config/sections/values/bucketAddress";
+import { isPrivateHost } from "../../../config/sections/values/privateHost";
+import { bucketKeys } from "../../../config/sections/bucket";
+import { rootProblems } from "../../../config/checks/common/certificateAuthority";
+import { credentialProblems } from "../../../config/checks/common/endpoints";
+import { readProjectFile } from "../../../config/file/projectFile";
 import { InvalidAnswer, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
 import { isNone, nonEmpty, refuseIdle } from "./answers";

@@ -1,4 +1,4 @@
-import { dnsTokenProblems } from "../../../config/checks/dnsProvider";
+import { dnsTokenProblems } from "../../../config/checks/dns/provider";
 import { UsageError } from "../../base/command/exitCodes";
 import { refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { z } from "zod";
-import type { PassphraseCipher } from "../../../config/passphraseCipher";
+import type { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
 import { findPassphrase, generatePassphrase, type Passphrase } from "../../backups/keys";
 import { UsageError } from "../../base/command/exitCodes";
 import { replaceFile } from "../../base/files/newFile";

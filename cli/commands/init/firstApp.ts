@@ -1,5 +1,5 @@
 import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
-import { lanNodesOf } from "../../../config/apps/lanAddress";
+import { lanNodesOf } from "../../../config/model/apps/lanAddress";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import type { Interview } from "../../deploy/interview/interview";

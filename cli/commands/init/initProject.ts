@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { settingsSchema } from "../../../config/schema";
+import { settingsSchema } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { UsageError } from "../../base/command/exitCodes";

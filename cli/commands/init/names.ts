@@ -1,7 +1,7 @@
-import { certificatesSchema } from "../../../config/certificatesSchema";
-import { privateNameMessage } from "../../../config/checks/appHostnames";
-import { placeholderProblems } from "../../../config/checks/placeholders";
-import { dnsName } from "../../../config/formats";
+import { certificatesSchema } from "../../../config/sections/certificates";
+import { privateNameMessage } from "../../../config/checks/applications/hostnames";
+import { placeholderProblems } from "../../../config/checks/input/placeholders";
+import { dnsName } from "../../../config/sections/values/formats";
 import { InvalidAnswer, parseAnswer, refuseProblems } from "../../deploy/interview/answers";
 import type { Interview } from "../../deploy/interview/interview";
 import { isNone } from "./answers";

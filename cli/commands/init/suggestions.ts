@@ -1,11 +1,11 @@
 import { stringify } from "yaml";
 import { readyMadeEntries, type ReadyMadeName } from "../../../catalog/apps/entries";
-import { lanNodesOf, lanPortsFor } from "../../../config/apps/lanAddress";
-import { privateNameMessage } from "../../../config/checks/appHostnames";
-import { factsOf } from "../../../config/planning/readyMadeSettings";
-import { topologyOf } from "../../../config/planning/topology";
+import { lanNodesOf, lanPortsFor } from "../../../config/model/apps/lanAddress";
+import { privateNameMessage } from "../../../config/checks/applications/hostnames";
+import { factsOf } from "../../../config/model/apps/readyMadeSettings";
+import { topologyOf } from "../../../config/model/nodes/topology";
 import { validate } from "../../../config/validate";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 
 type Sections = Readonly<Record<string, unknown>>;

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { linuxProblem } from "../../base/lab/linux";
 import { table } from "../../base/terminal/table";
 import { type Backend, describeBackend } from "../../deploy/interview/backend";

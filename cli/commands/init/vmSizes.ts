@@ -1,4 +1,4 @@
-import { sum } from "../../../config/planning/sum";
+import { sum } from "../../../config/base/sum";
 import type { ClusterResource } from "../../stack/vendors/proxmox";
 
 export interface VmSize {

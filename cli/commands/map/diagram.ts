@@ -1,8 +1,8 @@
-import { totalEuros } from "../../../config/cost/bill";
-import { clusterMtu } from "../../../config/planning/mtuChain";
-import { sum } from "../../../config/planning/sum";
-import { hostOf, isVm, topologyOf, vendorOf } from "../../../config/planning/topology";
-import type { Settings, Site } from "../../../config/schema";
+import { totalEuros } from "../../../config/model/cost/bill";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
+import { sum } from "../../../config/base/sum";
+import { hostOf, isVm, topologyOf, vendorOf } from "../../../config/model/nodes/topology";
+import type { Settings, Site } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
 import { plural } from "../../base/terminal/amounts";
 import { type Content, euros, gibibytes, type Markup, markup } from "./html";

@@ -1,7 +1,7 @@
-import type { Bill } from "../../../config/cost/bill";
-import { sum } from "../../../config/planning/sum";
-import type { NodeSettings, Settings } from "../../../config/schema";
-import { serverTypes } from "../../../config/serverTypes";
+import type { Bill } from "../../../config/model/cost/bill";
+import { sum } from "../../../config/base/sum";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
+import { serverTypes } from "../../../config/sections/values/serverTypes";
 import { sharedCluster } from "../../../features/postgres/databases";
 
 export interface MapPod {

@@ -1,7 +1,7 @@
-import type { App } from "../../../config/planning/apps";
-import type { Failure, FailureImpact } from "../../../config/planning/failureImpact";
-import { isHomeOnly } from "../../../config/planning/homeAccess";
-import { valueAt } from "../../../config/values";
+import type { App } from "../../../config/model/apps/apps";
+import type { Failure, FailureImpact } from "../../../config/model/cluster/failureImpact";
+import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { valueAt } from "../../../config/base/values";
 import { appDatabase, sharedCluster } from "../../../features/postgres/databases";
 import {
   type ClusterMap,

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { totalEuros } from "../../../config/cost/bill";
-import { textAt } from "../../../config/json";
-import { sum } from "../../../config/planning/sum";
-import type { Settings } from "../../../config/schema";
+import { totalEuros } from "../../../config/model/cost/bill";
+import { textAt } from "../../../config/base/json";
+import { sum } from "../../../config/base/sum";
+import type { Settings } from "../../../config/sections/settings";
 import { timeText } from "../../backups/data/text";
 import { billOf, eurosIfNew } from "../../deploy/cost/monthlyCost";
 import { nameOf } from "../../stack/cluster/objects";

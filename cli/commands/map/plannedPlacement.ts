@@ -1,12 +1,12 @@
-import { appsIn } from "../../../config/apps/resolved";
-import { isStopped } from "../../../config/apps/stopped";
-import { hasGpu } from "../../../config/nodeLabels";
-import { type App, sidecarsOf } from "../../../config/planning/apps";
-import { homeAccessPods } from "../../../config/planning/homeAccess";
-import { type InstalledPods, installedPods } from "../../../config/planning/memory";
-import { sum } from "../../../config/planning/sum";
-import { isUntainted, topologyOf } from "../../../config/planning/topology";
-import type { NodeSettings, Settings, Site } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { isStopped } from "../../../config/model/apps/stopped";
+import { hasGpu } from "../../../config/model/nodes/labels";
+import { type App, sidecarsOf } from "../../../config/model/apps/apps";
+import { homeAccessPods } from "../../../config/model/network/homeAccess";
+import { type InstalledPods, installedPods } from "../../../config/model/cluster/memory";
+import { sum } from "../../../config/base/sum";
+import { isUntainted, topologyOf } from "../../../config/model/nodes/topology";
+import type { NodeSettings, Settings, Site } from "../../../config/sections/settings";
 import { hasClaim } from "../../deploy/cost/claims";
 import {
   isNameServer,

@@ -1,10 +1,10 @@
 import { firewallRules } from "../../../components/firewallRules";
 import { publishedPorts } from "../../../components/publishedPorts";
-import { appsIn } from "../../../config/apps/resolved";
-import { featurePortsOf, portText, publishedPortsOf } from "../../../config/planning/appPorts";
-import { isHomeOnly } from "../../../config/planning/homeAccess";
-import { topologyOf } from "../../../config/planning/topology";
-import type { Settings, Site } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { featurePortsOf, portText, publishedPortsOf } from "../../../config/model/apps/ports";
+import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { topologyOf } from "../../../config/model/nodes/topology";
+import type { Settings, Site } from "../../../config/sections/settings";
 
 export interface OpenPort {
   readonly site: Site;

@@ -1,4 +1,4 @@
-import { type Json, objectsAt } from "../../../config/json";
+import { type Json, objectsAt } from "../../../config/base/json";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { ClusterObjects } from "./livePlacement";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
-import { readStackFile } from "../../../config/stackFile";
+import { messageOf } from "../../../config/base/messageOf";
+import { readStackFile } from "../../../config/file/stackFile";
 import { refuseSeveral, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import type { StackContext } from "../../stack/context";

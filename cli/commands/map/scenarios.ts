@@ -2,9 +2,9 @@ import {
   type Failure,
   type FailureImpact,
   failureImpact,
-} from "../../../config/planning/failureImpact";
-import { topologyOf } from "../../../config/planning/topology";
-import type { NodeSettings, Site } from "../../../config/schema";
+} from "../../../config/model/cluster/failureImpact";
+import { topologyOf } from "../../../config/model/nodes/topology";
+import type { NodeSettings, Site } from "../../../config/sections/settings";
 import { plural } from "../../base/terminal/amounts";
 import { type ClusterMap, isNameServer, quorumServices } from "./model";
 import { type WorkloadOutcome, outcomesOf } from "./outcomes";

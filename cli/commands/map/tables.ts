@@ -1,10 +1,10 @@
-import { appsIn } from "../../../config/apps/resolved";
-import { isStopped } from "../../../config/apps/stopped";
-import { totalEuros } from "../../../config/cost/bill";
-import { featureHostnames } from "../../../config/planning/apps";
-import { isHomeOnly } from "../../../config/planning/homeAccess";
-import { hetznerPrices } from "../../../config/prices/hetzner";
-import type { Settings } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { isStopped } from "../../../config/model/apps/stopped";
+import { totalEuros } from "../../../config/model/cost/bill";
+import { featureHostnames } from "../../../config/model/apps/apps";
+import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
+import type { Settings } from "../../../config/sections/settings";
 import { type Content, euros, type Markup, markup } from "./html";
 import { hasTile, stateLabel } from "./impactPanel";
 import { type ClusterMap, workloadLabel } from "./model";

@@ -1,9 +1,9 @@
 import { contentsText, eraseCode, gibOf } from "../../../components/machines/own/hardware";
-import { shareDirectory, shareKey, shareName } from "../../../config/apps/machineShares";
-import { dnsLabel } from "../../../config/formats";
-import { diskSelector } from "../../../config/planning/machineSchema";
-import { formatValue } from "../../../config/problem";
-import type { AnyShare } from "../../../config/sharedStorageSchema";
+import { shareDirectory, shareKey, shareName } from "../../../config/model/storage/machineShares";
+import { dnsLabel } from "../../../config/sections/values/formats";
+import { diskSelector } from "../../../config/sections/machine";
+import { formatValue } from "../../../config/problems/problem";
+import type { AnyShare } from "../../../config/sections/sharedStorage";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Prompts } from "../../base/terminal/dialog";
 import { identityOf, titleOf } from "../../deploy/interview/machine";

@@ -8,10 +8,10 @@ import {
   partitionOf,
 } from "../../../components/machines/own/hardware";
 import { talosLabels, volumesLabel } from "../../../components/machines/own/installation";
-import { shareKey } from "../../../config/apps/machineShares";
-import { diskSelector } from "../../../config/planning/machineSchema";
-import type { MachineNode } from "../../../config/planning/topology";
-import type { AnyShare } from "../../../config/sharedStorageSchema";
+import { shareKey } from "../../../config/model/storage/machineShares";
+import { diskSelector } from "../../../config/sections/machine";
+import type { MachineNode } from "../../../config/model/nodes/topology";
+import type { AnyShare } from "../../../config/sections/sharedStorage";
 import { printable } from "../../base/terminal/printable";
 import { identityOf, shareOn, titleOf, unrecognized } from "../../deploy/interview/machine";
 

@@ -7,7 +7,7 @@ import {
   partitionOf,
   wipe,
 } from "../../../components/machines/own/hardware";
-import { formatValue } from "../../../config/problem";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { NotYet } from "../../base/wait";
 import { titleOf, unrecognized } from "../../deploy/interview/machine";

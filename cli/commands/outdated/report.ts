@@ -1,5 +1,5 @@
-import { imageVersion } from "../../../config/apps/version";
-import { tagOf } from "../../../config/versions";
+import { imageVersion } from "../../../config/model/images/version";
+import { tagOf } from "../../../config/base/versions";
 import { titledTable } from "../../base/terminal/table";
 import type { PinResult } from "../../deploy/versions/lookUp";
 

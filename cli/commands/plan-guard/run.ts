@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { decodeText } from "../../../config/yamlText";
+import { decodeText } from "../../../config/file/yamlText";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
 import { applyOverrides, isRefused, readOverrides } from "../../deploy/guard/overrides";

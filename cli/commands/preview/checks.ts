@@ -1,8 +1,8 @@
-import { placeholderProblems } from "../../../config/checks/placeholders";
-import { type Tolerance, tolerateAll } from "../../../config/checks/tolerance";
-import { ConfigError } from "../../../config/configError";
-import type { ReadState } from "../../../config/pulumi/cli";
-import type { Settings } from "../../../config/schema";
+import { placeholderProblems } from "../../../config/checks/input/placeholders";
+import { type Tolerance, tolerateAll } from "../../../config/checks/common/tolerance";
+import { ConfigError } from "../../../config/problems/configError";
+import type { ReadState } from "../../../config/base/pulumi/cli";
+import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { validateMachineConfigs } from "../../deploy/render/machineConfigs";

@@ -1,5 +1,5 @@
-import { isRecord } from "../../../config/values";
-import { isAmbiguous, masked, piecesOf } from "../../../config/messages/masking";
+import { isRecord } from "../../../config/base/values";
+import { isAmbiguous, masked, piecesOf } from "../../../config/problems/masking";
 
 const hiddenKey = /^(env|files|(hybrid:)?helmValues)$/;
 const mask = "[hidden]";

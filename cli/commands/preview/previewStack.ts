@@ -1,15 +1,15 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { unknownStateVariable } from "../../../config/checks/tolerance";
-import { formatProblem } from "../../../config/configError";
-import { notesWithoutState } from "../../../config/deployedDatabases";
-import { encryptedPaths, decryptSettings } from "../../../config/encryptedSettings";
-import { checkWithEngine } from "../../../config/engineParser";
-import { type Json, objectAt } from "../../../config/json";
-import { refuseMisreadValues } from "../../../config/rewriteGuard";
-import type { Settings } from "../../../config/schema";
-import { StackFileError, readStackFile } from "../../../config/stackFile";
-import { parseSection, parseStackFile } from "../../../config/stackText";
+import { unknownStateVariable } from "../../../config/checks/common/tolerance";
+import { formatProblem } from "../../../config/problems/configError";
+import { notesWithoutState } from "../../../config/deployed/state/databases";
+import { encryptedPaths, decryptSettings } from "../../../config/file/encryptedSettings";
+import { checkWithEngine } from "../../../config/file/engineParser";
+import { type Json, objectAt } from "../../../config/base/json";
+import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
+import type { Settings } from "../../../config/sections/settings";
+import { StackFileError, readStackFile } from "../../../config/file/stackFile";
+import { parseSection, parseStackFile } from "../../../config/file/stackText";
 import { features } from "../../../features";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import {

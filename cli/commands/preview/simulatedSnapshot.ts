@@ -1,8 +1,8 @@
 import { schematic, snapshotLabels } from "../../../components/schematic";
-import { settingsSchema } from "../../../config/schema";
-import { parseStackFile } from "../../../config/stackText";
-import { validParts } from "../../../config/validParts";
-import { valueAt } from "../../../config/values";
+import { settingsSchema } from "../../../config/sections/settings";
+import { parseStackFile } from "../../../config/file/stackText";
+import { validParts } from "../../../config/sections/values/validParts";
+import { valueAt } from "../../../config/base/values";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import type { Store } from "../../../simulation/store";

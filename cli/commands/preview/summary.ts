@@ -1,4 +1,4 @@
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import type { Plan } from "../../deploy/guard/plan";
 import { planCost } from "../../deploy/guard/prices";
 import { costChange } from "../../deploy/guard/summary";
@@ -8,7 +8,7 @@ import { previewReport } from "../../deploy/preview/report";
 import type { GuardResult } from "../../deploy/up/guard";
 import { costPolicy } from "../../stack/state/engineOutput";
 import { valueHider } from "./hiddenValues";
-import { withoutDecrypted } from "../../../config/messages/decrypted";
+import { withoutDecrypted } from "../../../config/problems/decrypted";
 
 export interface Verdict {
   readonly stack: string;

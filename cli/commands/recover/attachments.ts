@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { Reader } from "protobufjs";
 import { hasEtcdData } from "../../../components/gate/machineState";
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Site } from "../../../config/schema";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Site } from "../../../config/sections/settings";
 import { RestoreLease } from "../../backups/loss/lease";
 import { exitCodes } from "../../base/command/exitCodes";
 import { shellWord } from "../../base/terminal/shell";

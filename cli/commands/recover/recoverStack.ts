@@ -1,4 +1,4 @@
-import type { PulumiCli } from "../../../config/pulumi/cli";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import { adoptOrphans } from "../../deploy/recovery/orphans";
 import type { FindNumber } from "../../deploy/recovery/vendors";
 import type { Unlocked } from "../../stack/state/lock";

@@ -1,7 +1,7 @@
 // @lazyImports
 import { existsSync } from "node:fs";
-import { recoveryVariable } from "../../../config/keys/recoveryRun";
-import { refuseMisreadValues } from "../../../config/rewriteGuard";
+import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
+import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { removeCorruptAttributes, unlock } from "../../stack/state/lock";

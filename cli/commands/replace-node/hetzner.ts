@@ -1,6 +1,6 @@
-import { type Json, textAt, valueAt } from "../../../config/json";
-import { unwrapSecrets } from "../../../config/pulumi/state";
-import type { VpsNodeSettings } from "../../../config/schema";
+import { type Json, textAt, valueAt } from "../../../config/base/json";
+import { unwrapSecrets } from "../../../config/base/pulumi/state";
+import type { VpsNodeSettings } from "../../../config/sections/settings";
 import { jsonBody } from "../../base/http/request";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { waitForNodes } from "../../deploy/nodes/health";

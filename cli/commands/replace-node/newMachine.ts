@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import { hostOf, isVm } from "../../../config/planning/topology";
+import { messageOf } from "../../../config/base/messageOf";
+import { hostOf, isVm } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { machineOf } from "../../deploy/nodes/machine";
 import { foreignLan, soldOut } from "../../deploy/nodes/newMachines";

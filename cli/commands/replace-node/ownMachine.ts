@@ -3,10 +3,10 @@ import {
   planInstallation,
   refusalText,
 } from "../../../components/machines/own/installation";
-import { shareName } from "../../../config/apps/machineShares";
-import { machineSharesOf } from "../../../config/apps/shares";
-import { type MachineKeys, machineKeysOf } from "../../../config/planning/deployedNodes";
-import { isOwnMachine } from "../../../config/planning/topology";
+import { shareName } from "../../../config/model/storage/machineShares";
+import { machineSharesOf } from "../../../config/model/apps/shares";
+import { type MachineKeys, machineKeysOf } from "../../../config/deployed/state/nodes";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { waitForNodes } from "../../deploy/nodes/health";
 import { deployedMachines, hasMac, Machines } from "../../stack/vendors/machines";

@@ -1,7 +1,7 @@
 import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
-import { textAt } from "../../../config/json";
-import { topologyOf, vendorOf } from "../../../config/planning/topology";
-import { machineStorageClass } from "../../../config/planning/volumeClasses";
+import { textAt } from "../../../config/base/json";
+import { topologyOf, vendorOf } from "../../../config/model/nodes/topology";
+import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { healthProblems } from "../../deploy/nodes/health";
 import { isResponding } from "../../deploy/nodes/liveness";

@@ -1,6 +1,6 @@
-import { messageOf } from "../../../config/messageOf";
-import { nearest } from "../../../config/nearest";
-import { replaceVariable } from "../../../config/replaceRun";
+import { messageOf } from "../../../config/base/messageOf";
+import { nearest } from "../../../config/base/nearest";
+import { replaceVariable } from "../../../config/base/pulumi/replaceRun";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
 import { otherChanges } from "../../deploy/nodes/otherChanges";

@@ -1,7 +1,7 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { isOwnMachine } from "../../../config/planning/topology";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { drain, uncordon } from "../../deploy/nodes/drain";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";

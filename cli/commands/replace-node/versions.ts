@@ -1,7 +1,7 @@
 import { imageKind } from "../../../components/schematic";
 import { configuredInstaller, nodeInstaller } from "../../../components/talos/installer";
-import { deployedVersions, versionKeys } from "../../../config/deployedVersions";
-import { schematicIdOf, shortSchematic } from "../../../config/schematicId";
+import { deployedVersions, versionKeys } from "../../../config/deployed/state/versions";
+import { schematicIdOf, shortSchematic } from "../../../config/model/nodes/schematicId";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn } from "../../deploy/nodes/health";
 import { Journal } from "../../deploy/nodes/upgradeJournal";

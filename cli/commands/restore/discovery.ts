@@ -1,4 +1,4 @@
-import { isOwnMachine } from "../../../config/planning/topology";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
 import { removeOldEntries } from "../../deploy/nodes/oldEntries";
 import { DiscoveryService } from "../../stack/cluster/discoveryService";
 import type { StackContext } from "../../stack/context";

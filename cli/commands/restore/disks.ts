@@ -1,11 +1,11 @@
-import { type Json, type JsonObject, textAt, valueAt } from "../../../config/json";
-import { homeRegion } from "../../../config/nodeLabels";
+import { type Json, type JsonObject, textAt, valueAt } from "../../../config/base/json";
+import { homeRegion } from "../../../config/model/nodes/labels";
 import {
   machineProvisioner,
   machineStorageClass,
   machineVolumesDirectory,
   siteOfClass,
-} from "../../../config/planning/volumeClasses";
+} from "../../../config/model/storage/volumeClasses";
 import type { Loss } from "../../backups/loss/loss";
 import { localVolumes } from "../../deploy/nodes/volumes";
 import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
-import { restoreVariable } from "../../../config/backups/restoreRun";
-import { messageOf } from "../../../config/messageOf";
+import { restoreVariable } from "../../../config/base/pulumi/restoreRun";
+import { messageOf } from "../../../config/base/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { LeaseError, RestoreLease } from "../../backups/loss/lease";
 import type { DataContext } from "../../backups/loss/loss";

@@ -1,7 +1,7 @@
 import type { Connection } from "../../../components/kubernetes/connection";
-import { recoveryVariable } from "../../../config/keys/recoveryRun";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAt } from "../../../config/values";
+import { recoveryVariable } from "../../../config/base/pulumi/recoveryRun";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../../config/base/values";
 import { isReplacedOrDeleted, type Plan, type PlannedResource } from "../../deploy/guard/plan";
 import { refuseSoldOutChanges } from "../../deploy/nodes/newMachines";
 import { adoptOrphans } from "../../deploy/recovery/orphans";

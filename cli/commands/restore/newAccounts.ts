@@ -1,5 +1,5 @@
-import type { Change } from "../../../config/fix";
-import { hasVendor } from "../../../config/planning/topology";
+import type { Change } from "../../../config/problems/fix";
+import { hasVendor } from "../../../config/model/nodes/topology";
 import { InvalidAnswer } from "../../deploy/interview/answers";
 import { Interview } from "../../deploy/interview/interview";
 import { askProxmoxAccount, showSetup } from "../../deploy/interview/proxmoxAccount";

@@ -1,7 +1,7 @@
-import { objectAt } from "../../../config/json";
-import { machineKeysOf } from "../../../config/planning/deployedNodes";
-import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
-import { isOwnMachineUrn } from "../../../config/resourceTypes";
+import { objectAt } from "../../../config/base/json";
+import { machineKeysOf } from "../../../config/deployed/state/nodes";
+import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
+import { isOwnMachineUrn } from "../../../config/base/pulumi/resourceTypes";
 import { NotYet } from "../../base/wait";
 import { inputsOf, outputsOf, type Resource, resourceNameOf } from "../../stack/state/resources";
 import { withResources } from "../../stack/state/stateEdits";

@@ -1,5 +1,5 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { forgetAttachment, settleAttachments } from "../../deploy/nodes/attachments";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { waitForNodes } from "../../deploy/nodes/health";

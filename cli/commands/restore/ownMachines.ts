@@ -1,9 +1,9 @@
 import { machineAnnotation } from "../../../components/apps/claims";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { planInstallation } from "../../../components/machines/own/installation";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
-import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
-import { machineStorageClass, volumesGiBOf } from "../../../config/planning/volumeClasses";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
+import { machineStorageClass, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
 import type { DataContext } from "../../backups/loss/loss";
 import { manifestOf, patch } from "../../backups/loss/manifest";
 import { hostsOf } from "../../deploy/nodes/volumes";

@@ -1,9 +1,9 @@
-import { imagesIn } from "../../../config/apps/deployedImages";
-import { withKeptVersions } from "../../../config/apps/keptVersions";
-import { appsIn } from "../../../config/apps/resolved";
-import { textAt } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Settings } from "../../../config/schema";
+import { imagesIn } from "../../../config/deployed/apps/images";
+import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { textAt } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../../config/sections/settings";
 import type { Recovery } from "../../backups/loss/record";
 import { imageChange, versionLines } from "../../deploy/preview/versionChanges";
 import { inputsOf, type Resource } from "../../stack/state/resources";

@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
-import { program } from "../../../config/root";
-import { stackNames } from "../../../config/stackNames";
+import { program } from "../../../config/base/root";
+import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { readSheet } from "../../backups/sheet/readSheet";
 import { sheetFile } from "../../backups/sheet/sheet";
 import { isOfEarlierRelease } from "../../backups/state/earlierRelease";

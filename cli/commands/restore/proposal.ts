@@ -1,10 +1,10 @@
-import { withKeptVersions } from "../../../config/apps/keptVersions";
-import { authorityOf } from "../../../config/clusterIssuer";
-import { totalEuros } from "../../../config/cost/bill";
-import type { Change } from "../../../config/fix";
-import { locationOf } from "../../../config/nodeLabels";
-import { hostOf, isOwnMachine } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
+import { authorityOf } from "../../../config/base/kubernetes/clusterIssuer";
+import { totalEuros } from "../../../config/model/cost/bill";
+import type { Change } from "../../../config/problems/fix";
+import { locationOf } from "../../../config/model/nodes/labels";
+import { hostOf, isOwnMachine } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { table, titledTable } from "../../base/terminal/table";
 import { billOf } from "../../deploy/cost/monthlyCost";

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
+import type { JsonObject } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { qualifiedName } from "../../stack/cluster/objects";
 import { outputsOf } from "../../stack/state/resources";

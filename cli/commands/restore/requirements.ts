@@ -1,8 +1,8 @@
-import { deployedStackOf } from "../../../config/planning/deployedSettings";
-import { fixedSettingProblems } from "../../../config/planning/fixedSettings";
-import { hasAccountAt } from "../../../config/planning/topology";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Settings } from "../../../config/schema";
+import { deployedStackOf } from "../../../config/deployed/changes/deployedSettings";
+import { fixedSettingProblems } from "../../../config/deployed/changes/fixedSettings";
+import { hasAccountAt } from "../../../config/model/nodes/topology";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../../config/sections/settings";
 import type { Loss } from "../../backups/loss/loss";
 import { maskSecrets } from "../../base/terminal/printable";
 import { foreignLan, soldOut } from "../../deploy/nodes/newMachines";

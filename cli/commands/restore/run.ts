@@ -1,6 +1,6 @@
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
-import { stackNames } from "../../../config/stackNames";
+import { messageOf } from "../../../config/base/messageOf";
+import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { readJournal, writeJournal } from "../../backups/loss/journal";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { findProject } from "../../deploy/interview/project";

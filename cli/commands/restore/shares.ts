@@ -1,6 +1,10 @@
-import { type MachineShare, shareKey, shareName } from "../../../config/apps/machineShares";
-import { machineSharesOf } from "../../../config/apps/shares";
-import type { Settings } from "../../../config/schema";
+import {
+  type MachineShare,
+  shareKey,
+  shareName,
+} from "../../../config/model/storage/machineShares";
+import { machineSharesOf } from "../../../config/model/apps/shares";
+import type { Settings } from "../../../config/sections/settings";
 import type { Loss, ShareFate } from "../../backups/loss/loss";
 import { deployedLayout, destinationsOf, shareAt } from "../../backups/recovery/sharePlaces";
 import type { Resource } from "../../stack/state/resources";

@@ -1,7 +1,7 @@
-import { backupSchema } from "../../../config/backups/schema";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import { valueAt } from "../../../config/values";
+import { backupSchema } from "../../../config/sections/backup";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
+import { valueAt } from "../../../config/base/values";
 import type { SheetAccess } from "../../backups/sheet/access";
 import { recordSheet } from "../../backups/sheet/record";
 import { UsageError } from "../../base/command/exitCodes";

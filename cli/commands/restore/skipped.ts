@@ -1,5 +1,5 @@
-import { textAt } from "../../../config/json";
-import { formatValue } from "../../../config/problem";
+import { textAt } from "../../../config/base/json";
+import { formatValue } from "../../../config/problems/problem";
 import type { Recovery } from "../../backups/loss/record";
 import { UsageError } from "../../base/command/exitCodes";
 

@@ -1,5 +1,5 @@
-import { type Change, typeOption } from "../../../config/fix";
-import { fullKey } from "../../../config/stackKeys";
+import { type Change, typeOption } from "../../../config/problems/fix";
+import { fullKey } from "../../../config/file/stackKeys";
 import { extended } from "../../stack/context";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import type { RestoreRun } from "./context";

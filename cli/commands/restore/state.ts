@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
-import { messageOf } from "../../../config/messageOf";
-import { type PulumiError, withFix } from "../../../config/pulumi/error";
-import { type ExportedState, isEmpty, parseState } from "../../../config/pulumi/state";
-import { decodeText } from "../../../config/yamlText";
+import { messageOf } from "../../../config/base/messageOf";
+import { type PulumiError, withFix } from "../../../config/base/pulumi/error";
+import { type ExportedState, isEmpty, parseState } from "../../../config/base/pulumi/state";
+import { decodeText } from "../../../config/file/yamlText";
 import { readJournal } from "../../backups/loss/journal";
 import { sheetAccess } from "../../backups/sheet/access";
 import { storedSheet } from "../../backups/sheet/sheet";

@@ -1,5 +1,5 @@
-import { type JsonObject, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { claimSettings } from "../../backups/recovery/claimSettings";
 import { capacityOf } from "../../backups/recovery/offeredDisks";

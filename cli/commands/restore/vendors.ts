@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
-import { messageOf } from "../../../config/messageOf";
-import { hasAccountAt } from "../../../config/planning/topology";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Site } from "../../../config/schema";
+import { messageOf } from "../../../config/base/messageOf";
+import { hasAccountAt } from "../../../config/model/nodes/topology";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Site } from "../../../config/sections/settings";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { proxmoxTokenFault } from "../../deploy/removal/proxmox";
 import type { Resource } from "../../stack/state/resources";

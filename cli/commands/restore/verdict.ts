@@ -1,7 +1,11 @@
 import type { Hardware } from "../../../components/machines/own/hardware";
-import { textAt } from "../../../config/json";
-import { isMachineResource, isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
-import type { Site } from "../../../config/schema";
+import { textAt } from "../../../config/base/json";
+import {
+  isMachineResource,
+  isOwnMachineUrn,
+  resourceType,
+} from "../../../config/base/pulumi/resourceTypes";
+import type { Site } from "../../../config/sections/settings";
 import {
   inputsOf,
   isAt,

@@ -1,4 +1,4 @@
-import { fullKey } from "../../../config/stackKeys";
+import { fullKey } from "../../../config/file/stackKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";

@@ -1,8 +1,8 @@
-import { messageOf } from "../../../config/messageOf";
-import { nearest } from "../../../config/nearest";
-import { coreSecrets, type SecretSpec } from "../../../config/secrets";
-import { fullKey, shortKey } from "../../../config/stackKeys";
-import { decodeText } from "../../../config/yamlText";
+import { messageOf } from "../../../config/base/messageOf";
+import { nearest } from "../../../config/base/nearest";
+import { coreSecrets, type SecretSpec } from "../../../config/base/secrets/coreSecrets";
+import { fullKey, shortKey } from "../../../config/file/stackKeys";
+import { decodeText } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
-import { messageOf } from "../../../config/messageOf";
-import { decodeText } from "../../../config/yamlText";
+import { messageOf } from "../../../config/base/messageOf";
+import { decodeText } from "../../../config/file/yamlText";
 import { readIdentities } from "../../backups/state/encryption";
 import { restoreAccess, restoreState } from "../../backups/state/restore";
 import { loadBackupSettings } from "../../backups/state/settings";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { exitCodes } from "../../base/command/exitCodes";
 import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";

@@ -1,4 +1,4 @@
-import { type Json, numberAt, textAt, valueAt } from "../../../config/json";
+import { type Json, numberAt, textAt, valueAt } from "../../../config/base/json";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { isMovablePrimary } from "../../deploy/nodes/postgres";
 import { mayRunOn, requestOf, selects, shortages } from "../../health/pods/podFit";

@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
 import { nodeInstaller } from "../../../components/talos/installer";
-import { versionKeys } from "../../../config/deployedVersions";
-import type { Settings } from "../../../config/schema";
-import { schematicIdOf } from "../../../config/schematicId";
+import { versionKeys } from "../../../config/deployed/state/versions";
+import type { Settings } from "../../../config/sections/settings";
+import { schematicIdOf } from "../../../config/model/nodes/schematicId";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { uncordon } from "../../deploy/nodes/drain";
 import type { Journal, UnfinishedUpgrade } from "../../deploy/nodes/upgradeJournal";

@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import { upgradeVariable } from "../../../config/upgradeRun";
+import { messageOf } from "../../../config/base/messageOf";
+import { upgradeVariable } from "../../../config/deployed/state/upgradeRun";
 import type { NodeContext } from "../../deploy/nodes/context";
 import {
   afterRestart,

@@ -1,7 +1,7 @@
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import type { Json } from "../../../config/json";
-import { patchesOf } from "../../../config/planning/deployedNodes";
-import { clusterMtu } from "../../../config/planning/mtuChain";
+import type { Json } from "../../../config/base/json";
+import { patchesOf } from "../../../config/deployed/state/nodes";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { needsReboot } from "../../deploy/guard/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { configurationUrn, healthProblems } from "../../deploy/nodes/health";

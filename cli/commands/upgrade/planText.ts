@@ -1,5 +1,5 @@
-import { topologyOf } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import { topologyOf } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";
 import {
   describeChange,

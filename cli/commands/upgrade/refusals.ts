@@ -1,9 +1,9 @@
 import { nodeInstaller } from "../../../components/talos/installer";
 import { imageFields, imageIn } from "../../../components/talos/versions";
-import type { Json } from "../../../config/json";
-import { formatValue } from "../../../config/problem";
-import type { Settings } from "../../../config/schema";
-import { schematicIdOf } from "../../../config/schematicId";
+import type { Json } from "../../../config/base/json";
+import { formatValue } from "../../../config/problems/problem";
+import type { Settings } from "../../../config/sections/settings";
+import { schematicIdOf } from "../../../config/model/nodes/schematicId";
 import {
   minorDistance,
   minorOf,
@@ -11,7 +11,7 @@ import {
   supportedVersions,
   tagOf,
   versionObstacle,
-} from "../../../config/versions";
+} from "../../../config/base/versions";
 import type { RunningNode } from "../../deploy/nodes/runningVersions";
 import {
   versionKeyOf,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { withFilesBeside } from "../../../config/filesBeside";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
+import { withFilesBeside } from "../../../config/file/filesBeside";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
 
 /**
  * Each Pulumi run of an upgrade reads the stack file again, without a question or the version guard.

@@ -1,9 +1,9 @@
 import { machineStage } from "../../../components/gate/machineState";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { nodeInstaller } from "../../../components/talos/installer";
-import { type Json, textAt } from "../../../config/json";
-import { shortSchematic } from "../../../config/schematicId";
-import { minorDistance } from "../../../config/versions";
+import { type Json, textAt } from "../../../config/base/json";
+import { shortSchematic } from "../../../config/model/nodes/schematicId";
+import { minorDistance } from "../../../config/base/versions";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { drain, uncordon } from "../../deploy/nodes/drain";
 import { afterRestart, awaitHealthy, passGate, waitForNodes } from "../../deploy/nodes/health";

@@ -1,8 +1,8 @@
 import ipaddr from "ipaddr.js";
 import type { FailedConnection } from "../../../components/gate/failedConnections";
-import { contains } from "../../../config/cidr";
-import { hasSite } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import { contains } from "../../../config/base/cidr";
+import { hasSite } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import { lookupVariable, publicAddress } from "./publicAddress";
 
 export const talosPort = 50_000;

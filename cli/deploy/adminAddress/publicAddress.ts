@@ -1,5 +1,5 @@
-import { ipv4 } from "../../../config/formats";
-import { mayConnectTo } from "../../../config/simulatedRun";
+import { ipv4 } from "../../../config/sections/values/formats";
+import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import { sendRequest } from "../../base/http/request";
 
 export const lookupVariable = "HYBRID_PUBLIC_ADDRESS_URL";

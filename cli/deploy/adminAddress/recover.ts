@@ -1,10 +1,10 @@
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
-import { contains } from "../../../config/cidr";
-import { type Json, textAt } from "../../../config/json";
-import type { ExportedState } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
-import { readStackFile } from "../../../config/stackFile";
+import { contains } from "../../../config/base/cidr";
+import { type Json, textAt } from "../../../config/base/json";
+import type { ExportedState } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { readStackFile } from "../../../config/file/stackFile";
 import { rewriteFile } from "../../base/files/newFile";
 import { NotYet } from "../../base/wait";
 import { connectionError } from "../../health/doctor/reachability";

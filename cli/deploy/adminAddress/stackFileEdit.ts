@@ -1,5 +1,5 @@
 import { isScalar, isSeq } from "yaml";
-import { parseStackFile } from "../../../config/stackText";
+import { parseStackFile } from "../../../config/file/stackText";
 import { features } from "../../../features";
 
 /**

@@ -1,12 +1,12 @@
-import { appsIn } from "../../../config/apps/resolved";
-import { type Bill, totalEuros } from "../../../config/cost/bill";
-import type { Billable } from "../../../config/cost/billable";
-import { ownersBill } from "../../../config/cost/ownersBill";
-import { volumeGb } from "../../../config/cost/quantity";
-import { hetznerStorageClasses } from "../../../config/cost/volumeLedger";
-import { type Json, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
-import { valueAt } from "../../../config/values";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { type Bill, totalEuros } from "../../../config/model/cost/bill";
+import type { Billable } from "../../../config/model/cost/billable";
+import { ownersBill } from "../../../config/model/cost/ownersBill";
+import { volumeGb } from "../../../config/model/cost/quantity";
+import { hetznerStorageClasses } from "../../../config/model/cost/volumeLedger";
+import { type Json, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
+import { valueAt } from "../../../config/base/values";
 import { claimsOf } from "./claims";
 
 const volume = (name: string, sizeGb = 0): Billable => ({

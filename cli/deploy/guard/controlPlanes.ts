@@ -1,4 +1,4 @@
-import { isMachineResource, resourceType } from "../../../config/resourceTypes";
+import { isMachineResource, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { bootstrapType } from "../../stack/state/resources";
 import type { Outage } from "./outages";
 import { isReplacedOrDeleted, latestState, type Plan, type PlannedResource } from "./plan";

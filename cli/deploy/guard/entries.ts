@@ -1,11 +1,7 @@
-import {
-  aboutRemovalIn,
-  featureKeyOf,
-  featureType,
-} from "../../../config/features/deployedFeatures";
-import { aboutApp } from "../../../config/planning/appChanges";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAt } from "../../../config/values";
+import { aboutRemovalIn, featureKeyOf, featureType } from "../../../config/deployed/state/features";
+import { aboutApp } from "../../../config/deployed/apps/changes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 import { isHarmless } from "./harmless";
 import { isRetained, type Plan, type PlannedResource } from "./plan";

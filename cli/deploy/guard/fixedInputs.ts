@@ -1,7 +1,7 @@
-import { claimedGib } from "../../../config/cost/quantity";
-import { formatJson, valueAt } from "../../../config/values";
-import { minorDistance, tagOf } from "../../../config/versions";
-import { maskedSecret } from "../../../config/pulumi/engineValues";
+import { claimedGib } from "../../../config/model/cost/quantity";
+import { formatJson, valueAt } from "../../../config/base/values";
+import { minorDistance, tagOf } from "../../../config/base/versions";
+import { maskedSecret } from "../../../config/base/pulumi/engineValues";
 import type { PlannedResource } from "./plan";
 
 interface FixedInput {

@@ -1,7 +1,7 @@
-import { isKeptNamespace } from "../../../config/apps/keptNamespace";
-import { savedDirectoryMark } from "../../../config/backups/claims";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAt } from "../../../config/values";
+import { isKeptNamespace } from "../../../config/deployed/apps/keptNamespace";
+import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../../config/base/values";
 import { isRetained, type PlannedResource } from "./plan";
 import { isSharedAccess } from "./protectedTypes";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { expectedValue } from "../../../config/expectedValue";
+import { expectedValue } from "../../../config/problems/expectedValue";
 import { readYaml, schemaProblems } from "../../base/files/yamlFile";
 import { PlanError } from "./planError";
 import { overridableRules, type Violation } from "./violations";

@@ -1,4 +1,4 @@
-import type { StatedVolumes } from "../../../config/policySettings";
+import type { StatedVolumes } from "../../../config/sections/policy";
 
 /** Operations of the engine (3.259) in a preview. */
 export const operations = [

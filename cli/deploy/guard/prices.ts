@@ -1,14 +1,14 @@
-import { createBill, type Bill, totalEuros } from "../../../config/cost/bill";
+import { createBill, type Bill, totalEuros } from "../../../config/model/cost/bill";
 import {
   hetznerBillables,
   type HetznerResource,
   orderedOnLabel,
-} from "../../../config/cost/hetznerBillables";
-import { hetznerPrices } from "../../../config/prices/hetzner";
-import { priceAgeDays, serverPrice, maximumPriceAgeDays } from "../../../config/prices/lookup";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAtPath } from "../../../config/values";
-import { unknownValue } from "../../../config/pulumi/engineValues";
+} from "../../../config/model/cost/hetznerBillables";
+import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
+import { priceAgeDays, serverPrice, maximumPriceAgeDays } from "../../../config/model/cost/lookup";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAtPath } from "../../../config/base/values";
+import { unknownValue } from "../../../config/base/pulumi/engineValues";
 import type { Plan, PlannedResource, ResourceState } from "./plan";
 import { requestedVolumes } from "./volumeClaims";
 

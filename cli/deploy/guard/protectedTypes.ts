@@ -1,6 +1,6 @@
-import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
-import { valueAt } from "../../../config/values";
+import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
+import { valueAt } from "../../../config/base/values";
 import { isReplacedOrDeleted, type PlannedResource } from "./plan";
 
 const volumeTypes: readonly RegExp[] = [

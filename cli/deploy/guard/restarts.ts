@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { imageIn } from "../../../components/talos/versions";
-import type { Json } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAt } from "../../../config/values";
-import { minorDistance, tagOf } from "../../../config/versions";
+import type { Json } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../../config/base/values";
+import { minorDistance, tagOf } from "../../../config/base/versions";
 import type { PlannedResource } from "./plan";
 
 /** Inputs that change without a restart. Inputs that are not listed count as a restart. */

@@ -1,5 +1,5 @@
-import { majorityOf } from "../../../config/planning/topology";
-import { resourceType } from "../../../config/resourceTypes";
+import { majorityOf } from "../../../config/model/nodes/topology";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { groupBy } from "../../base/groupBy";
 import { isFailedCreation } from "../../stack/state/failedCreation";
 import { type ControlPlane, controlPlanes, outagesOf } from "./controlPlanes";

@@ -1,4 +1,4 @@
-import type { CostItems } from "../../../config/cost/hetznerBillables";
+import type { CostItems } from "../../../config/model/cost/hetznerBillables";
 import { features } from "../../../features";
 import { setEnabledFeatures } from "../../../policies/engine/enabledFeatures";
 import { programVolumes, volumeCosts } from "../../../policies/read/volumes/programVolumes";

@@ -1,6 +1,6 @@
 import type { z } from "zod";
-import { cleanForm } from "../../../config/cleanForm";
-import { formatValue, type Problem } from "../../../config/problem";
+import { cleanForm } from "../../../config/sections/values/cleanForm";
+import { formatValue, type Problem } from "../../../config/problems/problem";
 import { UnavailableError } from "../../base/unavailableError";
 
 /** An answer that cannot be used. Its question is asked again. */

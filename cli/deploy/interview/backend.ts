@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { textAt } from "../../../config/json";
-import { formatValue } from "../../../config/problem";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { PulumiError } from "../../../config/pulumi/error";
-import { pulumiHome, userDirectory } from "../../../config/pulumiHome";
-import { parseYaml } from "../../../config/yamlText";
+import { textAt } from "../../../config/base/json";
+import { formatValue } from "../../../config/problems/problem";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import type { PulumiError } from "../../../config/base/pulumi/error";
+import { pulumiHome, userDirectory } from "../../../config/base/pulumi/home";
+import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import { tryReadJson } from "../../base/files/tryRead";
 import { shellWord } from "../../base/terminal/shell";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { formatValue } from "../../../config/problem";
-import { decodeText } from "../../../config/yamlText";
+import { formatValue } from "../../../config/problems/problem";
+import { decodeText } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Choice, Dialog, Prompts } from "../../base/terminal/dialog";
 import { UnavailableError } from "../../base/unavailableError";

@@ -20,18 +20,18 @@ import {
   volumesLabel,
 } from "../../../components/machines/own/installation";
 import { diskImageUrl, schematic } from "../../../components/schematic";
-import { shareKey } from "../../../config/apps/machineShares";
-import { networkOf } from "../../../config/cidr";
-import { ipv4 } from "../../../config/formats";
+import { shareKey } from "../../../config/model/storage/machineShares";
+import { networkOf } from "../../../config/base/cidr";
+import { ipv4 } from "../../../config/sections/values/formats";
 import {
   type DiskSettings,
   diskIdentifier,
   diskSelector,
   type MachineSettings,
-} from "../../../config/planning/machineSchema";
-import { systemGiB } from "../../../config/planning/systemDisk";
-import type { MachineNode } from "../../../config/planning/topology";
-import type { AnyShare } from "../../../config/sharedStorageSchema";
+} from "../../../config/sections/machine";
+import { systemGiB } from "../../../config/model/storage/systemDisk";
+import type { MachineNode } from "../../../config/model/nodes/topology";
+import type { AnyShare } from "../../../config/sections/sharedStorage";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
 import { table } from "../../base/terminal/table";

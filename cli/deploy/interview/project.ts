@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { packageDirectory, projectDirectory } from "../../../config/root";
-import { parseYaml } from "../../../config/yamlText";
+import { packageDirectory, projectDirectory } from "../../../config/base/root";
+import { parseYaml } from "../../../config/file/yamlText";
 import { ensureIdentity } from "../../backups/keys";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";

@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { formatValue } from "../../../config/problem";
+import { formatValue } from "../../../config/problems/problem";
 import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
 import { shellWord } from "../../base/terminal/shell";
 import { UnavailableError } from "../../base/unavailableError";

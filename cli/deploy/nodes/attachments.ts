@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { textAt } from "../../../config/json";
-import type { Site } from "../../../config/schema";
-import { siteLabelKey } from "../../../config/siteLabel";
+import { textAt } from "../../../config/base/json";
+import type { Site } from "../../../config/sections/settings";
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import { NotYet } from "../../base/wait";
 import {
   attachmentsPath,

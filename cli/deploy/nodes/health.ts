@@ -3,9 +3,9 @@ import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
 import type { GatePhase } from "../../../components/gate/gateRequest";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { deviceDomain } from "../../../config/nodeLabels";
+import { type Json, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { deviceDomain } from "../../../config/model/nodes/labels";
 import { shellWord } from "../../base/terminal/shell";
 import { NotYet, type WaitOptions } from "../../base/wait";
 import {

@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { findNamed } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";

@@ -1,9 +1,9 @@
 import { imageKind } from "../../../components/schematic";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { imageSuffix } from "../../../config/planning/proxmoxHosts";
-import { isOwnMachine, isVm, vendorOf } from "../../../config/planning/topology";
-import type { StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { imageSuffix } from "../../../config/model/nodes/proxmoxHosts";
+import { isOwnMachine, isVm, vendorOf } from "../../../config/model/nodes/topology";
+import type { StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { policyPack } from "../../stack/state/runEngine";
 import type { NodeContext } from "./context";

@@ -1,8 +1,8 @@
-import { networkOf, overlap } from "../../../config/cidr";
-import { locationOf } from "../../../config/nodeLabels";
-import { hostOf, isVm } from "../../../config/planning/topology";
-import { resourceType } from "../../../config/resourceTypes";
-import { serverTypes } from "../../../config/serverTypes";
+import { networkOf, overlap } from "../../../config/base/cidr";
+import { locationOf } from "../../../config/model/nodes/labels";
+import { hostOf, isVm } from "../../../config/model/nodes/topology";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { serverTypes } from "../../../config/sections/values/serverTypes";
 import type { StackContext } from "../../stack/context";
 import type { Plan } from "../guard/plan";
 

@@ -1,7 +1,7 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { databaseLabel } from "../../../config/backups/claims";
-import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/json";
-import { topologyOf } from "../../../config/planning/topology";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/base/json";
+import { topologyOf } from "../../../config/model/nodes/topology";
 import {
   annotationOf,
   isActive,

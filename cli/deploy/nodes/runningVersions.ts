@@ -1,8 +1,8 @@
 import { nodeInstaller } from "../../../components/talos/installer";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { schematicAnnotation, schematicIdOf } from "../../../config/schematicId";
-import type { KubernetesPart } from "../../../config/upgradeRun";
-import { tagOf } from "../../../config/versions";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { schematicAnnotation, schematicIdOf } from "../../../config/model/nodes/schematicId";
+import type { KubernetesPart } from "../../../config/deployed/state/upgradeRun";
+import { tagOf } from "../../../config/base/versions";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { annotationOf, findNamed, qualifiedName } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";

@@ -1,5 +1,5 @@
-import { deployedVersions } from "../../../config/deployedVersions";
-import { isOlder, talosctlFor, versionIn } from "../../../config/versions";
+import { deployedVersions } from "../../../config/deployed/state/versions";
+import { isOlder, talosctlFor, versionIn } from "../../../config/base/versions";
 import type { NodeContext } from "./context";
 import { outputOf } from "./programs";
 

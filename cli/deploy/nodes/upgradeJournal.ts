@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { UpgradeStep, UpgradeTarget } from "./upgradeSteps";
 

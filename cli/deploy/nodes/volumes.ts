@@ -1,8 +1,8 @@
 import { dnsNamespace, galeraName } from "../../../components/dns/names";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../../components/vault/names";
-import { isList, type Json, objectsAt, textAt } from "../../../config/json";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { isList, type Json, objectsAt, textAt } from "../../../config/base/json";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import {
   isActive,
   nameOf,

@@ -1,12 +1,12 @@
-import { resolveApp } from "../../../config/apps/resolve";
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { inheritedBackupsOf, sharedDirectoriesOf } from "../../../config/apps/shares";
-import { backupPrefix } from "../../../config/backups/destination";
-import { inventoryOf } from "../../../config/backups/inventory";
-import type { DataEntry } from "../../../config/backups/dataEntry";
-import { verifyRunsOf } from "../../../config/backups/server";
-import { daysPerMonth } from "../../../config/cron";
-import type { Settings } from "../../../config/schema";
+import { resolveApp } from "../../../config/model/apps/resolve";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { inheritedBackupsOf, sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import { backupPrefix } from "../../../config/model/backups/destination";
+import { inventoryOf } from "../../../config/model/backups/inventory";
+import type { DataEntry } from "../../../config/model/backups/dataEntry";
+import { verifyRunsOf } from "../../../config/model/backups/server";
+import { daysPerMonth } from "../../../config/base/cron";
+import type { Settings } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
 
 const width = 96;

@@ -1,9 +1,9 @@
 import { stringify } from "yaml";
-import { stackSchemaOf } from "../../../config/features/stackSchema";
-import { deepEqual, isList, isObject, type Json, textAt } from "../../../config/json";
-import type { DecryptedConfig } from "../../../config/pulumi/cli";
-import { readStackFile } from "../../../config/stackFile";
-import { parseSection } from "../../../config/stackText";
+import { stackSchemaOf } from "../../../config/sections/stackSchema";
+import { deepEqual, isList, isObject, type Json, textAt } from "../../../config/base/json";
+import type { DecryptedConfig } from "../../../config/base/pulumi/cli";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseSection } from "../../../config/file/stackText";
 import { features } from "../../../features";
 import type { StackContext } from "../../stack/context";
 import type { KeyEdit, PreviewEvents } from "./events";

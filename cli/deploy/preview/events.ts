@@ -1,8 +1,8 @@
-import { type ClusterVersions, deployedVersions } from "../../../config/deployedVersions";
-import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { gatewayName } from "../../../config/planning/gatewayListeners";
-import { resourceType } from "../../../config/resourceTypes";
-import { toStrings } from "../../../config/values";
+import { type ClusterVersions, deployedVersions } from "../../../config/deployed/state/versions";
+import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { gatewayName } from "../../../config/model/network/gatewayListeners";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { toStrings } from "../../../config/base/values";
 import { groupBy } from "../../base/groupBy";
 import { type VersionChange, versionChanges } from "./versionChanges";
 

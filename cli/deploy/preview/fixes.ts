@@ -6,7 +6,7 @@ import {
   type JsonObject,
   mergeJson,
   ownValue,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import { policyKey, splitOffer } from "../../../policies/engine/stackFileLine";
 
 /**

@@ -1,13 +1,17 @@
 import { isIPv4 } from "node:net";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { terminatesTls } from "../../../config/planning/gatewayListeners";
-import { homeAccessOf, homeHostnames } from "../../../config/planning/homeAccess";
-import { gatewayNames, gatewayRecord, manualRecords } from "../../../config/planning/hostnames";
-import { recordTargets, scopeOf } from "../../../config/planning/recordTargets";
-import { providerZones } from "../../../config/planning/zones/managedZones";
-import { isWithin } from "../../../config/planning/zones/names";
-import { parseZones, zoneOf } from "../../../config/planning/zones/parseZones";
-import type { Settings } from "../../../config/schema";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { terminatesTls } from "../../../config/model/network/gatewayListeners";
+import { homeAccessOf, homeHostnames } from "../../../config/model/network/homeAccess";
+import {
+  gatewayNames,
+  gatewayRecord,
+  manualRecords,
+} from "../../../config/model/cluster/hostnames";
+import { recordTargets, scopeOf } from "../../../config/model/dns/recordTargets";
+import { providerZones } from "../../../config/model/dns/managedZones";
+import { isWithin } from "../../../config/sections/values/dnsNames";
+import { parseZones, zoneOf } from "../../../config/model/dns/parseZones";
+import type { Settings } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
 
 export const deployedAddresses = (outputs: Json): ReadonlyMap<string, string> =>

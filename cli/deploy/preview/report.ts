@@ -1,7 +1,13 @@
-import type { PlannedFeature } from "../../../config/features/plan";
-import { deepEqual, type JsonObject, objectAt, templateText, textAt } from "../../../config/json";
-import { hasSite } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import type { PlannedFeature } from "../../../config/model/features/plan";
+import {
+  deepEqual,
+  type JsonObject,
+  objectAt,
+  templateText,
+  textAt,
+} from "../../../config/base/json";
+import { hasSite } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import { splitOffer } from "../../../policies/engine/stackFileLine";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
@@ -19,7 +25,7 @@ import { fixesIn, offeredSection } from "./fixes";
 import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
 import { talosSupportLines } from "./talosSupport";
 import { downgradeWarnings } from "./versionChanges";
-import { withoutDecrypted } from "../../../config/messages/decrypted";
+import { withoutDecrypted } from "../../../config/problems/decrypted";
 
 const maxProperties = 3;
 

@@ -1,5 +1,5 @@
-import type { ClusterVersions } from "../../../config/deployedVersions";
-import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/versions";
+import type { ClusterVersions } from "../../../config/deployed/state/versions";
+import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/base/versions";
 
 interface RunningCluster {
   readonly stack: string;

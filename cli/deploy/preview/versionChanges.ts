@@ -1,9 +1,9 @@
 import { images as platformImages } from "../../../catalog/images";
-import { type Images, imagesIn } from "../../../config/apps/deployedImages";
-import { repositoryOf } from "../../../config/apps/imageName";
-import { compareReleases, releaseOf } from "../../../config/apps/tags";
-import { imageVersion } from "../../../config/apps/version";
-import { tagOf } from "../../../config/versions";
+import { type Images, imagesIn } from "../../../config/deployed/apps/images";
+import { repositoryOf } from "../../../config/model/images/imageName";
+import { compareReleases, releaseOf } from "../../../config/model/images/tags";
+import { imageVersion } from "../../../config/model/images/version";
+import { tagOf } from "../../../config/base/versions";
 
 /** A container of a deployed application that gets another image. */
 export interface VersionChange {

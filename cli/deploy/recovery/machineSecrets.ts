@@ -1,6 +1,6 @@
-import type { ExportedState, StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAtPath } from "../../../config/values";
+import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAtPath } from "../../../config/base/values";
 
 const secretsIn = (resources: readonly StateResource[]): StateResource | undefined =>
   resources.find(({ type }) => type === resourceType.machineSecrets);

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { ExportedState } from "../../../config/pulumi/state";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import type { ExportedState } from "../../../config/base/pulumi/state";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import {
   type Candidate,

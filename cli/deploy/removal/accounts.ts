@@ -1,6 +1,6 @@
-import { type Json, templateText, textAt, valueAt } from "../../../config/json";
-import { hasAccountAt } from "../../../config/planning/topology";
-import type { Site } from "../../../config/schema";
+import { type Json, templateText, textAt, valueAt } from "../../../config/base/json";
+import { hasAccountAt } from "../../../config/model/nodes/topology";
+import type { Site } from "../../../config/sections/settings";
 import type { StackContext } from "../../stack/context";
 import {
   inputsOf,

@@ -1,5 +1,5 @@
-import type { ExportedState } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import type { ExportedState } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isProvider, referenceOf, type Resource } from "../../stack/state/resources";
 import { withResources } from "../../stack/state/stateEdits";
 

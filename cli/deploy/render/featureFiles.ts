@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { type ChartValues, releaseValues } from "../../../catalog/values";
-import { objectsOf } from "../../../config/features/planObjects";
-import type { Settings } from "../../../config/schema";
+import { objectsOf } from "../../../config/model/features/planObjects";
+import type { Settings } from "../../../config/sections/settings";
 
 const yamlOf = (document: object): string =>
   stringify(document, { aliasDuplicateObjects: false, lineWidth: 0, compat: "yaml-1.1" });

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { dummySetting } from "../../../config/encryptedSettings";
-import { messageOf } from "../../../config/messageOf";
-import { generatorContract } from "../../../config/planning/talosLibrary";
-import { MissingProgramError, runSync } from "../../../config/processes";
-import type { NodeSettings, Settings } from "../../../config/schema";
-import { StackFileError } from "../../../config/stackFile";
-import { minorDistance, versionIn } from "../../../config/versions";
+import { dummySetting } from "../../../config/file/encryptedSettings";
+import { messageOf } from "../../../config/base/messageOf";
+import { generatorContract } from "../../../config/model/nodes/talosLibrary";
+import { MissingProgramError, runSync } from "../../../config/base/processes";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
+import { StackFileError } from "../../../config/file/stackFile";
+import { minorDistance, versionIn } from "../../../config/base/versions";
 import { toolDirectory } from "../../../simulation/installation";
 import {
   generateConfiguration,

@@ -5,8 +5,8 @@ import {
 } from "../../../components/talos/cluster";
 import { serializeDocument } from "../../../components/talos/document";
 import { addressDocument, nodeDocuments } from "../../../components/talos/machineDocuments";
-import { clusterMtu } from "../../../config/planning/mtuChain";
-import type { NodeSettings, Settings } from "../../../config/schema";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
 
 /** Documentation network (RFC 5737), for addresses that Hetzner assigns during the deployment. */
 const placeholderPrefix = "203.0.113.";

@@ -42,17 +42,20 @@ import {
 import { csiDriverValues } from "../../../components/secrets/csi";
 import { flavors } from "../../../components/vault/flavors";
 import { vaultValues } from "../../../components/vault/values";
-import { hasOtherLocations } from "../../../config/nodeLabels";
-import { listenerHostnames } from "../../../config/planning/apps";
-import { failureImpactSummary } from "../../../config/planning/failureImpact";
-import { hasTenants, tenantListenersOf } from "../../../config/planning/gatewayListeners";
-import { clusterMtu, type MtuChain } from "../../../config/planning/mtuChain";
-import { placementOf } from "../../../config/planning/placement";
-import { withReadyMade } from "../../../config/planning/readyMadeSettings";
-import { hasSite, hasVendor } from "../../../config/planning/topology";
-import { machineStorageClass, machinesWithVolumes } from "../../../config/planning/volumeClasses";
-import { planZones } from "../../../config/planning/zones/plan";
-import type { Settings } from "../../../config/schema";
+import { hasOtherLocations } from "../../../config/model/nodes/labels";
+import { listenerHostnames } from "../../../config/model/apps/apps";
+import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
+import { hasTenants, tenantListenersOf } from "../../../config/model/network/gatewayListeners";
+import { clusterMtu, type MtuChain } from "../../../config/model/network/mtuChain";
+import { placementOf } from "../../../config/model/nodes/placement";
+import { withReadyMade } from "../../../config/model/apps/readyMadeSettings";
+import { hasSite, hasVendor } from "../../../config/model/nodes/topology";
+import {
+  machineStorageClass,
+  machinesWithVolumes,
+} from "../../../config/model/storage/volumeClasses";
+import { planZones } from "../../../config/model/dns/plan";
+import type { Settings } from "../../../config/sections/settings";
 import { featureFiles } from "./featureFiles";
 import { nodeConfiguration } from "./nodeConfiguration";
 

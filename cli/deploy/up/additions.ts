@@ -1,5 +1,5 @@
-import { isList, isObject, type Json, ownValue } from "../../../config/json";
-import type { StateResource } from "../../../config/pulumi/state";
+import { isList, isObject, type Json, ownValue } from "../../../config/base/json";
+import type { StateResource } from "../../../config/base/pulumi/state";
 import { describeResource } from "./unrecorded";
 
 /** The paths of the lists that have more entries in the cluster. */

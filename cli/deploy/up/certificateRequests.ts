@@ -1,10 +1,10 @@
 import { lookup } from "node:dns/promises";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
-import { gatewayNamespace } from "../../../config/planning/gatewayListeners";
-import { homeAccessOf, homeHostnames } from "../../../config/planning/homeAccess";
-import { gatewayNames, gatewayRecord, isAddress } from "../../../config/planning/hostnames";
-import type { Settings } from "../../../config/schema";
+import { type Json, textAt } from "../../../config/base/json";
+import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
+import { homeAccessOf, homeHostnames } from "../../../config/model/network/homeAccess";
+import { gatewayNames, gatewayRecord, isAddress } from "../../../config/model/cluster/hostnames";
+import type { Settings } from "../../../config/sections/settings";
 import type { Snapshot } from "../../health/status/snapshot";
 import { textsAt } from "../../health/verify/hostnames";
 import type { Cluster } from "../../stack/cluster/cluster";

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
-import { mayConnectTo } from "../../../config/simulatedRun";
+import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { printable } from "../../base/terminal/printable";
 import { hasExternalSchema } from "../../base/tools/helmSchema";
 import { inParallel } from "../../stack/inParallel";
-import { maskedSecret, unknownValue } from "../../../config/pulumi/engineValues";
+import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
 import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
 

@@ -1,4 +1,4 @@
-import type { RunOptions } from "../../../config/processes";
+import type { RunOptions } from "../../../config/base/processes";
 import { runChecks } from "../../health/checks/runChecks";
 import { lock } from "../../health/doctor/lock";
 import { writeCredentials } from "../../stack/cluster/credentials";

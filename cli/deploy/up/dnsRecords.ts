@@ -5,7 +5,7 @@ import {
   zonesPath,
 } from "../../../components/dns/synchronize";
 import { gatewayName, gatewayNamespace } from "../../../components/platform/gateway";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
 

@@ -1,6 +1,6 @@
-import { changeCommand } from "../../../config/fix";
-import type { ExportedState } from "../../../config/pulumi/state";
-import { isMachineResource } from "../../../config/resourceTypes";
+import { changeCommand } from "../../../config/problems/fix";
+import type { ExportedState } from "../../../config/base/pulumi/state";
+import { isMachineResource } from "../../../config/base/pulumi/resourceTypes";
 import { ageRows, type StoredData, storedData, unreadableBuckets } from "../../backups/data/stored";
 import { table } from "../../base/terminal/table";
 import { bootstrapOf } from "../../stack/state/resources";

@@ -1,5 +1,5 @@
-import { featureKeyOf } from "../../../config/features/deployedFeatures";
-import { featureFile } from "../../../config/features/featureFile";
+import { featureKeyOf } from "../../../config/deployed/state/features";
+import { featureFile } from "../../../config/model/features/featureFile";
 import type { Plan } from "../guard/plan";
 
 /** The default export of a feature's `up.ts`: lines before the question of `hybrid up`. */

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { valueAt } from "../../../config/values";
+import { type Json, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { valueAt } from "../../../config/base/values";
 import { readJournal } from "../../backups/loss/journal";
 import { exitCodes } from "../../base/command/exitCodes";
 import { statusThrough } from "../../health/status/clusterStatus";

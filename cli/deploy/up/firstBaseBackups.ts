@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import { valueAt } from "../../../config/values";
+import { messageOf } from "../../../config/base/messageOf";
+import { valueAt } from "../../../config/base/values";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";
 import type { Holder, Log } from "../../backups/data/holder";
 import { findHolders, searchesOf } from "../../backups/data/searches";

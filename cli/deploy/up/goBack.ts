@@ -1,5 +1,5 @@
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import type { Settings } from "../../../config/schema";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import type { Settings } from "../../../config/sections/settings";
 import type { VersionChange } from "../preview/versionChanges";
 
 /** A change with the image that the container has before it. */

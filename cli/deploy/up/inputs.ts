@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
-import { withFilesBeside } from "../../../config/filesBeside";
-import { readStackFileAt } from "../../../config/stackFile";
+import { withFilesBeside } from "../../../config/file/filesBeside";
+import { readStackFileAt } from "../../../config/file/stackFile";
 import { features } from "../../../features";
 import { checksumOf } from "../../base/files/checksum";
 import { tryRead } from "../../base/files/tryRead";

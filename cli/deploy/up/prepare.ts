@@ -1,10 +1,10 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { placeholderProblems } from "../../../config/checks/placeholders";
-import { ConfigError } from "../../../config/configError";
-import { messageOf } from "../../../config/messageOf";
-import type { ExportedState } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import { placeholderProblems } from "../../../config/checks/input/placeholders";
+import { ConfigError } from "../../../config/problems/configError";
+import { messageOf } from "../../../config/base/messageOf";
+import type { ExportedState } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { refuseDuringRestore } from "../../backups/loss/unfinished";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckResult } from "../../health/checks/runChecks";

@@ -1,10 +1,10 @@
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { type Json, objectAt, textAt } from "../../../config/json";
-import { factsVariable, parseFacts } from "../../../config/pulumi/runFacts";
-import { resourceType } from "../../../config/resourceTypes";
-import { readStackFile } from "../../../config/stackFile";
-import { parseSection, parseStackFile } from "../../../config/stackText";
+import { type Json, objectAt, textAt } from "../../../config/base/json";
+import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseSection, parseStackFile } from "../../../config/file/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { policyPack, runEngine } from "../../stack/state/runEngine";

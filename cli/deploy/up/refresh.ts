@@ -1,10 +1,10 @@
-import { withKeptVersions } from "../../../config/apps/keptVersions";
-import { ConfigError } from "../../../config/configError";
-import { settingFix } from "../../../config/fix";
-import type { JsonObject } from "../../../config/json";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import { pendingOperations, type StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
+import { ConfigError } from "../../../config/problems/configError";
+import { settingFix } from "../../../config/problems/fix";
+import type { JsonObject } from "../../../config/base/json";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import { pendingOperations, type StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
 import { isRepeated, refreshArguments, withRepeatedUpdates } from "../../stack/state/stateEdits";
 import { firstNames } from "../../stack/texts";

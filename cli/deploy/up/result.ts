@@ -1,9 +1,9 @@
-import { lanNodesOf, lanPagesOf } from "../../../config/apps/lanAddress";
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { isStopped } from "../../../config/apps/stopped";
-import { type Json, objectAt, templateText } from "../../../config/json";
-import { gatewayNames } from "../../../config/planning/hostnames";
-import { entryOf } from "../../../config/planning/readyMadeSettings";
+import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { isStopped } from "../../../config/model/apps/stopped";
+import { type Json, objectAt, templateText } from "../../../config/base/json";
+import { gatewayNames } from "../../../config/model/cluster/hostnames";
+import { entryOf } from "../../../config/model/apps/readyMadeSettings";
 import { type Monitoring, receiversOf } from "../../../features/monitoring/schema";
 import type { Status } from "../../health/status/clusterStatus";
 import { hasCertificates } from "../../health/status/hostnames";

@@ -1,7 +1,7 @@
-import { messageOf } from "../../../config/messageOf";
-import { aboutApp } from "../../../config/planning/appChanges";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAt } from "../../../config/values";
+import { messageOf } from "../../../config/base/messageOf";
+import { aboutApp } from "../../../config/deployed/apps/changes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../../config/base/values";
 import { leftoverBackups } from "../../backups/leftovers/backups";
 import type { LeftoverSearch, PurgeContext } from "../../backups/leftovers/leftover";
 import { leftoverVolumes } from "../../backups/leftovers/volumes";

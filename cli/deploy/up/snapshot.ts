@@ -7,11 +7,11 @@ import {
   type Schematic,
   snapshotSelector,
 } from "../../../components/schematic";
-import { type Json, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { hasSite } from "../../../config/planning/topology";
-import type { RunResult } from "../../../config/processes";
-import type { Settings } from "../../../config/schema";
+import { type Json, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { hasSite } from "../../../config/model/nodes/topology";
+import type { RunResult } from "../../../config/base/processes";
+import type { Settings } from "../../../config/sections/settings";
 import { curlCommand, jsonBody, sendRequest } from "../../base/http/request";
 import { extended } from "../../stack/context";
 import { plannedSettings } from "../../stack/state/clusterVersions";

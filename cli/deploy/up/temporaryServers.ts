@@ -1,5 +1,5 @@
-import { numberAt, objectsAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { numberAt, objectsAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { NotYet } from "../../base/wait";
 import type { StackContext } from "../../stack/context";
 import type { Hetzner } from "../../stack/vendors/hetzner";

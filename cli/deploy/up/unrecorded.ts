@@ -1,9 +1,9 @@
 import { type Connection, UnreachableError } from "../../../components/kubernetes/connection";
-import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import type { ExportedState, StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
-import { mayConnectTo } from "../../../config/simulatedRun";
+import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import { once } from "../../base/once";
 import { ignoreMissing } from "../../stack/cluster/cluster";
 import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";

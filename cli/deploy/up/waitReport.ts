@@ -1,7 +1,7 @@
 import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { printable } from "../../base/terminal/printable";
 import {
   type ClusterReader,

@@ -1,8 +1,8 @@
-import { isCommit, type Release, releaseOf } from "../../../config/apps/tags";
-import { isOlder } from "../../../config/apps/updatePath";
-import { imageVersion } from "../../../config/apps/version";
-import { databaseImageOf } from "../../../config/planning/databaseImages";
-import { tagOf } from "../../../config/versions";
+import { isCommit, type Release, releaseOf } from "../../../config/model/images/tags";
+import { isOlder } from "../../../config/model/images/updatePath";
+import { imageVersion } from "../../../config/model/images/version";
+import { databaseImageOf } from "../../../config/model/images/databaseImages";
+import { tagOf } from "../../../config/base/versions";
 import { doubtOf, entryWithStops, newestOf, releasesIn, successorsOf, upToStop } from "./newer";
 import type { Pin } from "./pins";
 import type { Build } from "./tagList";

@@ -1,7 +1,7 @@
-import type { ResolvedApp } from "../../../config/apps/app";
-import { withKeptVersions } from "../../../config/apps/keptVersions";
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { formatValue } from "../../../config/problem";
+import type { ResolvedApp } from "../../../config/model/apps/app";
+import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../../stack/context";
 import { registryLogins } from "./logins";

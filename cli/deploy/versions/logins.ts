@@ -1,5 +1,5 @@
 import { registryLogin } from "../../../catalog/registry";
-import { imageNameOf } from "../../../config/apps/imageName";
+import { imageNameOf } from "../../../config/model/images/imageName";
 import type { RegistryLogin } from "../../base/http/registryClient";
 import { once } from "../../base/once";
 import type { StackContext } from "../../stack/context";

@@ -1,7 +1,7 @@
-import { imageNameOf, repositoryOf } from "../../../config/apps/imageName";
-import { imageVersion } from "../../../config/apps/version";
-import { messageOf } from "../../../config/messageOf";
-import { tagOf } from "../../../config/versions";
+import { imageNameOf, repositoryOf } from "../../../config/model/images/imageName";
+import { imageVersion } from "../../../config/model/images/version";
+import { messageOf } from "../../../config/base/messageOf";
+import { tagOf } from "../../../config/base/versions";
 import { RegistryError } from "../../base/http/registryClient";
 import { printable } from "../../base/terminal/printable";
 import { UnavailableError } from "../../base/unavailableError";

@@ -1,14 +1,14 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
-import { repositoryOf } from "../../../config/apps/imageName";
+import { repositoryOf } from "../../../config/model/images/imageName";
 import {
   compareReleases,
   compareTexts,
   isOneBuild,
   type Release,
   releaseOf,
-} from "../../../config/apps/tags";
-import { isOlder, lineOf, majorOf, skippedStop } from "../../../config/apps/updatePath";
+} from "../../../config/model/images/tags";
+import { isOlder, lineOf, majorOf, skippedStop } from "../../../config/model/images/updatePath";
 
 /* What a list of tags tells about the successors of a release. */
 

@@ -1,9 +1,9 @@
-import type { App, ResolvedApp } from "../../../config/apps/app";
-import { isExternal } from "../../../config/apps/external";
-import { imageVersion } from "../../../config/apps/version";
-import { helpersOf } from "../../../config/planning/appContainers";
-import { entryOf } from "../../../config/planning/readyMadeSettings";
-import { tagOf } from "../../../config/versions";
+import type { App, ResolvedApp } from "../../../config/model/apps/app";
+import { isExternal } from "../../../config/model/apps/external";
+import { imageVersion } from "../../../config/model/images/version";
+import { helpersOf } from "../../../config/model/apps/containers";
+import { entryOf } from "../../../config/model/apps/readyMadeSettings";
+import { tagOf } from "../../../config/base/versions";
 
 /** An image whose version the owner sets with one key. */
 export interface Pin {

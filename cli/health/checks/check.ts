@@ -1,4 +1,4 @@
-import type { Site } from "../../../config/schema";
+import type { Site } from "../../../config/sections/settings";
 import type { StackContext } from "../../stack/context";
 
 /** What the checks of a stack use. */

@@ -1,9 +1,9 @@
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { type Connection, isNotFound } from "../../../components/kubernetes/connection";
-import { appsIn } from "../../../config/apps/resolved";
-import { backupNamespace, backupSites } from "../../../config/backups/server";
-import { type Json, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { backupNamespace, backupSites } from "../../../config/model/backups/server";
+import { type Json, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
 import { lastEndOf } from "../../backups/server/maintenance";
 import type { Cluster } from "../../stack/cluster/cluster";

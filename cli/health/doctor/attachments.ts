@@ -1,7 +1,7 @@
-import { type JsonObject, textAt, valueAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { hasAccountAt } from "../../../config/planning/topology";
-import type { Settings, Site } from "../../../config/schema";
+import { type JsonObject, textAt, valueAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { hasAccountAt } from "../../../config/model/nodes/topology";
+import type { Settings, Site } from "../../../config/sections/settings";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { isDeleted, nameOf, nodeNameOf } from "../../stack/cluster/objects";

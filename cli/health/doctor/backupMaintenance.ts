@@ -1,6 +1,6 @@
 import { allRepositories } from "../../../components/backup/scripts";
-import { backupNamespace, maintenanceName } from "../../../config/backups/server";
-import { type Json, textAt } from "../../../config/json";
+import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { type Json, textAt } from "../../../config/base/json";
 import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { createdAt } from "../../stack/cluster/objects";

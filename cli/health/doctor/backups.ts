@@ -1,4 +1,4 @@
-import { inventoryOf } from "../../../config/backups/inventory";
+import { inventoryOf } from "../../../config/model/backups/inventory";
 import { maximumAgeHours } from "../../backups/age";
 import { type BackupJob, backupJobs } from "../../backups/jobs";
 import { UnavailableError } from "../../base/unavailableError";

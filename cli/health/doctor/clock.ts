@@ -1,5 +1,5 @@
-import { messageOf } from "../../../config/messageOf";
-import { hasSite, hasVendor } from "../../../config/planning/topology";
+import { messageOf } from "../../../config/base/messageOf";
+import { hasSite, hasVendor } from "../../../config/model/nodes/topology";
 import { backupJobs } from "../../backups/jobs";
 import { curlCommand, sendRequest } from "../../base/http/request";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";

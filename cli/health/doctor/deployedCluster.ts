@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { CheckContext } from "../checks/check";

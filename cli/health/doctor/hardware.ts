@@ -3,8 +3,8 @@ import {
   type Hardware,
   mainboardOf,
 } from "../../../components/machines/own/hardware";
-import { diskName, diskSelector } from "../../../config/planning/machineSchema";
-import type { MachineNode } from "../../../config/planning/topology";
+import { diskName, diskSelector } from "../../../config/sections/machine";
+import type { MachineNode } from "../../../config/model/nodes/topology";
 import { type Check, type Finding, ok, warning } from "../checks/check";
 import type { AskMachines } from "./machines";
 

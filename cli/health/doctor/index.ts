@@ -1,6 +1,6 @@
-import { featureFile } from "../../../config/features/featureFile";
-import { hasAccountAt, hasVendor } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import { featureFile } from "../../../config/model/features/featureFile";
+import { hasAccountAt, hasVendor } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import type { Check } from "../checks/check";
 import { addresses } from "./addresses";
 import { appBackups } from "./appBackups";

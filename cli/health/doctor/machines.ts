@@ -4,8 +4,8 @@ import {
   planInstallation,
   type Refusal,
 } from "../../../components/machines/own/installation";
-import { machineSharesOf } from "../../../config/apps/shares";
-import { isOwnMachine, type MachineNode } from "../../../config/planning/topology";
+import { machineSharesOf } from "../../../config/model/apps/shares";
+import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { bootstrapOf } from "../../stack/state/resources";
 import { stoppedText } from "../../stack/vendors/deadDisk";
 import { shareDoubt } from "../../stack/vendors/machineDisks";

@@ -1,9 +1,9 @@
 import { backupLabel } from "../../../components/backup/names";
-import { ownerLabel } from "../../../config/backups/buckets";
-import { claimsJobName } from "../../../config/backups/claims";
-import { type Report, reportsOf, reportsPath } from "../../../config/backups/reports";
-import { backupNamespace } from "../../../config/backups/server";
-import { type Json, textAt } from "../../../config/json";
+import { ownerLabel } from "../../../config/model/backups/buckets";
+import { claimsJobName } from "../../../config/model/cluster/claimBackups";
+import { type Report, reportsOf, reportsPath } from "../../../config/model/backups/reports";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { type Json, textAt } from "../../../config/base/json";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
 import { maximumAgeHours } from "../../backups/age";
 import { printable } from "../../base/terminal/printable";

@@ -1,5 +1,5 @@
-import { placeholderProblems } from "../../../config/checks/placeholders";
-import { printedFix } from "../../../config/printedFix";
+import { placeholderProblems } from "../../../config/checks/input/placeholders";
+import { printedFix } from "../../../config/problems/printedFix";
 import { type Check, ok, problem } from "../checks/check";
 
 /** Checks that the stack file has no documentation address and no example domain. */

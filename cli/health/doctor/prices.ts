@@ -1,5 +1,5 @@
-import { hetznerPrices } from "../../../config/prices/hetzner";
-import { priceAgeDays, maximumPriceAgeDays } from "../../../config/prices/lookup";
+import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
+import { priceAgeDays, maximumPriceAgeDays } from "../../../config/model/cost/lookup";
 import { type Check, ok, problem } from "../checks/check";
 
 /** Checks that the price table of the cost estimate is up to date. */

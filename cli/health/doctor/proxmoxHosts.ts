@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
-import { proxmoxHosts as hostsOfStack } from "../../../config/planning/proxmoxHosts";
-import { hasVendor } from "../../../config/planning/topology";
-import type { Settings } from "../../../config/schema";
+import { proxmoxHosts as hostsOfStack } from "../../../config/model/nodes/proxmoxHosts";
+import { hasVendor } from "../../../config/model/nodes/topology";
+import type { Settings } from "../../../config/sections/settings";
 import type { Datastore, Host } from "../../stack/vendors/proxmox";
 import { type Check, type CheckContext, type Finding, ok, problem } from "../checks/check";
 

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { noteFailedConnection } from "../../../components/gate/failedConnections";
 import { machineStage } from "../../../components/gate/machineState";
-import { messageOf } from "../../../config/messageOf";
-import { isOwnMachine } from "../../../config/planning/topology";
+import { messageOf } from "../../../config/base/messageOf";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
 import { tcpError } from "../../base/tcp";
 import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";

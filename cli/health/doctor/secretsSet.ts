@@ -1,7 +1,7 @@
-import { enabledFeatures, neededSecrets } from "../../../config/features/enabled";
-import type { Features } from "../../../config/features/feature";
-import { neededCoreSecrets } from "../../../config/neededSecrets";
-import { secretCommand } from "../../../config/secretFixes";
+import { enabledFeatures, neededSecrets } from "../../../config/model/features/enabled";
+import type { Features } from "../../../config/model/features/feature";
+import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
+import { secretCommand } from "../../../config/problems/secretFixes";
 import { features as allFeatures } from "../../../features";
 import { type Check, ok, problem } from "../checks/check";
 

@@ -1,6 +1,6 @@
 import { defaultVersions } from "../../../catalog/images";
-import { changeCommand } from "../../../config/fix";
-import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/versions";
+import { changeCommand } from "../../../config/problems/fix";
+import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/base/versions";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
 import { type Check, ok, warning } from "../checks/check";
 

@@ -1,5 +1,5 @@
-import type { ObjectName } from "../../../config/features/plan";
-import { type Json, textAt } from "../../../config/json";
+import type { ObjectName } from "../../../config/model/features/plan";
+import { type Json, textAt } from "../../../config/base/json";
 import { UnavailableError } from "../../base/unavailableError";
 import type { CheckContext } from "../checks/check";
 

@@ -1,18 +1,18 @@
-import { changeCommand } from "../../../config/fix";
-import { topologyOf } from "../../../config/planning/topology";
+import { changeCommand } from "../../../config/problems/fix";
+import { topologyOf } from "../../../config/model/nodes/topology";
 import {
   engineAdvisory,
   oldestEngine,
   oldestSafeEngine,
-} from "../../../config/pulumi/engineVersion";
-import { projectDirectory } from "../../../config/root";
+} from "../../../config/base/pulumi/engineVersion";
+import { projectDirectory } from "../../../config/base/root";
 import {
   isOlder,
   minorDistance,
   supportedNode,
   talosctlFor,
   versionIn,
-} from "../../../config/versions";
+} from "../../../config/base/versions";
 import { pathCommand } from "../../base/tools/ensureTools";
 import { nodeAdvisory } from "../../base/tools/nodeAdvisory";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";

@@ -1,7 +1,7 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { csiGuestId } from "../../../config/planning/proxmoxHosts";
-import { hasAccountAt, topologyOf } from "../../../config/planning/topology";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { csiGuestId } from "../../../config/model/nodes/proxmoxHosts";
+import { hasAccountAt, topologyOf } from "../../../config/model/nodes/topology";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret } from "../../stack/secrets";
 import {

@@ -1,6 +1,6 @@
-import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { sum } from "../../../config/planning/sum";
-import { parseQuantity } from "../../../config/quantity";
+import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { sum } from "../../../config/base/sum";
+import { parseQuantity } from "../../../config/base/quantity";
 import { podRequest } from "../../../policies/read/capacity";
 import {
   eligibleNodes,

@@ -1,7 +1,7 @@
 import { charts } from "../../../catalog";
 import type { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { nameOf, namespaceOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { safeLogLine, safeMessage, secretForms, tellingLines } from "./podText";
 

@@ -1,6 +1,6 @@
-import { type Json, objectAt, templateText } from "../../../config/json";
+import { type Json, objectAt, templateText } from "../../../config/base/json";
 import { printable, withoutControls } from "../../base/terminal/printable";
-import { maskedSecret } from "../../../config/pulumi/engineValues";
+import { maskedSecret } from "../../../config/base/pulumi/engineValues";
 
 /* Logs and status messages are written by other people's programs, and can contain secrets. */
 

@@ -1,14 +1,18 @@
-import type { App, ResolvedApp } from "../../../config/apps/app";
-import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/apps/copyMark";
-import { externalProxy, isExternal, podLabelsOf } from "../../../config/apps/external";
-import { lanNodesOf, lanPagesOf } from "../../../config/apps/lanAddress";
-import { isStopped, restoringAnnotation, stoppedAnnotation } from "../../../config/apps/stopped";
-import { keptRelease } from "../../../config/apps/updatePath";
-import { imageVersion, versionOf } from "../../../config/apps/version";
-import { type Json, textAt, valueAt } from "../../../config/json";
-import { isHomeOnly } from "../../../config/planning/homeAccess";
-import { entryOf } from "../../../config/planning/readyMadeSettings";
-import { knativeServiceName, scalesToZero } from "../../../config/planning/scaleToZero";
+import type { App, ResolvedApp } from "../../../config/model/apps/app";
+import { type CopyMark, copyMarkOf, unfinishedJob } from "../../../config/deployed/apps/copyMark";
+import { externalProxy, isExternal, podLabelsOf } from "../../../config/model/apps/external";
+import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
+import {
+  isStopped,
+  restoringAnnotation,
+  stoppedAnnotation,
+} from "../../../config/model/apps/stopped";
+import { keptRelease } from "../../../config/model/images/updatePath";
+import { imageVersion, versionOf } from "../../../config/model/images/version";
+import { type Json, textAt, valueAt } from "../../../config/base/json";
+import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { entryOf } from "../../../config/model/apps/readyMadeSettings";
+import { knativeServiceName, scalesToZero } from "../../../config/model/apps/scaleToZero";
 import {
   annotationOf,
   conditionOf,

@@ -1,7 +1,7 @@
-import { ownerLabel } from "../../../config/backups/buckets";
-import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
-import { backupNamespace, maintenanceName } from "../../../config/backups/server";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { ownerLabel } from "../../../config/model/backups/buckets";
+import { reportsConfigMap, reportsOf } from "../../../config/model/backups/reports";
+import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import {
   databasesOf,
   namespace as databaseNamespace,

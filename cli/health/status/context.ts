@@ -1,5 +1,5 @@
-import type { App } from "../../../config/apps/app";
-import { type Json, type JsonObject, textAt } from "../../../config/json";
+import type { App } from "../../../config/model/apps/app";
+import { type Json, type JsonObject, textAt } from "../../../config/base/json";
 import { ageText } from "../../base/terminal/amounts";
 import { namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { Wanted } from "../../stack/wantedSettings";

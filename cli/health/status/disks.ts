@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { charts } from "../../../catalog";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { shareName } from "../../../config/apps/machineShares";
-import { type Exports, machineSharesOf } from "../../../config/apps/shares";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { machineStorageClass } from "../../../config/planning/volumeClasses";
-import { savedClaimName } from "../../../config/sharedVolume";
+import { shareName } from "../../../config/model/storage/machineShares";
+import { type Exports, machineSharesOf } from "../../../config/model/apps/shares";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
+import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { labelOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 

@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
+import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { nameOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import type { StatusContext } from "./context";

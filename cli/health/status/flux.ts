@@ -1,4 +1,4 @@
-import { textAt, valueAt } from "../../../config/json";
+import { textAt, valueAt } from "../../../config/base/json";
 import { conditionOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import { limited } from "./context";
 import type { ObjectStatus, Problem } from "./report";

@@ -1,10 +1,10 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
-import { gatewayNamespace } from "../../../config/planning/gatewayListeners";
-import { homeNamespace } from "../../../config/planning/homeAccess";
-import { gatewayRecord } from "../../../config/planning/hostnames";
-import { managedZones } from "../../../config/planning/zones/managedZones";
-import { isWithin } from "../../../config/planning/zones/names";
+import { type Json, textAt } from "../../../config/base/json";
+import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
+import { homeNamespace } from "../../../config/model/network/homeAccess";
+import { gatewayRecord } from "../../../config/model/cluster/hostnames";
+import { managedZones } from "../../../config/model/dns/managedZones";
+import { isWithin } from "../../../config/sections/values/dnsNames";
 import { plural } from "../../base/terminal/amounts";
 import {
   conditionOf,

@@ -1,7 +1,7 @@
-import { shareName } from "../../../config/apps/machineShares";
-import { machineSharesOf } from "../../../config/apps/shares";
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { coreNamespaces, namespaceOwners } from "../../../config/planning/installedParts";
+import { shareName } from "../../../config/model/storage/machineShares";
+import { machineSharesOf } from "../../../config/model/apps/shares";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { coreNamespaces, namespaceOwners } from "../../../config/model/cluster/installedParts";
 import { groupBy } from "../../base/groupBy";
 import { judgeEntry, judgeNamespace } from "./applications";
 import type { StatusContext } from "./context";

@@ -1,10 +1,10 @@
 import { charts } from "../../../catalog";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { machineSharesOf } from "../../../config/apps/shares";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { isOwnMachine } from "../../../config/planning/topology";
-import { machineVolumesDirectory } from "../../../config/planning/volumeClasses";
-import { savedClaimName, savedNameIn } from "../../../config/sharedVolume";
+import { machineSharesOf } from "../../../config/model/apps/shares";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
+import { machineVolumesDirectory } from "../../../config/model/storage/volumeClasses";
+import { savedClaimName, savedNameIn } from "../../../config/model/storage/sharedVolume";
 import {
   claimNamesOf,
   hasCondition,

@@ -5,8 +5,8 @@ import {
   modelAnnotation,
 } from "../../../components/inference/names";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import * as objects from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { jobCause } from "./applications";

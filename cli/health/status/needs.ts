@@ -1,14 +1,14 @@
-import type { App } from "../../../config/apps/app";
-import { serviceOf } from "../../../config/apps/external";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { portsOf, publishedPortsOf } from "../../../config/planning/appPorts";
+import type { App } from "../../../config/model/apps/app";
+import { serviceOf } from "../../../config/model/apps/external";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { portsOf, publishedPortsOf } from "../../../config/model/apps/ports";
 import {
   gatewayName,
   gatewayNamespace,
   terminatesTls,
-} from "../../../config/planning/gatewayListeners";
-import { isHomeOnly } from "../../../config/planning/homeAccess";
-import { scalesToZero } from "../../../config/planning/scaleToZero";
+} from "../../../config/model/network/gatewayListeners";
+import { isHomeOnly } from "../../../config/model/network/homeAccess";
+import { scalesToZero } from "../../../config/model/apps/scaleToZero";
 import {
   claimNamesOf,
   conditionOf,

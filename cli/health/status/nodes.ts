@@ -1,8 +1,8 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { isOwnMachine } from "../../../config/planning/topology";
-import type { NodeSettings } from "../../../config/schema";
-import { siteLabelKey } from "../../../config/siteLabel";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { isOwnMachine } from "../../../config/model/nodes/topology";
+import type { NodeSettings } from "../../../config/sections/settings";
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import {
   conditionOf,
   createdAt,

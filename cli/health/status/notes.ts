@@ -1,8 +1,8 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { isExternal } from "../../../config/apps/external";
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { inventoryOf } from "../../../config/backups/inventory";
-import type { Json } from "../../../config/json";
+import { isExternal } from "../../../config/model/apps/external";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { inventoryOf } from "../../../config/model/backups/inventory";
+import type { Json } from "../../../config/base/json";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,

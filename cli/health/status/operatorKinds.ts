@@ -1,7 +1,7 @@
-import { resolvedAppsOf } from "../../../config/apps/resolved";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
-import { gatewayNamespace } from "../../../config/planning/gatewayListeners";
-import { homeNamespace } from "../../../config/planning/homeAccess";
+import { resolvedAppsOf } from "../../../config/model/apps/resolved";
+import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
+import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { conditionOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { StatusContext } from "./context";
 

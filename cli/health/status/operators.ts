@@ -1,6 +1,6 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { createdAt, isDeleted, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { lastWarning, type StatusContext, up } from "./context";

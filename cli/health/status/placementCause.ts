@@ -1,8 +1,8 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { deviceDomain } from "../../../config/nodeLabels";
-import { datastoreOfClass } from "../../../config/planning/claims";
-import { hasVendor } from "../../../config/planning/topology";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { deviceDomain } from "../../../config/model/nodes/labels";
+import { datastoreOfClass } from "../../../config/model/cluster/claims";
+import { hasVendor } from "../../../config/model/nodes/topology";
 import {
   claimNamesOf,
   conditionOf,

@@ -1,6 +1,6 @@
-import { imageNameOf } from "../../../config/apps/imageName";
-import { imageVersion } from "../../../config/apps/version";
-import { textAt } from "../../../config/json";
+import { imageNameOf } from "../../../config/model/images/imageName";
+import { imageVersion } from "../../../config/model/images/version";
+import { textAt } from "../../../config/base/json";
 import { annotationOf, labelOf } from "../../stack/cluster/objects";
 import { deployOr, recreate, type StatusContext } from "./context";
 import { routeProblems, urlsOf, visitProblems } from "./hostnames";

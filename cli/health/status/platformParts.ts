@@ -3,14 +3,17 @@ import { machineVolumes } from "../../../catalog/localPath";
 import { apiName, dnsNamespace, galeraName } from "../../../components/dns/names";
 import { proxyName, resolverName } from "../../../components/home/names";
 import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
-import { backupNamespace, backupSites, serverName } from "../../../config/backups/server";
-import type { PlannedObject } from "../../../config/features/plan";
-import { objectsOf } from "../../../config/features/planObjects";
-import { homeAccessPods, homeNamespace } from "../../../config/planning/homeAccess";
-import { type InstalledRelease, installedParts } from "../../../config/planning/installedParts";
-import { workloadsOf } from "../../../config/planning/memory";
-import type { Settings } from "../../../config/schema";
-import { valueAt } from "../../../config/values";
+import { backupNamespace, backupSites, serverName } from "../../../config/model/backups/server";
+import type { PlannedObject } from "../../../config/model/features/plan";
+import { objectsOf } from "../../../config/model/features/planObjects";
+import { homeAccessPods, homeNamespace } from "../../../config/model/network/homeAccess";
+import {
+  type InstalledRelease,
+  installedParts,
+} from "../../../config/model/cluster/installedParts";
+import { workloadsOf } from "../../../config/model/cluster/memory";
+import type { Settings } from "../../../config/sections/settings";
+import { valueAt } from "../../../config/base/values";
 
 /** A workload that the stack file implies. */
 export interface Expected {

@@ -2,10 +2,17 @@ import { containersOf, containerStatuses } from "../../../components/kubernetes/
 import { isReady } from "../../../components/kubernetes/readiness";
 import { servicesMountOf } from "../../../components/vault/external";
 import { vaultNamespace } from "../../../components/vault/names";
-import { defaults } from "../../../config/apps/app";
-import { type Json, numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { savedNameIn } from "../../../config/sharedVolume";
-import { secretsOf } from "../../../config/planning/appSecrets";
+import { defaults } from "../../../config/model/apps/app";
+import {
+  type Json,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../config/base/json";
+import { savedNameIn } from "../../../config/model/storage/sharedVolume";
+import { secretsOf } from "../../../config/model/apps/secrets";
 import { ageText } from "../../base/terminal/amounts";
 import {
   claimNamesOf,

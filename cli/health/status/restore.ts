@@ -1,5 +1,5 @@
-import { recordName } from "../../../config/backups/restoreRun";
-import { valueAt } from "../../../config/json";
+import { recordName } from "../../../config/base/pulumi/restoreRun";
+import { valueAt } from "../../../config/base/json";
 import { steps } from "../../backups/loss/record";
 import { createdAt, findNamed } from "../../stack/cluster/objects";
 import { daySeconds, limited, recreate, type StatusContext, up } from "./context";

@@ -1,6 +1,6 @@
-import { volumeName } from "../../../config/planning/appNames";
-import { vendorOf } from "../../../config/planning/topology";
-import { savedNameIn } from "../../../config/sharedVolume";
+import { volumeName } from "../../../config/model/apps/names";
+import { vendorOf } from "../../../config/model/nodes/topology";
+import { savedNameIn } from "../../../config/model/storage/sharedVolume";
 import { type StatusContext, up } from "./context";
 
 /* The next step for a full disk. */

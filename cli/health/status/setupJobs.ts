@@ -1,5 +1,5 @@
 import { vaultNamespace } from "../../../components/vault/names";
-import { type Json, textAt } from "../../../config/json";
+import { type Json, textAt } from "../../../config/base/json";
 import {
   annotationOf,
   conditionOf,

@@ -1,9 +1,9 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
-import { backupNamespace } from "../../../config/backups/server";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { tenantLabel } from "../../../config/tenantLabel";
+import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
@@ -15,7 +15,7 @@ import {
   namespaceOf,
 } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
-import type { Exports } from "../../../config/apps/shares";
+import type { Exports } from "../../../config/model/apps/shares";
 import { type DiskUse, readDisks, readShares } from "./disks";
 
 /** Without one of these, there is no judgement. */

@@ -1,8 +1,8 @@
 import { containersOf } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { databaseLabel } from "../../../config/backups/claims";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { sum } from "../../../config/planning/sum";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { sum } from "../../../config/base/sum";
 import {
   conditionOf,
   controllerOf,

@@ -1,5 +1,5 @@
-import { type Json, textAt } from "../../../config/json";
-import { gatewayName, gatewayNamespace } from "../../../config/planning/gatewayListeners";
+import { type Json, textAt } from "../../../config/base/json";
+import { gatewayName, gatewayNamespace } from "../../../config/model/network/gatewayListeners";
 
 /** Cilium separates the namespace from the Service by a dot since 1.20.5, and by a hyphen before. */
 const leaseNames = new Set(

@@ -1,5 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, numberAt, textAt } from "../../../config/json";
+import { type Json, numberAt, textAt } from "../../../config/base/json";
 import { conditionOf, namespaceOf } from "../../stack/cluster/objects";
 import { textsAt } from "./hostnames";
 

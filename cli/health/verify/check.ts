@@ -1,4 +1,4 @@
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import type { StackContext } from "../../stack/context";
 import type { Finding } from "../checks/check";
 import type { Probes } from "./probes";

@@ -1,10 +1,10 @@
-import { isStopped } from "../../../config/apps/stopped";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
-import { covers, gatewayName, terminatesTls } from "../../../config/planning/gatewayListeners";
-import { homeHostnames } from "../../../config/planning/homeAccess";
-import { gatewayNames } from "../../../config/planning/hostnames";
-import { scalesToZero } from "../../../config/planning/scaleToZero";
-import type { Settings } from "../../../config/schema";
+import { isStopped } from "../../../config/model/apps/stopped";
+import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { covers, gatewayName, terminatesTls } from "../../../config/model/network/gatewayListeners";
+import { homeHostnames } from "../../../config/model/network/homeAccess";
+import { gatewayNames } from "../../../config/model/cluster/hostnames";
+import { scalesToZero } from "../../../config/model/apps/scaleToZero";
+import type { Settings } from "../../../config/sections/settings";
 
 export interface Hostname {
   readonly name: string;

@@ -1,9 +1,9 @@
-import { authorityOf } from "../../../config/clusterIssuer";
-import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
-import { hasSite } from "../../../config/planning/topology";
-import { managedZones } from "../../../config/planning/zones/managedZones";
-import { isWithin } from "../../../config/planning/zones/names";
-import type { Settings } from "../../../config/schema";
+import { authorityOf } from "../../../config/base/kubernetes/clusterIssuer";
+import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
+import { hasSite } from "../../../config/model/nodes/topology";
+import { managedZones } from "../../../config/model/dns/managedZones";
+import { isWithin } from "../../../config/sections/values/dnsNames";
+import type { Settings } from "../../../config/sections/settings";
 import { type Finding, ok } from "../checks/check";
 import { type Diagnosis, failed, notChecked, useProduction } from "./diagnosis";
 import type { Hostname } from "./hostnames";

@@ -1,6 +1,12 @@
 import { images } from "../../../catalog/images";
 import { unprivileged } from "../../../components/platform/unprivileged";
-import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
+import {
+  type Json,
+  type JsonObject,
+  mergeJson,
+  objectsAt,
+  textAt,
+} from "../../../config/base/json";
 import { nameOf, phaseOf } from "../../stack/cluster/objects";
 import type { Diagnosis } from "./diagnosis";
 import { lifetimeSeconds, type NewObject, type Sandbox } from "./sandbox";

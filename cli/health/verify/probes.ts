@@ -1,7 +1,7 @@
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import type { NodeSettings } from "../../../config/schema";
+import { type Json, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import type { NodeSettings } from "../../../config/sections/settings";
 import { findNamed, nodeAddressOf } from "../../stack/cluster/objects";
 import type { Finding } from "../checks/check";
 import { failed, notChecked } from "./diagnosis";

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { Duplex, PassThrough } from "node:stream";
 import type { Call } from "../../../components/kubernetes/connection";
 import { readsSecretsLabel } from "../../../components/secrets/serviceSecret";
-import { type Json, type JsonObject, textAt } from "../../../config/json";
+import { type Json, type JsonObject, textAt } from "../../../config/base/json";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { createdAt, nameOf, newestBy, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
-import type { NodeSettings } from "../../../config/schema";
+import type { NodeSettings } from "../../../config/sections/settings";
 import { readTalosconfig } from "../../stack/cluster/talosconfig";
 import type { Finding } from "../checks/check";
 import type { VerifyContext } from "./check";

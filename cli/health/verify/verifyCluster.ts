@@ -1,5 +1,5 @@
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { once } from "../../base/once";
 import { isOfServer } from "../../stack/cluster/apiServers";
 import type { ClusterWork } from "../../stack/cluster/application";

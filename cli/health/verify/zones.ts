@@ -1,5 +1,5 @@
-import { parseZones } from "../../../config/planning/zones/parseZones";
-import type { Settings } from "../../../config/schema";
+import { parseZones } from "../../../config/model/dns/parseZones";
+import type { Settings } from "../../../config/sections/settings";
 import type { Finding } from "../checks/check";
 import type { Lack, VerifyContext } from "./check";
 import { type Diagnosis, notJoined } from "./diagnosis";

@@ -1,10 +1,10 @@
 import { rootCertificates } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
 import { bucketFolder, bucketVariables } from "../../../components/platform/bucketUpload";
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { canonicalRoots } from "../../../config/certificates/roots";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
-import type { RunResult } from "../../../config/processes";
+import type { BucketSettings } from "../../../config/sections/bucket";
+import { canonicalRoots } from "../../../config/model/network/trustedRoots";
+import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
+import type { RunResult } from "../../../config/base/processes";
 import type { RunProgram } from "../../base/machine";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";

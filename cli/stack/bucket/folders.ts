@@ -1,8 +1,8 @@
-import { filledPrefix } from "../../../config/backups/destination";
-import { ownBuckets } from "../../../config/backups/schema";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { filledPrefix } from "../../../config/model/backups/destination";
+import { ownBuckets } from "../../../config/sections/backup";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 
 export interface WrittenFolder {

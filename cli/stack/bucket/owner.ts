@@ -1,7 +1,7 @@
-import { backupFolder, backupPrefix } from "../../../config/backups/destination";
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { deriveKey } from "../../../config/keys/derive";
-import { seedIn } from "../../../config/keys/seed";
+import { backupFolder, backupPrefix } from "../../../config/model/backups/destination";
+import type { BucketSettings } from "../../../config/sections/bucket";
+import { deriveKey } from "../../../config/base/secrets/derive";
+import { seedIn } from "../../../config/deployed/state/seed";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";
 import { RcloneError } from "./bucket";

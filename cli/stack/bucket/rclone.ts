@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import type { RunResult } from "../../../config/processes";
+import type { RunResult } from "../../../config/base/processes";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import type { RunProgram } from "../../base/machine";
 import { maskSecrets } from "../../base/terminal/printable";

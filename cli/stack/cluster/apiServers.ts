@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterAccess } from "../../../components/kubernetes/clusterAccess";
 import { ApiError, Connection, UnreachableError } from "../../../components/kubernetes/connection";
-import { clusterMarkPath } from "../../../config/kubernetes/clusterMark";
+import { clusterMarkPath } from "../../../config/base/kubernetes/clusterMark";
 import { once } from "../../base/once";
 
 /** How long the API server that answered last is asked alone. */

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../../config/json";
+import type { Json, JsonObject } from "../../../config/base/json";
 import type { StackContext } from "../context";
 
 /** What the work in a cluster needs. */

@@ -6,9 +6,15 @@ import {
   type Connection,
   isNotFound,
 } from "../../../components/kubernetes/connection";
-import { fieldManager } from "../../../config/fieldManager";
-import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
-import type { RunOptions, RunResult } from "../../../config/processes";
+import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
+import {
+  type Json,
+  type JsonObject,
+  mergeJson,
+  objectsAt,
+  textAt,
+} from "../../../config/base/json";
+import type { RunOptions, RunResult } from "../../../config/base/processes";
 import type { Needs } from "../../base/command/definition";
 import type { RunProgram } from "../../base/machine";
 import { NotYet, type Wait, WaitTimeoutError } from "../../base/wait";

@@ -1,5 +1,5 @@
 import { backupLabel } from "../../../components/backup/names";
-import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
 import { nameOf } from "./objects";
 
 export const podOfCronJob = (cronJob: Json | undefined): JsonObject =>

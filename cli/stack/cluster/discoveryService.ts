@@ -5,11 +5,11 @@ import * as grpc from "@grpc/grpc-js";
 import { parse } from "protobufjs";
 import { callGrpc } from "../../../components/gate/grpcCall";
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
-import { dummySetting } from "../../../config/encryptedSettings";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
-import { clusterMtu } from "../../../config/planning/mtuChain";
-import { resourceType } from "../../../config/resourceTypes";
-import type { NodeSettings } from "../../../config/schema";
+import { dummySetting } from "../../../config/file/encryptedSettings";
+import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { NodeSettings } from "../../../config/sections/settings";
 import type { StackContext } from "../context";
 import { outputsOf, type Resource } from "../state/resources";
 

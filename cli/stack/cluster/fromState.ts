@@ -8,9 +8,9 @@ import {
   type ExportedState,
   type StateResource,
   unwrapSecrets,
-} from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
-import type { NodeSettings, Settings } from "../../../config/schema";
+} from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
 
 /** A node of the stack file with its address in the state. */
 export type DeployedNode = NodeSettings & { readonly address: string };

@@ -8,10 +8,10 @@ import {
   clusterMark,
   clusterMarkPath,
   originOf,
-} from "../../../config/kubernetes/clusterMark";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
+} from "../../../config/base/kubernetes/clusterMark";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../context";
 import { labStack, stacksWithCluster } from "../selectStack";

@@ -10,8 +10,8 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+} from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { checksumOf } from "../../base/files/checksum";
 import { printable } from "../../base/terminal/printable";
 import { isTransient, NotYet } from "../../base/wait";

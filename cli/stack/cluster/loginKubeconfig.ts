@@ -1,7 +1,7 @@
 import { apiEndpointNodes } from "../../../components/administratorFiles";
 import { kubeconfigOf } from "../../../components/kubeconfig";
-import type { ExportedState } from "../../../config/pulumi/state";
-import type { Settings } from "../../../config/schema";
+import type { ExportedState } from "../../../config/base/pulumi/state";
+import type { Settings } from "../../../config/sections/settings";
 import { kubeconfigUser } from "../../../features/login/kubernetes";
 import type { LoginSettings } from "../../../features/login/schema";
 import { clusterFromState } from "./fromState";

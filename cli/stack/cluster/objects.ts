@@ -6,8 +6,11 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { tenantBackupClass, tenantPriorityClass } from "../../../config/tenantLabel";
+} from "../../../config/base/json";
+import {
+  tenantBackupClass,
+  tenantPriorityClass,
+} from "../../../config/base/kubernetes/tenantLabel";
 
 export const nameOf = (object: Json | undefined): string => textAt(object, "metadata", "name");
 export const namespaceOf = (object: Json): string => textAt(object, "metadata", "namespace");

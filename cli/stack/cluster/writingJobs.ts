@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt } from "../../../config/base/json";
 import type { Application } from "./application";
 import { hasBackupLabel } from "./cronJob";
 import { annotationOf, claimNamesOf, controllerOf, hasCondition, nameOf } from "./objects";

@@ -1,10 +1,10 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import type { ReadyMade } from "../../../catalog/apps/entry";
-import { repositoryOf } from "../../../config/apps/imageName";
-import { releaseOf } from "../../../config/apps/tags";
-import { tagPrefix } from "../../../config/apps/version";
-import { factsOf } from "../../../config/planning/readyMadeSettings";
-import { tagOf } from "../../../config/versions";
+import { repositoryOf } from "../../../config/model/images/imageName";
+import { releaseOf } from "../../../config/model/images/tags";
+import { tagPrefix } from "../../../config/model/images/version";
+import { factsOf } from "../../../config/model/apps/readyMadeSettings";
+import { tagOf } from "../../../config/base/versions";
 
 /* The owner's `renovate.json`. Renovate does not read `node_modules`, so the file names the image of each entry. */
 

@@ -1,5 +1,5 @@
 import { webcrypto } from "node:crypto";
-import * as x509 from "../../../config/certificates/x509";
+import * as x509 from "../../../config/base/secrets/x509";
 import type { KeyMaker } from "../../base/machine";
 
 /** Sealed Secrets encrypts with RSA only. The lifetime is that of the keys that its controller generates. */

@@ -8,11 +8,11 @@ import {
   stringify,
   type YAMLSeq,
 } from "yaml";
-import { fullKey } from "../../../config/stackKeys";
-import { parseStackFile } from "../../../config/stackText";
-import type { ParsedStackFile } from "../../../config/parsedStackFile";
-import { isRecord, valueAt, valueAtPath } from "../../../config/values";
-import { parseYaml, type Path } from "../../../config/yamlText";
+import { fullKey } from "../../../config/file/stackKeys";
+import { parseStackFile } from "../../../config/file/stackText";
+import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
+import { isRecord, valueAt, valueAtPath } from "../../../config/base/values";
+import { parseYaml, type Path } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 
 /* Adds lines to the text of a stack file. A YAML library would format the owner's lines anew. */

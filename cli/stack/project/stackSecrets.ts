@@ -1,10 +1,10 @@
 import path from "node:path";
-import { ConfigError } from "../../../config/configError";
-import { runPulumi } from "../../../config/pulumi/process";
-import { isEncrypted } from "../../../config/secrets";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import type { ParsedStackFile } from "../../../config/parsedStackFile";
+import { ConfigError } from "../../../config/problems/configError";
+import { runPulumi } from "../../../config/base/pulumi/process";
+import { isEncrypted } from "../../../config/base/secrets/coreSecrets";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
+import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
 import { features } from "../../../features";
 import type { StackContext } from "../context";
 

@@ -1,5 +1,5 @@
-import { resourceType } from "../../../config/resourceTypes";
-import { maskedSecret, unknownValue } from "../../../config/pulumi/engineValues";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
 import { bootstrapType } from "./resources";
 
 /** The used part of a step of `pulumi preview --json`. Secrets are masked. */

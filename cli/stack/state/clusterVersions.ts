@@ -2,10 +2,10 @@ import {
   type ClusterVersions,
   deployedVersions,
   versionKeys,
-} from "../../../config/deployedVersions";
-import { readStackFile } from "../../../config/stackFile";
-import { parseStackFile } from "../../../config/stackText";
-import { valueAt } from "../../../config/values";
+} from "../../../config/deployed/state/versions";
+import { readStackFile } from "../../../config/file/stackFile";
+import { parseStackFile } from "../../../config/file/stackText";
+import { valueAt } from "../../../config/base/values";
 import { UnavailableError } from "../../base/unavailableError";
 import type { StackContext } from "../context";
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { ExportedState, StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { withNewLine } from "./generation";
 import { withResources } from "./stateEdits";
 

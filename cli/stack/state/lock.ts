@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import { hostname } from "node:os";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { ExportedState } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import type { ExportedState } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { tryReadJson } from "../../base/files/tryRead";
 import { backendFiles } from "./backendFiles";
 import { RecoveryError } from "./engine";

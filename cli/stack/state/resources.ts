@@ -1,7 +1,7 @@
-import { type Json, textAt } from "../../../config/json";
-import { type StateResource, unwrapSecrets } from "../../../config/pulumi/state";
-import { isOwnMachineUrn, resourceType } from "../../../config/resourceTypes";
-import type { Site } from "../../../config/schema";
+import { type Json, textAt } from "../../../config/base/json";
+import { type StateResource, unwrapSecrets } from "../../../config/base/pulumi/state";
+import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Site } from "../../../config/sections/settings";
 
 /** With the options and links that a deletion must respect. */
 export interface Resource extends StateResource {

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { textAt } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Site } from "../../../config/schema";
+import { textAt } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Site } from "../../../config/sections/settings";
 import { UnavailableError } from "../../base/unavailableError";
 import type { Administrator } from "../cluster/openAdministrator";
 import type { StackContext } from "../context";

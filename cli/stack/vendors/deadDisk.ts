@@ -1,8 +1,8 @@
-import { type MachineShare, shareName } from "../../../config/apps/machineShares";
-import { appsIn } from "../../../config/apps/resolved";
-import { sharedDirectoriesOf } from "../../../config/apps/shares";
-import { machineOfApp } from "../../../config/planning/volumeClasses";
-import type { Settings } from "../../../config/schema";
+import { type MachineShare, shareName } from "../../../config/model/storage/machineShares";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
+import { machineOfApp } from "../../../config/model/storage/volumeClasses";
+import type { Settings } from "../../../config/sections/settings";
 
 /* What `status`, `doctor` and `restore` print about a disk that a machine lacks. */
 

@@ -6,11 +6,11 @@ import {
   partitionOf,
 } from "../../../components/machines/own/hardware";
 import { volumesLabel } from "../../../components/machines/own/installation";
-import { type MachineShare, placeIn } from "../../../config/apps/machineShares";
-import { diskName } from "../../../config/planning/machineSchema";
-import type { MachineNode } from "../../../config/planning/topology";
-import { volumesGiBOf } from "../../../config/planning/volumeClasses";
-import type { Settings } from "../../../config/schema";
+import { type MachineShare, placeIn } from "../../../config/model/storage/machineShares";
+import { diskName } from "../../../config/sections/machine";
+import type { MachineNode } from "../../../config/model/nodes/topology";
+import { volumesGiBOf } from "../../../config/model/storage/volumeClasses";
+import type { Settings } from "../../../config/sections/settings";
 import { inputsOf, type Resource } from "../state/resources";
 import { deadDiskFix, deadDiskRunbook, missingShareText } from "./deadDisk";
 

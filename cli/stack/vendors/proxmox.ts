@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { proxmoxHosts } from "../../../config/planning/proxmoxHosts";
-import type { Settings } from "../../../config/schema";
+import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
+import type { Settings } from "../../../config/sections/settings";
 import {
   curlCommand,
   type HttpResponse,

@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { bucketJobName, bucketRepository, ownerLabel } from "../../../config/backups/buckets";
-import { ciliumPolicy } from "../../../config/kubernetes/ciliumPolicy";
-import { podsOf, tcp } from "../../../config/networkRules";
+import { bucketJobName, bucketRepository, ownerLabel } from "../../../config/model/backups/buckets";
+import { ciliumPolicy } from "../../../config/base/kubernetes/ciliumPolicy";
+import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
 import type { FeatureContext } from "../../features/context";
 import { operatorObject } from "../../platform/operatorObject";
 import { clientPolicy } from "../client";

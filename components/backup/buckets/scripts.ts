@@ -1,4 +1,4 @@
-import { presentTag } from "../../../config/backups/buckets";
+import { presentTag } from "../../../config/model/backups/buckets";
 import { downloads, readPacks } from "../reading";
 import { openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
 

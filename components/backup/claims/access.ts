@@ -1,12 +1,16 @@
-import { databaseLabel } from "../../../config/backups/claims";
-import { reportsConfigMap } from "../../../config/backups/reports";
-import { backupNamespace } from "../../../config/backups/server";
-import type { PlannedObject } from "../../../config/features/plan";
-import { ciliumPolicy, clusterwidePolicy } from "../../../config/kubernetes/ciliumPolicy";
-import { boundPolicy, kubernetesObject, type RoleRule } from "../../../config/kubernetes/object";
-import { boundRole } from "../../../config/kubernetes/roles";
-import { dns, tcp } from "../../../config/networkRules";
-import { tenantLabel } from "../../../config/tenantLabel";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { reportsConfigMap } from "../../../config/model/backups/reports";
+import { backupNamespace } from "../../../config/model/backups/server";
+import type { PlannedObject } from "../../../config/model/features/plan";
+import { ciliumPolicy, clusterwidePolicy } from "../../../config/base/kubernetes/ciliumPolicy";
+import {
+  boundPolicy,
+  kubernetesObject,
+  type RoleRule,
+} from "../../../config/base/kubernetes/object";
+import { boundRole } from "../../../config/base/kubernetes/roles";
+import { dns, tcp } from "../../../config/base/kubernetes/networkRules";
+import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { clientRule } from "../client";
 import { admittedConfigMap, backupLabel } from "../names";
 import { claimClientLabel, claimClientName, databaseSecretSuffix, readsAll } from "./pods";

@@ -1,7 +1,7 @@
-import { reportsConfigMap } from "../../../config/backups/reports";
-import { backupNamespace } from "../../../config/backups/server";
-import { fieldManager } from "../../../config/fieldManager";
-import { scriptFile } from "../../../config/kubernetes/scriptFile";
+import { reportsConfigMap } from "../../../config/model/backups/reports";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import { credentialFunctions } from "../credentials";
 import { admittedConfigMap, clientSecret } from "../names";
 import { claimClientLabel, claimClientName } from "./pods";

@@ -1,10 +1,10 @@
 import { jobs } from "../../../catalog/containers";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
-import { scratchGiB } from "../../../config/backups/claims";
-import { backupDeadlineSeconds } from "../../../config/backups/schedule";
-import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
-import type { Site } from "../../../config/schema";
+import { scratchGiB } from "../../../config/model/cluster/claimBackups";
+import { backupDeadlineSeconds } from "../../../config/model/backups/schedule";
+import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";
+import type { Site } from "../../../config/sections/settings";
 import { clientVariables } from "../client";
 import { backupLabel } from "../names";
 import { copyProgram, type SeriesKind } from "../series";

@@ -3,13 +3,13 @@ import {
   databaseLabel,
   savedDirectoryMark,
   skippedNamespaces,
-} from "../../../config/backups/claims";
-import { backupSites } from "../../../config/backups/server";
-import { scriptFile } from "../../../config/kubernetes/scriptFile";
-import { placementOf } from "../../../config/planning/placement";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
-import { tenantBackupClass, tenantLabel } from "../../../config/tenantLabel";
-import type { Settings, Site } from "../../../config/schema";
+} from "../../../config/model/cluster/claimBackups";
+import { backupSites } from "../../../config/model/backups/server";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
+import { placementOf } from "../../../config/model/nodes/placement";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
+import { tenantBackupClass, tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
+import type { Settings, Site } from "../../../config/sections/settings";
 import { claimClientLabel, claimClientName, claimPod, databasePod, nobody } from "./pods";
 
 /* Programs of jq that decide what is backed up, and by which pod. `cli/backups/data/claims/search.ts` selects the same. */

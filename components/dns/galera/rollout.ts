@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { report } from "../../hooks";
 import type { Connection } from "../../kubernetes/connection";
 import { containerStatuses, ImagePulls } from "../../kubernetes/imagePulls";

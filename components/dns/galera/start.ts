@@ -1,4 +1,4 @@
-import { scriptFile } from "../../../config/kubernetes/scriptFile";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 
 /** Starts MariaDB at the position that its data has. */
 export const startCommand = (dataDirectory = "/var/lib/mysql") =>

@@ -1,4 +1,4 @@
-import { scriptFile } from "../../../config/kubernetes/scriptFile";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 
 /** Minimum length of an API key. Shorter lines, such as in an empty or truncated file, are ignored. */
 export const minKeyLength = 32;

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { parse } from "protobufjs";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import type { ClientCredentials } from "../../certificates/clientCertificate";
 import { listResources } from "../../gate/machineState";
 import { callTalos } from "../../gate/talosApi";

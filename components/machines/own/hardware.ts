@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { parse } from "protobufjs";
-import { type Json, numberAt, objectAt, objectsAt, textAt } from "../../../config/json";
-import { type DiskSettings, diskSelector } from "../../../config/planning/machineSchema";
-import { messageOf } from "../../../config/messageOf";
-import { mayConnectTo } from "../../../config/simulatedRun";
-import { toStrings } from "../../../config/values";
+import { type Json, numberAt, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { type DiskSettings, diskSelector } from "../../../config/sections/machine";
+import { messageOf } from "../../../config/base/messageOf";
+import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
+import { toStrings } from "../../../config/base/values";
 import type { ClientCredentials } from "../../certificates/clientCertificate";
 import { listResources } from "../../gate/machineState";
 import { callTalos } from "../../gate/talosApi";

@@ -1,9 +1,9 @@
-import { unsupportedHardware } from "../../../config/checks/machines";
-import type { Json } from "../../../config/json";
-import { type DiskSettings, diskName } from "../../../config/planning/machineSchema";
-import { mountVolumes, volumesOf } from "../../../config/planning/partitions";
-import type { MachineNode } from "../../../config/planning/topology";
-import { machineVolume, volumesGiBOf } from "../../../config/planning/volumeClasses";
+import { unsupportedHardware } from "../../../config/checks/nodes/machines";
+import type { Json } from "../../../config/base/json";
+import { type DiskSettings, diskName } from "../../../config/sections/machine";
+import { mountVolumes, volumesOf } from "../../../config/model/storage/partitions";
+import type { MachineNode } from "../../../config/model/nodes/topology";
+import { machineVolume, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
 import { volumeDocuments } from "../../talos/volumes";
 import {
   codeOf,

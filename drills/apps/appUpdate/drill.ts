@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
-import { objectsAt, textAt } from "../../../config/json";
+import { objectsAt, textAt } from "../../../config/base/json";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import { up } from "../../grounds/cluster/home";
 import { stack } from "../../harness/owner";

@@ -1,5 +1,5 @@
-import { textAt } from "../../../config/json";
-import { onSite } from "../../../config/siteLabel";
+import { textAt } from "../../../config/base/json";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { inPrimary } from "../../../features/postgres/backups";
 import { cloudNativePg } from "../../../features/postgres/chart";
 import {

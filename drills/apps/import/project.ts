@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { PassphraseCipher } from "../../../config/passphraseCipher";
-import { root } from "../../../config/root";
-import { parseStackFile } from "../../../config/stackText";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import { root } from "../../../config/base/root";
+import { parseStackFile } from "../../../config/file/stackText";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { features } from "../../../features";
 import { install } from "../../grounds/realNode/postgres/deployment";
 import type { Context } from "../../grounds/realNode/pods/podDrill";

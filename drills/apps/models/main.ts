@@ -5,7 +5,7 @@ import {
   metricsPort,
   modelsClaim,
 } from "../../../components/inference/names";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { runDrills } from "../../grounds/daemons/run";
 import {
   addressOf,

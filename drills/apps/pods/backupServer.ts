@@ -1,7 +1,7 @@
 import { images } from "../../../catalog/images";
 import { readMaintenance } from "../../../cli/backups/server/maintenance";
 import { Connection } from "../../../components/kubernetes/connection";
-import { backupNamespace, maintenanceName } from "../../../config/backups/server";
+import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
 import { waitFor } from "../../grounds/daemons/command";
 import type { Image } from "../../grounds/realNode/images";
 import { drillAddress } from "../../grounds/realNode/network";

@@ -11,7 +11,7 @@ import {
 } from "../../../components/dns/names";
 import { dsCommand } from "../../../components/dns/nameServerConfiguration";
 import { powerDnsImage } from "../../../components/dns/nameServerDeployment";
-import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { merged, prodNodes, settingsInput } from "../../../tests/support/settings";
 import { attempt } from "../../grounds/daemons/command";
 import type { Image } from "../../grounds/realNode/images";

@@ -1,5 +1,5 @@
 import { qbittorrent as entry } from "../../../catalog/apps/qbittorrent";
-import { factsOf } from "../../../config/planning/readyMadeSettings";
+import { factsOf } from "../../../config/model/apps/readyMadeSettings";
 import {
   addressOf,
   becomesReady,

@@ -1,4 +1,4 @@
-import type { AppInput } from "../../../config/appSchema";
+import type { AppInput } from "../../../config/sections/app";
 import { type Overrides, settingsInput, type SettingsInput } from "../../../tests/support/settings";
 import type { Image } from "../../grounds/realNode/images";
 import type { Context } from "../../grounds/realNode/pods/podDrill";

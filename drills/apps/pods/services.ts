@@ -1,5 +1,5 @@
 import { images } from "../../../catalog/images";
-import { objectsAt, textAt } from "../../../config/json";
+import { objectsAt, textAt } from "../../../config/base/json";
 import type { Image } from "../../grounds/realNode/images";
 import {
   becomesReady,

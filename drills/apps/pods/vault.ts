@@ -6,7 +6,7 @@ import {
   vaultNamespace,
 } from "../../../components/vault/names";
 import { restartOutdatedPods } from "../../../components/vault/restart";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import { settingsInput } from "../../../tests/support/settings";
 import { type ApiObject, isReady } from "../../../lab/kubernetes/apiObject";
 import { stepOf } from "../../harness/runbooks/page";

@@ -1,4 +1,4 @@
-import { objectsAt, textAt, valueAt } from "../../../config/json";
+import { objectsAt, textAt, valueAt } from "../../../config/base/json";
 import {
   becomesReady,
   type Context,

@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { becomesReady, type Context, type PodDrill } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
 import {

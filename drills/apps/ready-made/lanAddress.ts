@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { exampleInput } from "../../../tests/support/examples";
 import { drillAddress, nodeAddress } from "../../grounds/realNode/network";
 import { becomesReady, type Context, type PodDrill } from "../../grounds/realNode/pods/podDrill";

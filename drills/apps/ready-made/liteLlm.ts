@@ -1,4 +1,4 @@
-import { objectsAt } from "../../../config/json";
+import { objectsAt } from "../../../config/base/json";
 import { becomesReady, type PodDrill, shellOf } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
 import { deploy, imageOf, stop } from "../../grounds/realNode/ready-made/deployment";

@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { becomesReady, type PodDrill, shellOf } from "../../grounds/realNode/pods/podDrill";
 import {
   deploy,

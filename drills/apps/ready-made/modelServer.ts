@@ -2,8 +2,8 @@ import { request as forward } from "node:http";
 import { images } from "../../../catalog/images";
 import { runtimeClassName } from "../../../components/inference/gpuChartValues";
 import { inferenceName, inferenceNamespace } from "../../../components/inference/names";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { gpuLabelKey } from "../../../config/nodeLabels";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { gpuLabelKey } from "../../../config/model/nodes/labels";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { settingsInput } from "../../../tests/support/settings";
 import {

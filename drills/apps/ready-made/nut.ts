@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
-import { textAt } from "../../../config/json";
-import { completeAppIn } from "../../../config/planning/apps";
+import { textAt } from "../../../config/base/json";
+import { completeAppIn } from "../../../config/model/apps/apps";
 import {
   addressOf,
   becomesReady,

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { becomesReady, type Context, type PodDrill } from "../../grounds/realNode/pods/podDrill";
 import type { Image } from "../../grounds/realNode/images";
 import {

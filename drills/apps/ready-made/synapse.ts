@@ -1,4 +1,4 @@
-import { objectsAt, textAt } from "../../../config/json";
+import { objectsAt, textAt } from "../../../config/base/json";
 import { becomesReady, type PodDrill } from "../../grounds/realNode/pods/podDrill";
 import { busyboxImage } from "../../grounds/realNode/pods/busyboxImage";
 import {

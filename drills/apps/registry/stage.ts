@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { machineDocuments } from "../../../components/talos/machineDocuments";
-import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../../config/json";
-import { clusterMtu } from "../../../config/planning/mtuChain";
+import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { settingsInput, vpsNode } from "../../../tests/support/settings";
 import { attempt, type Finished, run, waitFor } from "../../grounds/daemons/command";
 import {

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { readStatus } from "../../../lab/supervisor/status";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { disableProtections } from "../../../simulation/hetzner/protection";

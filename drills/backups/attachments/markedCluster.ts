@@ -2,7 +2,7 @@ import { readFileSync, renameSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { diskOfHandle } from "../../../cli/stack/vendors/attachedDisks";
-import { type Json, objectAt, textAt } from "../../../config/json";
+import { type Json, objectAt, textAt } from "../../../config/base/json";
 import { etcdDirectoryOf } from "../../../lab/controlPlane/controlPlane";
 import { desiredOf } from "../../../simulation/desired";
 import { machineVendors } from "../../../simulation/machineVendors";

@@ -2,7 +2,7 @@ import type { Plan } from "../../../cli/deploy/guard/plan";
 import { command } from "../../../cli/base/command/runMain";
 import { backUpUpdated } from "../../../cli/deploy/up/updateBackups";
 import { deploymentSpec } from "../../../components/apps/pod";
-import { appsIn } from "../../../config/apps/resolved";
+import { appsIn } from "../../../config/model/apps/resolved";
 import { extended } from "../../../cli/stack/context";
 import type { Administrator } from "../../../cli/stack/cluster/openAdministrator";
 import { contextOfKubeconfig } from "../../harness/commandContext";

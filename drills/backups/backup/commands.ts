@@ -1,7 +1,7 @@
 import { scratchClaim } from "../../../cli/backups/data/testRecord";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
-import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
+import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
+import { run } from "../../../config/base/processes";
+import { program } from "../../../config/base/root";
 import type { Drill } from "../../harness/drill";
 import { type Context, shellOf } from "../../grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../grounds/realNode/stage";

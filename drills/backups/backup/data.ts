@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
-import { outputOf } from "../../../config/processes";
+import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { outputOf } from "../../../config/base/processes";
 import { namespace, serverName, serverPods } from "../../../features/buckets/requests";
 import { addressOf, type Context, shellOf } from "../../grounds/realNode/pods/podDrill";
 import { type Access, s3 } from "./s3Server";

@@ -1,10 +1,10 @@
 import { claimClientName } from "../../../components/backup/claims/pods";
-import { backupMark, claimsJobName } from "../../../config/backups/claims";
-import { reportsConfigMap, reportsOf } from "../../../config/backups/reports";
-import { backupNamespace, serverName, serverPort } from "../../../config/backups/server";
-import { type Json, mergeJson, objectAt, objectsAt, textAt } from "../../../config/json";
-import { run } from "../../../config/processes";
-import { tenantBackupClass } from "../../../config/tenantLabel";
+import { backupMark, claimsJobName } from "../../../config/model/cluster/claimBackups";
+import { reportsConfigMap, reportsOf } from "../../../config/model/backups/reports";
+import { backupNamespace, serverName, serverPort } from "../../../config/model/backups/server";
+import { type Json, mergeJson, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { run } from "../../../config/base/processes";
+import { tenantBackupClass } from "../../../config/base/kubernetes/tenantLabel";
 import { kubectlOf } from "../../grounds/realNode/selfService/setup";
 import { namespaceOf } from "../../../features/tenants/requests";
 import { programOf } from "../../grounds/daemons/prerequisites";

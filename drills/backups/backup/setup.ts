@@ -1,7 +1,7 @@
 import { images } from "../../../catalog/images";
-import { backupNamespace } from "../../../config/backups/server";
-import { type JsonObject, mergeJson } from "../../../config/json";
-import { onSite } from "../../../config/siteLabel";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { type JsonObject, mergeJson } from "../../../config/base/json";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { namespace as storageNamespace } from "../../../features/buckets/requests";
 import { cloudNativePg } from "../../../features/postgres/chart";
 import { sharedCluster } from "../../../features/postgres/databases";

@@ -1,16 +1,16 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "yaml";
-import { PassphraseCipher } from "../../../config/passphraseCipher";
-import { outputOf } from "../../../config/processes";
-import { root } from "../../../config/root";
+import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
+import { outputOf } from "../../../config/base/processes";
+import { root } from "../../../config/base/root";
 import { images } from "../../../features/postgres/chart";
 import { exampleInput } from "../../../tests/support/examples";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
 import { type Conversation, hybrid as start, shell } from "../../harness/hybrid";
-import { backupSecretKeys } from "../../../config/secrets";
-import { fullKey } from "../../../config/stackKeys";
+import { backupSecretKeys } from "../../../config/base/secrets/coreSecrets";
+import { fullKey } from "../../../config/file/stackKeys";
 import { idleCron } from "../../grounds/idleCron";
 import { bucketKey, bucketName, endpoint } from "./s3Server";
 

@@ -1,5 +1,5 @@
-import { backupMark } from "../../../config/backups/claims";
-import type { JsonObject } from "../../../config/json";
+import { backupMark } from "../../../config/model/cluster/claimBackups";
+import type { JsonObject } from "../../../config/base/json";
 import { images } from "../../../features/postgres/chart";
 import { shellImage } from "./setup";
 

@@ -3,7 +3,7 @@ import { snapshotPattern } from "../../../components/etcd/names";
 import { encryptionScript } from "../../../components/etcd/snapshots";
 import { bucketFolder, uploadScript } from "../../../components/platform/bucketUpload";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { toolDirectory } from "../../../simulation/installation";
 import { type Needs, programOf } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";

@@ -1,4 +1,4 @@
-import { readStackFile } from "../../../config/stackFile";
+import { readStackFile } from "../../../config/file/stackFile";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import { type Owner, stack } from "../../harness/owner";
 import { app, up } from "../../grounds/cluster/home";

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { localRemote } from "../../../cli/backups/state/settings";
-import { readStackFile } from "../../../config/stackFile";
+import { readStackFile } from "../../../config/file/stackFile";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { disableProtections } from "../../../simulation/hetzner/protection";
 import { deleteServer } from "../../../simulation/hetzner/servers";

@@ -1,7 +1,7 @@
 import { qualifiedName } from "../../../cli/stack/cluster/objects";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { accounts, servicesMount } from "../../../components/vault/names";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { kubectlOf } from "../../grounds/realNode/selfService/setup";
 import { namespaceOf } from "../../../features/tenants/requests";
 import { type Data, files, objects, rows, secretValue } from "../backup/data";

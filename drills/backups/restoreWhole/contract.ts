@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { journalName } from "../../../config/backups/restoreRun";
+import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { stack } from "../../harness/owner";
 import { apps, folderOf, type LostHome, type Scenario, withData } from "./home";
 

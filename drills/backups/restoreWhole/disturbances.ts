@@ -1,4 +1,4 @@
-import { recordName, recordNamespace } from "../../../config/backups/restoreRun";
+import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { run, seconds, until } from "../../grounds/daemons/command";
 import { options } from "../../grounds/daemons/run";
 import type { Owner } from "../../harness/owner";

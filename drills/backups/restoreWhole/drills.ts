@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { containerCommands, hasUsers } from "../../grounds/daemons/container";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";

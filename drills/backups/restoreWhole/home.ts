@@ -1,8 +1,8 @@
 import { appendFileSync, rmSync } from "node:fs";
 import { localRemote } from "../../../cli/backups/state/settings";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
-import { repositoryPath } from "../../../config/backups/server";
-import { type JsonObject, textAt } from "../../../config/json";
+import { repositoryPath } from "../../../config/model/backups/server";
+import { type JsonObject, textAt } from "../../../config/base/json";
 import { until } from "../../grounds/daemons/command";
 import { app } from "../../grounds/cluster/home";
 import { type Owner, stack } from "../../harness/owner";

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { repositoriesFolder } from "../../../config/backups/server";
+import { repositoriesFolder } from "../../../config/model/backups/server";
 
 const repositoryFile = new RegExp(`/${repositoriesFolder}/([^/?]+)/(data/)?`);
 

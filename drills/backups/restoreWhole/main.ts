@@ -1,4 +1,4 @@
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { runInside } from "../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
 import { keepLogs, runDrills } from "../../grounds/daemons/run";

@@ -12,11 +12,21 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { hostsOf } from "../../../cli/deploy/nodes/volumes";
 import { findNamed, namespaceOf } from "../../../cli/stack/cluster/objects";
 import { admittedConfigMap } from "../../../components/backup/names";
-import { shareDirectory, shareLinks, shareMountPoint } from "../../../config/apps/machineShares";
-import { backupNamespace, repositoryUrl } from "../../../config/backups/server";
-import { type JsonObject, numberAt, objectAt, templateText, textAt } from "../../../config/json";
-import { machineVolume } from "../../../config/planning/volumeClasses";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import {
+  shareDirectory,
+  shareLinks,
+  shareMountPoint,
+} from "../../../config/model/storage/machineShares";
+import { backupNamespace, repositoryUrl } from "../../../config/model/backups/server";
+import {
+  type JsonObject,
+  numberAt,
+  objectAt,
+  templateText,
+  textAt,
+} from "../../../config/base/json";
+import { machineVolume } from "../../../config/model/storage/volumeClasses";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { machineOfNode, mountsOf, volumesLabel } from "../../../simulation/own/disks";
 import { labelled, ownMachineId } from "../../../simulation/own/machines";
 import { recordsOf } from "../../../simulation/talos/records";

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { chownSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
-import type { JsonObject } from "../../../config/json";
-import { savedClaimName } from "../../../config/sharedVolume";
+import type { JsonObject } from "../../../config/base/json";
+import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { isRealPod } from "../../../lab/nodes/realPods";
 import {
   emptyMachine,

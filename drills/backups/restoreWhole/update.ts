@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { up } from "../../grounds/cluster/home";
 import { withRelease } from "../../grounds/cluster/release";
 import type { Drill } from "../../harness/drill";

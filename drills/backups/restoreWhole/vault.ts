@@ -13,8 +13,8 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../../config/json";
-import { outputOf } from "../../../config/processes";
+} from "../../../config/base/json";
+import { outputOf } from "../../../config/base/processes";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { readRelease } from "../../../lab/kubernetes/release";

@@ -1,9 +1,13 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { machineVolumes } from "../../../catalog/localPath";
-import { shareDirectory, shareLink, shareMountPoint } from "../../../config/apps/machineShares";
-import { backupNamespace } from "../../../config/backups/server";
-import { sharesNamespace } from "../../../config/sharedStorageSchema";
-import { savedClaimName } from "../../../config/sharedVolume";
+import {
+  shareDirectory,
+  shareLink,
+  shareMountPoint,
+} from "../../../config/model/storage/machineShares";
+import { backupNamespace } from "../../../config/model/backups/server";
+import { sharesNamespace } from "../../../config/sections/sharedStorage";
+import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { DrillBucket } from "../../grounds/cluster/bucket";
 import { run } from "../../grounds/daemons/command";
 import { becomesReady, type Context, shellOf } from "../../grounds/realNode/pods/podDrill";

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { shareDirectory } from "../../../config/apps/machineShares";
-import { repositoryPath } from "../../../config/backups/server";
-import { sharesNamespace } from "../../../config/sharedStorageSchema";
-import { savedClaimName } from "../../../config/sharedVolume";
+import { shareDirectory } from "../../../config/model/storage/machineShares";
+import { repositoryPath } from "../../../config/model/backups/server";
+import { sharesNamespace } from "../../../config/sections/sharedStorage";
+import { savedClaimName } from "../../../config/model/storage/sharedVolume";
 import { download, recordedBy, upload } from "../../grounds/daemons/volumes/recordedBucket";
 import type { Context } from "../../grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../grounds/realNode/stage";

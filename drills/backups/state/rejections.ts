@@ -5,7 +5,7 @@ import { authenticated, passphrasesOf } from "../../../cli/backups/state/authent
 import { checksumOf } from "../../../cli/base/files/checksum";
 import { objectPath } from "../../../cli/backups/state/objectName";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
-import { PulumiCli } from "../../../config/pulumi/cli";
+import { PulumiCli } from "../../../config/base/pulumi/cli";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill } from "../../harness/drill";
 import { attempt, type Finished, run } from "../../grounds/daemons/command";

@@ -15,8 +15,8 @@ import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/enc
 import { objectPath } from "../../../cli/backups/state/objectName";
 import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
 import { parseSheet, restoreSteps, sheetFields } from "../../../cli/backups/sheet/sheet";
-import { run } from "../../../config/processes";
-import { root } from "../../../config/root";
+import { run } from "../../../config/base/processes";
+import { root } from "../../../config/base/root";
 import { fillToolCache } from "../../../tests/support/toolCache";
 import type { DaemonStage } from "../../grounds/daemons/run";
 import type { Drill, DrillContext } from "../../harness/drill";

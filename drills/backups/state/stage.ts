@@ -12,8 +12,8 @@ import {
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
-import { pulumiArguments } from "../../../config/pulumi/process";
-import { root } from "../../../config/root";
+import { pulumiArguments } from "../../../config/base/pulumi/process";
+import { root } from "../../../config/base/root";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import type { DaemonStage } from "../../grounds/daemons/run";

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
-import { verifiedFolder } from "../../../config/backups/server";
+import { verifiedFolder } from "../../../config/model/backups/server";
 import { options } from "../../grounds/daemons/run";
 import type { Drill } from "../../harness/drill";
 import {

@@ -1,7 +1,7 @@
 import { htpasswdLine, clientCredentials } from "../../../components/backup/credentials";
 import { admittedConfigMap, clientSecret } from "../../../components/backup/names";
-import { repositoryUrl, serverPort } from "../../../config/backups/server";
-import { objectAt, textAt } from "../../../config/json";
+import { repositoryUrl, serverPort } from "../../../config/model/backups/server";
+import { objectAt, textAt } from "../../../config/base/json";
 import { attempt } from "../../grounds/daemons/command";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";

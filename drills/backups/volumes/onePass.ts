@@ -13,8 +13,8 @@ import { backUpVolumes, volumeHolder } from "../../../cli/backups/volumes/volume
 import { restoreScript } from "../../../components/apps/backupScripts";
 import { claimBackupScript } from "../../../components/backup/claims/podScripts";
 import { refusalCode, restoreMarker } from "../../../components/backup/names";
-import { type Json, mergeJson, objectAt, objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { type Json, mergeJson, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { run, waitFor } from "../../grounds/daemons/command";
 import { claimDirectory, hasUsers } from "../../grounds/daemons/container";
 import type { Drill } from "../../harness/drill";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { checksumOf } from "../../../cli/base/files/checksum";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { run } from "../../grounds/daemons/command";
 import { claimDirectory, giveTo } from "../../grounds/daemons/container";
 import type { Drill, DrillContext } from "../../harness/drill";

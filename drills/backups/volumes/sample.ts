@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { rmSync } from "node:fs";
-import { verifiedFolder, verifyRunsOf } from "../../../config/backups/server";
-import { type Json, numberAt, objectsAt, templateText, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { verifiedFolder, verifyRunsOf } from "../../../config/model/backups/server";
+import { type Json, numberAt, objectsAt, templateText, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import {
   addSnapshot,
   deleteObject,

@@ -1,5 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { claimDirectory, hasUsers } from "../../grounds/daemons/container";
 import type { Drill } from "../../harness/drill";
 import {

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { InstalledChart } from "../../../catalog";
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { chartModel } from "../../../lab/kubernetes/models";
 import type { ChartModel } from "../../../lab/kubernetes/models/model";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { run, type RunOptions } from "../../../config/processes";
+import { run, type RunOptions } from "../../../config/base/processes";
 import { toolDirectory } from "../../../simulation/installation";
 
 /**

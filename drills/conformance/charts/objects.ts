@@ -9,7 +9,7 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { modelledLabel } from "../../../lab/kubernetes/models/render";
 

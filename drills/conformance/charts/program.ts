@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { provideSnapshot } from "../../../cli/commands/preview/simulatedSnapshot";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { runPulumi } from "../../../config/pulumi/process";
-import { root } from "../../../config/root";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { runPulumi } from "../../../config/base/pulumi/process";
+import { root } from "../../../config/base/root";
 import { features } from "../../../features";
 import {
   dummyStackFile,

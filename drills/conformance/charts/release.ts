@@ -10,8 +10,8 @@ import {
   objectAt,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+} from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { containersOf, difference, idOf, isDefinition, withoutEmpty } from "./objects";
 import type { DeclaredRelease } from "./program";

@@ -1,9 +1,9 @@
 import path from "node:path";
 import { type InstalledChart, charts } from "../../../catalog";
 import { gatewayApi } from "../../../catalog/gatewayApi";
-import type { Features } from "../../../config/features/feature";
-import { gatewayApiChart } from "../../../config/gatewayApiChart";
-import { root } from "../../../config/root";
+import type { Features } from "../../../config/model/features/feature";
+import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
+import { root } from "../../../config/base/root";
 
 export interface Selection {
   readonly charts: readonly InstalledChart[];

@@ -3,9 +3,9 @@ import { homedir } from "node:os";
 import path from "node:path";
 import { parse, parseAllDocuments } from "yaml";
 import { type InstalledChart, chartNameOf } from "../../../catalog";
-import { type Json, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { outputOf } from "../../../config/processes";
+import { type Json, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { outputOf } from "../../../config/base/processes";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { helm } from "./helm";
 

@@ -1,10 +1,16 @@
 import { rootCertificates } from "node:tls";
 import { parse } from "yaml";
 import { readyMadeApps } from "../../../catalog/apps";
-import type { Features } from "../../../config/features/feature";
-import { type Json, type JsonObject, mergeJson, objectAt, objectsAt } from "../../../config/json";
-import { root } from "../../../config/root";
-import { readStackFile } from "../../../config/stackFile";
+import type { Features } from "../../../config/model/features/feature";
+import {
+  type Json,
+  type JsonObject,
+  mergeJson,
+  objectAt,
+  objectsAt,
+} from "../../../config/base/json";
+import { root } from "../../../config/base/root";
+import { readStackFile } from "../../../config/file/stackFile";
 
 const bucket = { bucket: "backups", endpoint: "https://s3.example.org" };
 const recipients = ["age1dt2xh0uzrlrkp338a60xttpgx89cr4ydf9qanf3c9qsmvg0p65lsxk0tj5"];

@@ -1,5 +1,5 @@
 import { ApiError, Connection } from "../../../components/kubernetes/connection";
-import { objectsAt, textAt } from "../../../config/json";
+import { objectsAt, textAt } from "../../../config/base/json";
 import { startAlone } from "../../grounds/controlPlane/alone";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";

@@ -4,7 +4,7 @@ import { dumpScript, sealDumpScript } from "../../../components/dns/backupJob";
 import { dnsBackupPattern } from "../../../components/dns/names";
 import { bucketFolder, uploadScript } from "../../../components/platform/bucketUpload";
 import { recipientVariable } from "../../../components/platform/sealBackup";
-import { ageKeyPair } from "../../../config/backups/ageIdentity";
+import { ageKeyPair } from "../../../config/base/secrets/ageIdentity";
 import type { Drill } from "../../harness/drill";
 import { runCommands } from "../../harness/runbooks/runCommands";
 import { galeraDump } from "../../harness/runbooks/services";

@@ -5,7 +5,7 @@ import { dnsNamespace, galeraPrimary } from "../../../components/dns/names";
 import { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { configHashKey } from "../../../components/platform/storageSecrets";
-import { textAt, valueAt } from "../../../config/json";
+import { textAt, valueAt } from "../../../config/base/json";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type ApiObject, uidOf } from "../../../lab/kubernetes/apiObject";
 import { merged, settings } from "../../../tests/support/settings";

@@ -1,7 +1,7 @@
 import { cacheSeconds } from "../../../components/dns/powerdns/configuration";
 import { externalDnsValues } from "../../../components/dns/chartValues";
 import { clusterZoneSpec, recordSetSpec } from "../../../components/dns/zoneObjects";
-import { planZones } from "../../../config/planning/zones/plan";
+import { planZones } from "../../../config/model/dns/plan";
 import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
 import { dnsNeeds } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { providerSolver } from "../../../components/dns/provider";
 import { issuerSpecOf } from "../../../components/platform/clusterIssuer";
 import { trustedRoots } from "../../../components/talos/trustedRoots";
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import { type Challenge, order } from "../acme/order";
 import { programNames } from "../../../lab/controlPlane/programs";
 import { attempt, run } from "../../grounds/daemons/command";

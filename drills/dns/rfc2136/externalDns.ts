@@ -1,6 +1,6 @@
 import type { externalDnsValues } from "../../../components/dns/chartValues";
 import { providerDnsValues } from "../../../components/dns/provider";
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import { attempt, type Finished } from "../../grounds/daemons/command";
 import { programOf } from "../../grounds/daemons/prerequisites";
 

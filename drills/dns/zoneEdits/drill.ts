@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { zoneApiVersion } from "../../../components/dns/zoneObjects";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { realZonesFile } from "../../../lab/nodes/realPods";
 import type { Cluster } from "../../grounds/cluster/cluster";
 import { withRelease } from "../../grounds/cluster/release";

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { charts } from "../../../catalog";
 import type { externalDnsValues } from "../../../components/dns/chartValues";
 import { apiKeySecret, apiUrl, dnsNamespace } from "../../../components/dns/names";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { referenceTo } from "../../../lab/kubernetes/apiObject";
 import { readRelease } from "../../../lab/kubernetes/release";

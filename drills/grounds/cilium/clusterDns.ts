@@ -1,8 +1,8 @@
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { talosCoreDns } from "../../../lab/kubernetes/talosCoreDns";
 import { clusterDns } from "../realNode/clusterDns";
-import { objectAt } from "../../../config/json";
-import { root } from "../../../config/root";
+import { objectAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 
 export const coreDnsProgram = `${root}/.tools/coredns/bin/coredns`;
 

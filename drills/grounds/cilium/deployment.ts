@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { idOf, type Workload } from "../../../tests/support/workloads";
 import { seconds } from "../daemons/command";
 import type { DrillContext } from "../../harness/drill";

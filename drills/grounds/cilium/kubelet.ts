@@ -1,7 +1,7 @@
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { toStrings } from "../../../config/values";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { toStrings } from "../../../config/base/values";
 import { idOf, namespaceOf } from "../../../tests/support/workloads";
 import { seconds } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";

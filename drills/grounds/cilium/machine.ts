@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { runSync } from "../../../config/processes";
+import { runSync } from "../../../config/base/processes";
 import { searchPath } from "../daemons/prerequisites";
 
 /** The cgroup v2 of this process. Empty on a machine without that hierarchy. */

@@ -1,5 +1,5 @@
 import { parse } from "yaml";
-import { appsIn } from "../../../config/apps/resolved";
+import { appsIn } from "../../../config/model/apps/resolved";
 import {
   isList,
   type Json,
@@ -9,8 +9,8 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { toStrings } from "../../../config/values";
+} from "../../../config/base/json";
+import { toStrings } from "../../../config/base/values";
 import {
   type Address,
   addressesIn,

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { type JsonObject, objectAt, templateText, textAt } from "../../../config/json";
-import { toStrings } from "../../../config/values";
+import { type JsonObject, objectAt, templateText, textAt } from "../../../config/base/json";
+import { toStrings } from "../../../config/base/values";
 import type { Host } from "../daemons/segment";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { nodes } from "../daemons/mesh/network";

@@ -1,5 +1,5 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { kourier } from "../../../config/planning/scaleToZero";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { kourier } from "../../../config/model/apps/scaleToZero";
 import { statefulSetOf } from "../../../features/monitoring/lab";
 import { instancesOf } from "../../../features/postgres/lab";
 import { workloadsOf } from "../../../features/serverless/lab";

@@ -1,6 +1,12 @@
 import path from "node:path";
-import { type JsonObject, objectAt, objectsAt, templateText, textAt } from "../../../config/json";
-import { toStrings } from "../../../config/values";
+import {
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+} from "../../../config/base/json";
+import { toStrings } from "../../../config/base/values";
 import { selfSigned } from "../../../simulation/certificates";
 import { namespaceOf } from "../../../tests/support/workloads";
 import { programOf } from "../daemons/prerequisites";

@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
-import { type Json, numberAt, objectsAt, textAt } from "../../../config/json";
-import { defaultClusterNetworks } from "../../../config/specialNetworks";
+import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";
+import { defaultClusterNetworks } from "../../../config/base/specialNetworks";
 import { eligibleNodes } from "../../../policies/read/placement";
 import {
   containerPortsOf,

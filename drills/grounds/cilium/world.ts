@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import ipaddr from "ipaddr.js";
-import { clusterMtu } from "../../../config/planning/mtuChain";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { type Pebble, startPebble } from "../daemons/acme/pebble";
 import { run } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";

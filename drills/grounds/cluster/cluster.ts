@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { NodeSettings } from "../../../config/schema";
+import type { NodeSettings } from "../../../config/sections/settings";
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import type { Machine } from "../../../simulation/machine";

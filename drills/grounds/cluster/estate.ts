@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { qualifiedName } from "../../../cli/stack/cluster/objects";
 import { parseSheet, sheetFile } from "../../../cli/backups/sheet/sheet";
-import { type JsonObject, textAt } from "../../../config/json";
+import { type JsonObject, textAt } from "../../../config/base/json";
 import type { HetznerTokens } from "../../../simulation/http/hetzner";
 import type { ServedVendors } from "../../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";

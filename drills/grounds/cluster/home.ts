@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import type { DrillContext } from "../../harness/drill";
 import { prepareForLab, Owner } from "../../harness/owner";
 import { checkEnd } from "../../harness/hybrid";

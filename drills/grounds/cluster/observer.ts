@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { controllerOf, nameOf, nodeNameOf } from "../../../cli/stack/cluster/objects";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { textAt } from "../../../config/json";
-import { tagOf } from "../../../config/versions";
+import { textAt } from "../../../config/base/json";
+import { tagOf } from "../../../config/base/versions";
 import type { SimulatedNode } from "../../../simulation/simulatedNode";
 import { etcdEvents, recordsOf } from "../../../simulation/talos/records";
 import type { Cluster } from "./cluster";

@@ -1,6 +1,6 @@
 import type { Connection } from "../../../components/kubernetes/connection";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
 import { isReady, uidOf } from "../../../lab/kubernetes/apiObject";
 
 /** A terminating pod can still have the condition `Ready`. */

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import type { DrillContext } from "../../harness/drill";
 import { type Owner, stack } from "../../harness/owner";
 import { stepOf } from "../../harness/runbooks/page";

@@ -4,7 +4,7 @@ import {
   run as runProgram,
   type RunOptions,
   type SyncResult,
-} from "../../../config/processes";
+} from "../../../config/base/processes";
 import { readyTimeoutSeconds } from "./timeouts";
 
 export type Finished = SyncResult;

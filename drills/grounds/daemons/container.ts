@@ -17,7 +17,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import { run } from "./command";
 import { searchPath } from "./prerequisites";
 

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
-import { program, root } from "../../../config/root";
+import { messageOf } from "../../../config/base/messageOf";
+import { program, root } from "../../../config/base/root";
 import { cannotRun } from "../../harness/drill";
 import { searchPath, unshare } from "./prerequisites";
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { linuxProblem } from "../../../cli/base/lab/linux";
-import { runSync } from "../../../config/processes";
+import { runSync } from "../../../config/base/processes";
 import { toolDirectory } from "../../../simulation/installation";
 
 /** Prerequisites of one drill, in addition to the common ones. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync, realpathSync } from "node:fs";
 import { rmSync, writeFileSync } from "node:fs";
 import { isFromWheel } from "../../../cli/base/tools/cache";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { run, until } from "../daemons/command";
 import { programOf } from "../daemons/prerequisites";
 import { send } from "./client";

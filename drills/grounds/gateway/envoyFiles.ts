@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 
 /* In place of Cilium's agent: gives Envoy the translation as files, without the filters `cilium.*`. */
 

@@ -3,7 +3,7 @@ import { command } from "../../../cli/base/command/runMain";
 import { Progress } from "../../../cli/base/terminal/progress";
 import { install } from "../../../cli/base/tools/install";
 import type { Tool, ToolName } from "../../../cli/base/tools/recipes";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 
 /* The Makefile's rule for Envoy. No command needs it, so it is not among the recipes of the product. */
 

@@ -1,5 +1,5 @@
 import { charts } from "../../../catalog";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import type { Authority } from "../../../simulation/certificates";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { objectsOfRelease } from "../cilium/example";

@@ -1,7 +1,7 @@
 import type { OutgoingHttpHeaders } from "node:http";
 import { type ClientHttp2Session, connect } from "node:http2";
 import tls from "node:tls";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { Authority } from "../../../simulation/certificates";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { idOf } from "../../../tests/support/workloads";

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { globSync } from "node:fs";
 import { createInterface } from "node:readline";
-import type { JsonObject } from "../../../config/json";
-import { root } from "../../../config/root";
+import type { JsonObject } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import { programOf } from "../daemons/prerequisites";
 
 export interface Translation {

@@ -8,8 +8,8 @@ import {
   ownValue,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { modelKeySecret } from "../../../config/planning/appSecrets";
+} from "../../../config/base/json";
+import { modelKeySecret } from "../../../config/model/apps/secrets";
 import { type Authority, selfSigned } from "../../../simulation/certificates";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { fullName } from "./images";

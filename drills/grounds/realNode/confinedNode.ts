@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
-import { outputOf } from "../../../config/processes";
+import { outputOf } from "../../../config/base/processes";
 import { descendants } from "../../../tests/support/processes";
 import { type Cgroup, childrenOf, createCgroups } from "./cgroups";
 import { connectNode, nodeAddress } from "./network";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { run } from "../../../config/processes";
-import { root } from "../../../config/root";
+import { run } from "../../../config/base/processes";
+import { root } from "../../../config/base/root";
 
 /** Packages with their dependencies. */
 export interface Packages {

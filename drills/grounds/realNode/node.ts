@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { outputOf } from "../../../config/processes";
+import { outputOf } from "../../../config/base/processes";
 import { run } from "../daemons/command";
 import type { Cgroup } from "./cgroups";
 import { configurationFiles } from "./configuration";

@@ -1,5 +1,5 @@
 import { accessSync, constants, readFileSync } from "node:fs";
-import { runSync } from "../../../config/processes";
+import { runSync } from "../../../config/base/processes";
 import { programNames } from "../../../lab/controlPlane/programs";
 import { missingPrerequisites, type Needs } from "../daemons/prerequisites";
 import { type Cgroup, missingControllers, ownCgroups } from "./cgroups";

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { isInside, runInside } from "../daemons/inside";
 import type { Needs } from "../daemons/prerequisites";
 import { options as runOptions } from "../daemons/run";

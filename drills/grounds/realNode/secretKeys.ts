@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 
 /* The names that External Secrets 2.9 gives to the keys of a whole entry. */
 

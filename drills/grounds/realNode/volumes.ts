@@ -1,6 +1,6 @@
 import { chownSync, mkdirSync, rmSync } from "node:fs";
 import path from "node:path";
-import { objectAt, textAt, valueAt } from "../../../config/json";
+import { objectAt, textAt, valueAt } from "../../../config/base/json";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import {
   annotationOf,

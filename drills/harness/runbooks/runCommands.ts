@@ -1,4 +1,4 @@
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import { inside } from "../../grounds/daemons/command";
 
 /** Environment variables of a command. */

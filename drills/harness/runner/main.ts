@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { exclusively } from "../../../lab/supervisor/supervisorSocket";
 import { cannotRun } from "../drill";
 import { entry, UsageError } from "../entry";

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { writeAtomically } from "../../../cli/base/files/atomicFile";
-import { runSync } from "../../../config/processes";
-import { root } from "../../../config/root";
+import { runSync } from "../../../config/base/processes";
+import { root } from "../../../config/base/root";
 import { UsageError } from "../entry";
 
 export const outcomes = ["passed", "failed", "not run"] as const;

@@ -1,8 +1,8 @@
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import path from "node:path";
-import { messageOf } from "../../../config/messageOf";
-import { run } from "../../../config/processes";
-import { program, root } from "../../../config/root";
+import { messageOf } from "../../../config/base/messageOf";
+import { run } from "../../../config/base/processes";
+import { program, root } from "../../../config/base/root";
 import { prepareTools } from "../tools";
 import type { Result } from "./record";
 import type { Chain } from "./schedule";

@@ -1,10 +1,10 @@
 import type { ClusterSettings, HybridClusterInputs } from "../../../api";
 import { defaultVersions } from "../../../catalog/images";
 import { schematic, snapshotLabels } from "../../../components/schematic";
-import { type Json, valueAt } from "../../../config/json";
-import { guestAgent } from "../../../config/talosExtensions";
-import type { HeldVersions } from "../../../config/upgradeRun";
-import { newestTalos } from "../../../config/versions";
+import { type Json, valueAt } from "../../../config/base/json";
+import { guestAgent } from "../../../config/model/nodes/talosExtensions";
+import type { HeldVersions } from "../../../config/deployed/state/upgradeRun";
+import { newestTalos } from "../../../config/base/versions";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { recordsOf } from "../../../simulation/talos/records";

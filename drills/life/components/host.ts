@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { LocalWorkspace } from "@pulumi/pulumi/automation";
 import type { HybridClusterInputs } from "../../../api";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { deploy, program } from "../../../examples/components/automation";
 
 /*

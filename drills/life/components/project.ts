@@ -4,7 +4,7 @@ import { Document } from "yaml";
 import type { HybridClusterInputs } from "../../../api";
 import { chartIn } from "../../../cli/base/tools/chart";
 import { shellWord } from "../../../cli/base/terminal/shell";
-import { program, root } from "../../../config/root";
+import { program, root } from "../../../config/base/root";
 import type { DrillContext } from "../../harness/drill";
 import { acceptLoopback, Owner, stack, type Typed } from "../../harness/owner";
 import { stepOf } from "../../harness/runbooks/page";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { connectionError } from "../../../cli/health/doctor/reachability";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { networkSettings } from "../../../simulation/network/network";
 import { changeSetting } from "../../../simulation/settings";

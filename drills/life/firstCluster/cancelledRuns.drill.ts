@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { passphraseFile } from "../../../cli/stack/passphrase";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { isReady } from "../../../lab/kubernetes/apiObject";

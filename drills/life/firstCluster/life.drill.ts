@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { type JsonObject, textAt } from "../../../config/json";
+import { type JsonObject, textAt } from "../../../config/base/json";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "../../../cli/base/terminal/shell";
 import { programsOf, toolOf } from "../../../cli/base/tools/recipes";
-import { packageDirectory } from "../../../config/root";
+import { packageDirectory } from "../../../config/base/root";
 
 /**
  * Records each start of the Pulumi CLI in a project, whichever process starts it. The project's `.tools/bin` is the

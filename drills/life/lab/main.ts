@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeProjectFiles } from "../../../cli/deploy/interview/project";
-import { root } from "../../../config/root";
-import { readStackFile } from "../../../config/stackFile";
+import { root } from "../../../config/base/root";
+import { readStackFile } from "../../../config/file/stackFile";
 import { programNames } from "../../../lab/controlPlane/programs";
 import { readmeBlock } from "../../../tests/support/readme";
 import { runInside } from "../../grounds/daemons/inside";

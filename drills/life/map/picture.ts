@@ -1,7 +1,7 @@
 import path from "node:path";
 import { clusterMap, mapPage } from "../../../cli/commands/map/page";
 import { command } from "../../../cli/base/command/runMain";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { withBrowser } from "../../harness/browser";
 import { settingsOfText, showcaseText } from "./showcase";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../config/root";
-import type { Settings } from "../../../config/schema";
+import { root } from "../../../config/base/root";
+import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 

@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { sheetFile } from "../../../cli/backups/sheet/sheet";
 import type { Report } from "../../../cli/health/status/report";
-import { objectAt } from "../../../config/json";
+import { objectAt } from "../../../config/base/json";
 import { backupTools, type Declaration } from "../../harness/declaration";
 import { prepareForLab, type Owner, stack } from "../../harness/owner";
 import { up } from "../../grounds/cluster/home";

@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from "node:util";
 import { parse } from "yaml";
 import { shapes } from "../../../cli/deploy/interview/questions";
 import type { Report } from "../../../cli/health/status/report";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import {
   agree,
   burnHome,

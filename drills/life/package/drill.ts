@@ -9,7 +9,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import {
   configOf,
   encryptionSaltOf,

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { root } from "../../../config/root";
-import { toStrings } from "../../../config/values";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
+import { toStrings } from "../../../config/base/values";
 
 /* The jobs of docs/ci as shell steps, with the variables that their CI system would set. */
 

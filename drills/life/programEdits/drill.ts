@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { ClusterSettings } from "../../../api";
 import { isKey } from "../../../components/deletions/findings";
-import { parseState } from "../../../config/pulumi/state";
+import { parseState } from "../../../config/base/pulumi/state";
 import { provideSnapshot } from "../../../cli/commands/preview/simulatedSnapshot";
 import { homeAddress } from "../../grounds/cluster/drillLab";
 import { machinesOf } from "../../grounds/cluster/observer";

@@ -1,6 +1,6 @@
 import { image } from "../../../cli/health/verify/pods";
-import { mtuChain } from "../../../config/planning/mtuChain";
-import { onSite } from "../../../config/siteLabel";
+import { mtuChain } from "../../../config/model/network/mtuChain";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import type { Needs } from "../../grounds/daemons/prerequisites";
 import { drillAddress, podCidr, serviceCidr } from "../../grounds/realNode/network";
 import { policyImage, policyProgram, queueRule } from "../../grounds/realNode/networkPolicies";

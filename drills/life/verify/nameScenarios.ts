@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, truncateSync } from "node:fs";
 import type { CheckResult } from "../../../cli/health/checks/runChecks";
-import type { JsonObject } from "../../../config/json";
-import { gatewayName, gatewayNamespace } from "../../../config/planning/gatewayListeners";
+import type { JsonObject } from "../../../config/base/json";
+import { gatewayName, gatewayNamespace } from "../../../config/model/network/gatewayListeners";
 import { referenceTo } from "../../../lab/kubernetes/apiObject";
 import { certManagerDefinitions } from "../../../lab/kubernetes/definitions/certManager";
 import { drillAddress } from "../../grounds/realNode/network";

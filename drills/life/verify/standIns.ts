@@ -11,8 +11,8 @@ import {
   secretStoreNames,
 } from "../../../components/secrets/serviceSecret";
 import { registryCaches } from "../../../catalog/registry";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import { root } from "../../../config/root";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import { seconds } from "../../grounds/daemons/command";
 import { type ApiObject, isReady, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { externalSecretsDefinitions } from "../../../lab/kubernetes/definitions/secrets";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { talosconfig } from "../../../components/talosconfig";
 import { defaultVersions } from "../../../catalog/images";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { parseSettings } from "../../../config/stackSettings";
 import { exportersOf } from "../../../features/monitoring/collection/exporters";
 import { tunnelMetric } from "../../../features/monitoring/collection/targets";

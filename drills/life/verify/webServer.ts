@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
+import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
 import { selfSigned, type SignedCertificate } from "../../../simulation/certificates";
 import { run } from "../../grounds/daemons/command";
 import { drillAddress } from "../../grounds/realNode/network";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { runInside } from "../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../grounds/daemons/prerequisites";
 import { keepLogs, runDrills } from "../../grounds/daemons/run";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { until } from "../../grounds/daemons/command";
 import { ports } from "../../grounds/daemons/dns/stage";
 import { type ApiObject, isReady } from "../../../lab/kubernetes/apiObject";

@@ -1,4 +1,4 @@
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { runInside } from "../../grounds/daemons/inside";
 import { argumentOf, keepLogs, runDrills } from "../../grounds/daemons/run";
 import { checkOutRelease, releaseCommits } from "../../harness/releaseSources";

@@ -1,4 +1,4 @@
-import { appsIn } from "../../../config/apps/resolved";
+import { appsIn } from "../../../config/model/apps/resolved";
 import type { Context } from "../../grounds/cilium/deployment";
 import type { Flow } from "../../grounds/cilium/flow";
 import { lanOf } from "../../grounds/cilium/world";

@@ -1,7 +1,7 @@
 import { repeatRequests } from "../../../cli/deploy/up/certificateRequests";
 import { readSnapshot } from "../../../cli/health/status/snapshot";
 import { Connection } from "../../../components/kubernetes/connection";
-import { numberAt, textAt } from "../../../config/json";
+import { numberAt, textAt } from "../../../config/base/json";
 import { nft, router } from "../../grounds/daemons/mesh/network";
 import { applyIssuers, certificatesAreIssued } from "./certificates";
 import type { Context } from "../../grounds/cilium/deployment";

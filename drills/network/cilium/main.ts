@@ -1,4 +1,4 @@
-import { program } from "../../../config/root";
+import { program } from "../../../config/base/root";
 import { stackFiles } from "../../grounds/cilium/example";
 import { missingForCilium } from "../../grounds/cilium/prerequisites";
 import { runExamples } from "../../grounds/cilium/runExamples";

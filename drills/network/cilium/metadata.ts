@@ -6,7 +6,7 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import type { Context } from "../../grounds/cilium/deployment";
 
 const [cidr] = metadataDeny.egressDeny[0].toCIDR;

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
-import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/json";
-import { visitorAddress } from "../../../config/kubernetes/visitorHeaders";
-import { toStrings } from "../../../config/values";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import { visitorAddress } from "../../../config/base/kubernetes/visitorHeaders";
+import { toStrings } from "../../../config/base/values";
 import { caseServices } from "../../../tests/support/routeCases";
 
 const texts = [

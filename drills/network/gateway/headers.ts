@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { run } from "../../grounds/daemons/command";
 import type { Echo } from "../../grounds/gateway/pods";
 import { baseSections } from "../../grounds/gateway/stack";

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
 import { proberFiles } from "../../../features/monitoring/collection/exporters";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { run } from "../../grounds/daemons/command";

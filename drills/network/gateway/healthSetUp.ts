@@ -1,8 +1,8 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "yaml";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { root } from "../../../config/root";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";

@@ -1,4 +1,4 @@
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import type { Echo } from "../../grounds/gateway/pods";
 import { baseSections } from "../../grounds/gateway/stack";
 import type { GatewayStage } from "../../grounds/gateway/stage";

@@ -10,8 +10,8 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
-import { toStrings } from "../../../config/values";
+} from "../../../config/base/json";
+import { toStrings } from "../../../config/base/values";
 import { settings as settingsWith } from "../../../tests/support/settings";
 import { attempt, inside, run } from "../../grounds/daemons/command";
 import { createVolume, podDirectory, startContainer } from "../../grounds/daemons/container";

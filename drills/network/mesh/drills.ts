@@ -1,6 +1,6 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { mtuChain } from "../../../config/planning/mtuChain";
-import type { Settings } from "../../../config/schema";
+import { mtuChain } from "../../../config/model/network/mtuChain";
+import type { Settings } from "../../../config/sections/settings";
 import { attempt, inside, run, seconds } from "../../grounds/daemons/command";
 import { type Needs, programOf } from "../../grounds/daemons/prerequisites";
 import { type DaemonStage, options } from "../../grounds/daemons/run";

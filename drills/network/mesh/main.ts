@@ -1,6 +1,6 @@
 import { firewallRules } from "../../../components/firewallRules";
 import { publishedPorts } from "../../../components/publishedPorts";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { runInside } from "../../grounds/daemons/inside";

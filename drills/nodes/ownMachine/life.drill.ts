@@ -1,6 +1,6 @@
 import { parseDocument } from "yaml";
-import { textAt } from "../../../config/json";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import { textAt } from "../../../config/base/json";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { volumesLabel } from "../../../simulation/own/disks";
 import { labelled, newPartition, putOwnMachine } from "../../../simulation/own/machines";
 import { recordsOf } from "../../../simulation/talos/records";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { passphraseFile } from "../../../cli/stack/passphrase";
-import { isVm } from "../../../config/planning/topology";
-import { root } from "../../../config/root";
-import { readStackFile } from "../../../config/stackFile";
+import { isVm } from "../../../config/model/nodes/topology";
+import { root } from "../../../config/base/root";
+import { readStackFile } from "../../../config/file/stackFile";
 import { configOf, isSecret } from "../../../simulation/engine/dummyStack";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import type { ServedVendors } from "../../../simulation/http/serveVendors";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { adoptOrphans } from "../../../cli/deploy/recovery/orphans";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { Settings } from "../../../config/schema";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import type { Settings } from "../../../config/sections/settings";
 import { disableProtections } from "../../../simulation/hetzner/protection";
 import { setOptions } from "../../../simulation/http/proxmox/vms";
 import { type ServedVendors, serveVendors } from "../../../simulation/http/serveVendors";

@@ -1,6 +1,6 @@
 import { renameSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { notSimulated, type Reply, type Request } from "../../../simulation/http/request";
 import type { ServedVendors, VendorAccounts } from "../../../simulation/http/serveVendors";
 import { installPlugin, pluginFile } from "../../../simulation/plugins/install";

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { root } from "../../../config/root";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import type { Drill, DrillContext } from "../../harness/drill";
 import { drillAddress } from "../../grounds/realNode/network";
 import type { RealNodeOptions, RealNodeStage } from "../../grounds/realNode/stage";

@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import type { Cluster } from "../../grounds/cluster/cluster";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";

@@ -6,8 +6,8 @@ import {
   forgetLost,
   lostResourcesOf,
 } from "../../../cli/commands/restore/lostResources";
-import { fieldManager } from "../../../config/fieldManager";
-import { objectAt, objectsAt, textAt } from "../../../config/json";
+import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
+import { objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { completeNames, completeText } from "../../../tests/support/examples";
 import { guard } from "../../../tests/support/planGuard";
 import type { Cluster } from "../../grounds/cluster/cluster";

@@ -1,6 +1,6 @@
-import { objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import type { Site } from "../../../config/schema";
-import { toStrings } from "../../../config/values";
+import { objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import type { Site } from "../../../config/sections/settings";
+import { toStrings } from "../../../config/base/values";
 import { machineVendors } from "../../../simulation/machineVendors";
 import { reaches } from "../../../simulation/network/kubeSpan";
 import { readNetwork } from "../../../simulation/network/network";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { run, seconds } from "../../grounds/daemons/command";
 import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
 import type { DrillContext, Interruptible } from "../../harness/drill";

@@ -1,9 +1,9 @@
 import { listEtcdMembers } from "../../../components/gate/etcdMembers";
 import { hasEtcdData, machineStage } from "../../../components/gate/machineState";
 import { localPathDirectory, localPathVolumes } from "../../../components/talos/volumes";
-import { textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { ephemeralMiB, systemDiskGiB } from "../../../config/planning/systemDisk";
+import { textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { ephemeralMiB, systemDiskGiB } from "../../../config/model/storage/systemDisk";
 import type { Needs } from "../../grounds/daemons/prerequisites";
 import type { Drill, Interruptible } from "../../harness/drill";
 import { etcdRestore, talosRestore } from "../../harness/runbooks/services";

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { run } from "../../grounds/daemons/command";
 import { programOf } from "../../grounds/daemons/prerequisites";
 import { type Image, newImage } from "../../grounds/daemons/registry/image";

@@ -17,13 +17,13 @@ import {
   volumesLabel,
 } from "../../../components/machines/own/installation";
 import { awaitInstallation, prepareMachine } from "../../../components/machines/own/ownMachine";
-import { textAt } from "../../../config/json";
-import type { MachineSettings } from "../../../config/planning/machineSchema";
-import { messageOf } from "../../../config/messageOf";
-import { ephemeralMiB, systemDiskGiB } from "../../../config/planning/systemDisk";
-import type { MachineNode } from "../../../config/planning/topology";
-import { machineVolumesDirectory, volumesGiBOf } from "../../../config/planning/volumeClasses";
-import { root } from "../../../config/root";
+import { textAt } from "../../../config/base/json";
+import type { MachineSettings } from "../../../config/sections/machine";
+import { messageOf } from "../../../config/base/messageOf";
+import { ephemeralMiB, systemDiskGiB } from "../../../config/model/storage/systemDisk";
+import type { MachineNode } from "../../../config/model/nodes/topology";
+import { machineVolumesDirectory, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
+import { root } from "../../../config/base/root";
 import { options } from "../../grounds/daemons/run";
 import type { Drill, Interruptible } from "../../harness/drill";
 import { hybrid } from "../../harness/hybrid";

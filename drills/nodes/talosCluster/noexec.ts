@@ -1,6 +1,6 @@
 import { localPathValues } from "../../../components/platform/localPathValues";
 import { localPathDirectory } from "../../../components/talos/volumes";
-import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
+import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { type Context, eventually } from "./checks";
 

@@ -1,5 +1,5 @@
 import { ensureIdentity } from "../../../cli/backups/keys";
-import { backupSecretKeys } from "../../../config/secrets";
+import { backupSecretKeys } from "../../../config/base/secrets/coreSecrets";
 import type { Owner } from "../../harness/owner";
 import { drillAddress, nodeAddress } from "../../grounds/realNode/network";
 import { checkEnd, requireEnd } from "../../harness/hybrid";

@@ -1,5 +1,5 @@
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { drillAddress } from "../../grounds/realNode/network";
 import { type Context, eventually } from "./checks";
 import { refusedImage } from "./images";

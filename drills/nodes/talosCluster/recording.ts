@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type Json, type JsonObject, objectAt, valueAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, valueAt } from "../../../config/base/json";
 import { options } from "../../grounds/daemons/run";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import type { TalosCluster } from "./cluster";

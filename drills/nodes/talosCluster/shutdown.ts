@@ -1,5 +1,5 @@
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { type JsonObject, numberAt, textAt, valueAt } from "../../../config/json";
+import { type JsonObject, numberAt, textAt, valueAt } from "../../../config/base/json";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { type Context, eventually, expectWholeCluster } from "./checks";
 import { vmName } from "./cluster";

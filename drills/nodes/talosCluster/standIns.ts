@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { administratorCredentials } from "../../../components/certificates/credentials";
 import { kubeconfig } from "../../../components/kubeconfig";
 import { vaultNamespace } from "../../../components/vault/names";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { proxmoxMachines } from "../../../simulation/proxmox/machines";
 import { seconds } from "../../grounds/daemons/command";
 import { isReady } from "../../../lab/kubernetes/apiObject";

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { tcpError } from "../../../cli/base/tcp";
-import { program } from "../../../config/root";
+import { program } from "../../../config/base/root";
 import { Authority } from "../../../simulation/certificates";
 import { newSecrets } from "../../grounds/controlPlane/newSecrets";
 import { run } from "../../grounds/daemons/command";

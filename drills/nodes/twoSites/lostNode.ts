@@ -1,5 +1,5 @@
 import { vaultNamespace } from "../../../components/vault/names";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { isReady } from "../../../lab/kubernetes/apiObject";
 import { requireEnd } from "../../harness/hybrid";
 import { type Context, eventually, expectWholeCluster } from "../talosCluster/checks";

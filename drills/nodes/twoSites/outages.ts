@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { failureImpact } from "../../../config/planning/failureImpact";
+import { failureImpact } from "../../../config/model/cluster/failureImpact";
 import { parseSettings } from "../../../config/stackSettings";
 import { cutHome, nft, reconnectHome } from "../../grounds/daemons/mesh/network";
 import { drillAddress } from "../../grounds/realNode/network";

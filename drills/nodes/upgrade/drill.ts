@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { recordsOf } from "../../../simulation/talos/records";

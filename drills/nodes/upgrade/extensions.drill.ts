@@ -1,6 +1,6 @@
 import { nodeSchematic } from "../../../components/schematic";
-import { textAt } from "../../../config/json";
-import { schematicAnnotation } from "../../../config/schematicId";
+import { textAt } from "../../../config/base/json";
+import { schematicAnnotation } from "../../../config/model/nodes/schematicId";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { Outages } from "../../../simulation/outages";

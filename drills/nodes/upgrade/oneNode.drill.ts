@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseDocument } from "yaml";
-import { textAt } from "../../../config/json";
-import { root } from "../../../config/root";
-import { newestTalos } from "../../../config/versions";
+import { textAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
+import { newestTalos } from "../../../config/base/versions";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { checkEnd, fails } from "../../harness/hybrid";

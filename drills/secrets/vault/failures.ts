@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { numberAt } from "../../../config/json";
+import { numberAt } from "../../../config/base/json";
 import { vaultPodLost, vaultUnsealKey } from "../../harness/runbooks/services";
 import { runStep, transitUnsealed } from "../../grounds/daemons/vault/configuration";
 import type { VaultClient, VaultServer } from "../../grounds/daemons/vault/server";

@@ -1,7 +1,7 @@
 import { oidcSteps, redirectUris } from "../../../components/vault/configurationSteps";
 import { accounts, externalSecretsAccounts } from "../../../components/vault/names";
 import { policyNames } from "../../../components/vault/policies";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { externalVault, flavor, groups } from "../../grounds/daemons/vault/configuration";
 import { VaultClient } from "../../grounds/daemons/vault/server";
 import { oidcProvider } from "../../grounds/daemons/vault/services";

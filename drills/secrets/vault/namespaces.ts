@@ -8,8 +8,8 @@ import {
 } from "../../../components/vault/external";
 import { activeUrl } from "../../../components/vault/flavors";
 import { namespaceRole, servicesMount, tokenAudience } from "../../../components/vault/names";
-import { type Json, objectsAt, textAt, valueAt } from "../../../config/json";
-import { vaultSchema } from "../../../config/vaultSchema";
+import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { vaultSchema } from "../../../config/sections/vault";
 import { newSecrets } from "../../grounds/controlPlane/newSecrets";
 import { vaultMove } from "../../harness/runbooks/services";
 import { at, externalVault, flavor, runStep } from "../../grounds/daemons/vault/configuration";

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { textAt, valueAt } from "../../../config/json";
+import { textAt, valueAt } from "../../../config/base/json";
 import { vaultLeak, vaultRoot, vaultUnseal } from "../../harness/runbooks/services";
 import { at, runStep, shamirUnsealed } from "../../grounds/daemons/vault/configuration";
 import type { VaultServer } from "../../grounds/daemons/vault/server";

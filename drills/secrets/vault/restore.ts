@@ -3,7 +3,7 @@ import path from "node:path";
 import { accounts } from "../../../components/vault/names";
 import { sourceFile } from "../../../components/platform/bucketUpload";
 import { saveScript } from "../../../components/vault/snapshots";
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { vaultPodLost, vaultRestore } from "../../harness/runbooks/services";
 import { at, flavor, runStep } from "../../grounds/daemons/vault/configuration";
 import type { VaultServer } from "../../grounds/daemons/vault/server";

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { randomNumbers } from "../../harness/randomNumbers";
 
 export interface GeneratedNode {

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { runSync } from "../../../config/processes";
-import { program } from "../../../config/root";
+import { runSync } from "../../../config/base/processes";
+import { program } from "../../../config/base/root";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { until } from "../../grounds/daemons/command";
 import { childrenOf, ownCgroups } from "../../grounds/realNode/cgroups";

@@ -1,9 +1,9 @@
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
 import { violations } from "../../../cli/deploy/guard/violations";
 import { type Adoption, adoptOrphans } from "../../../cli/deploy/recovery/orphans";
-import type { PulumiCli } from "../../../config/pulumi/cli";
-import type { StateResource } from "../../../config/pulumi/state";
-import { resourceType } from "../../../config/resourceTypes";
+import type { PulumiCli } from "../../../config/base/pulumi/cli";
+import type { StateResource } from "../../../config/base/pulumi/state";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { Faults } from "../../../simulation/faults";
 import { powerEvents } from "../../../simulation/powerLog";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";

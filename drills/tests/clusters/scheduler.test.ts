@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
 import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";

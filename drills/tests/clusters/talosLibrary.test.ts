@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { rootCertificates } from "node:tls";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
-import { type Json, objectAt, valueAt } from "../../../config/json";
-import { outputOf } from "../../../config/processes";
-import { packageDirectory } from "../../../config/root";
-import type { NodeSettings, Settings } from "../../../config/schema";
+import { type Json, objectAt, valueAt } from "../../../config/base/json";
+import { outputOf } from "../../../config/base/processes";
+import { packageDirectory } from "../../../config/base/root";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { loadSettings } from "../../../config/stackSettings";
 import {
   generatorContract,
   pluginKinds,
   pluginLibrary,
-} from "../../../config/planning/talosLibrary";
+} from "../../../config/model/nodes/talosLibrary";
 import { features } from "../../../features";
 import { prodNodes, settings } from "../../../tests/support/settings";
 

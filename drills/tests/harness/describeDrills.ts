@@ -1,7 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { problemsOf, runDrill } from "../../harness/drill";
 import { drillsNamed } from "../../harness/registry";
 import { Stage } from "../../grounds/cluster/stage";

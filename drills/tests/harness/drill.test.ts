@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { problemsOf, runDrill, type DrillContext } from "../../harness/drill";
 import { drills, drillsNamed } from "../../harness/registry";
 import { chainsOf } from "../../harness/runner/schedule";

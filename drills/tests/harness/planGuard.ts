@@ -1,4 +1,4 @@
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { guard, refusals } from "../../../tests/support/planGuard";
 import { drillStackFile, type Stage } from "../../grounds/cluster/stage";
 

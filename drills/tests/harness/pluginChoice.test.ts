@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { runSync } from "../../../config/processes";
+import { runSync } from "../../../config/base/processes";
 import { pluginFile } from "../../../simulation/plugins/install";
 import { choosePlugins } from "../../harness/pluginChoice";
 

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { readyPodsDuring } from "../../grounds/cluster/readyPods";
 
 const pod = (uid: string, status = "True", metadata: JsonObject = {}): JsonObject => ({

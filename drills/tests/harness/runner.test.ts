@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run, runSync } from "../../../config/processes";
-import { program, root } from "../../../config/root";
+import { run, runSync } from "../../../config/base/processes";
+import { program, root } from "../../../config/base/root";
 import { drills } from "../../harness/registry";
 import { ProcessorTime, type Times } from "../../harness/runner/processorTime";
 import {

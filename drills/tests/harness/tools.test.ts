@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { flavors } from "../../../components/vault/flavors";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { needs as acmeNeeds } from "../../dns/acme/drills";
 import { needs as rfc2136Needs } from "../../dns/rfc2136/drills";
 import { ciliumNeeds } from "../../grounds/cilium/prerequisites";

@@ -1,6 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { PersistentAuth } from "../../../components/persistentAuth";
-import { backupSecretKeys, secretKeys, vaultSecretKeys } from "../../../config/secrets";
+import {
+  backupSecretKeys,
+  secretKeys,
+  vaultSecretKeys,
+} from "../../../config/base/secrets/coreSecrets";
 import { textOf } from "../../harness/runbooks/page";
 import { machineSecrets } from "../../../tests/support/machineSecrets";
 import { record } from "../../../tests/support/record";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { program, root } from "../../../config/root";
+import { program, root } from "../../../config/base/root";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { until } from "../../grounds/daemons/command";
 import { dnsNeeds, type Needs, missingPrerequisites } from "../../grounds/daemons/prerequisites";

@@ -1,5 +1,5 @@
-import { homeHostnames, homeNamespace, isHomeOnly } from "../../../config/planning/homeAccess";
-import type { CoreSettings } from "../../../config/schema";
+import { homeHostnames, homeNamespace, isHomeOnly } from "../../../config/model/network/homeAccess";
+import type { CoreSettings } from "../../../config/sections/settings";
 import { cel } from "../policy";
 import { finding, findingsOf, type Parts, type Rule } from "../rule";
 import { ingressResources, routeResources } from "./pods";

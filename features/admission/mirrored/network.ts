@@ -1,5 +1,5 @@
-import { httpListener, terminatesTls } from "../../../config/planning/gatewayListeners";
-import type { CoreSettings } from "../../../config/schema";
+import { httpListener, terminatesTls } from "../../../config/model/network/gatewayListeners";
+import type { CoreSettings } from "../../../config/sections/settings";
 import { cel } from "../policy";
 import { finding, inTenantNamespace, type Parts, type Rule } from "../rule";
 import { ingressResources } from "./pods";

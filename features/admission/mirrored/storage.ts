@@ -2,8 +2,8 @@ import {
   machineProvisioner,
   machineStorageClass,
   machinesWithVolumes,
-} from "../../../config/planning/volumeClasses";
-import type { CoreSettings } from "../../../config/schema";
+} from "../../../config/model/storage/volumeClasses";
+import type { CoreSettings } from "../../../config/sections/settings";
 import { cel } from "../policy";
 import { finding, type Parts, type Rule } from "../rule";
 import { workloadResources } from "../workloads";

@@ -1,9 +1,9 @@
 import type { Policies } from "@pulumi/policy";
-import { featureFile } from "../../../config/features/featureFile";
-import type { Plan } from "../../../config/features/plan";
-import { objectsAt, type JsonObject } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
-import { tenantLabel } from "../../../config/tenantLabel";
+import { featureFile } from "../../../config/model/features/featureFile";
+import type { Plan } from "../../../config/model/features/plan";
+import { objectsAt, type JsonObject } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { validate } from "../../../config/validate";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { rulesWith } from "../../../policies/rules";

@@ -9,7 +9,7 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { run, waitFor } from "../../../drills/grounds/daemons/command";
 import { programOf, searchPath } from "../../../drills/grounds/daemons/prerequisites";
 import { iamConfig, identityOf } from "../access";

@@ -1,8 +1,8 @@
 import { deviceCause, schedulerMessage } from "../../../cli/health/status/placementCause";
 import { isActive } from "../../../cli/stack/cluster/objects";
-import { objectsAt, textAt } from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { nodeLabels } from "../../../config/nodeLabels";
+import { objectsAt, textAt } from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { nodeLabels } from "../../../config/model/nodes/labels";
 import { runDrills } from "../../../drills/grounds/daemons/run";
 import { renderProgram, settingsOf } from "../../../drills/grounds/program";
 import { runOnRealNode } from "../../../drills/grounds/realNode/run";

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import type { runnerConfig } from "../runnerConfig";
 
 type Executor = ReturnType<typeof runnerConfig>["runners"][number]["kubernetes"];

@@ -1,6 +1,6 @@
 import { images } from "../../../catalog/images";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { run } from "../../../config/processes";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { run } from "../../../config/base/processes";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
 import { runDrills } from "../../../drills/grounds/daemons/run";
 import type { Drill } from "../../../drills/harness/drill";

@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { onSite } from "../../../config/siteLabel";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { options, runDrills } from "../../../drills/grounds/daemons/run";
 import type { Drill } from "../../../drills/harness/drill";
 import { addressOf, type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";

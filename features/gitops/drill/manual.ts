@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type Json, type JsonObject, objectsAt } from "../../../config/json";
-import { root } from "../../../config/root";
+import { type Json, type JsonObject, objectsAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import type { Files } from "../../../drills/grounds/realNode/gitops/gitServer";
 
 /* The examples of docs/gitops.md. */

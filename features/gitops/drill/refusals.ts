@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { type JsonObject, textAt } from "../../../config/json";
+import { type JsonObject, textAt } from "../../../config/base/json";
 import { type ApiObject, described, referenceTo } from "../../../lab/kubernetes/apiObject";
 import { kustomization } from "../../../drills/grounds/realNode/gitops/flux";
 import type { Session } from "./session";

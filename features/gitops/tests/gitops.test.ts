@@ -1,7 +1,7 @@
 import { createPrivateKey } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import type { Plan } from "../../../config/features/plan";
-import { isKept } from "../../../config/features/planObjects";
+import type { Plan } from "../../../config/model/features/plan";
+import { isKept } from "../../../config/model/features/planObjects";
 import { privateRoot } from "../../../tests/support/privateRoot";
 import { record } from "../../../tests/support/record";
 import { settings } from "../../../tests/support/settings";

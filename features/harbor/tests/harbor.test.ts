@@ -1,8 +1,8 @@
 import { registryMirrors } from "../../../components/talos/registries";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { deriveText } from "../../../config/keys/derive";
-import { nodeMirrors } from "../../../config/planning/readyMade";
-import type { Settings } from "../../../config/schema";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { deriveText } from "../../../config/base/secrets/derive";
+import { nodeMirrors } from "../../../config/model/apps/readyMade";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";

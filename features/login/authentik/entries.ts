@@ -1,4 +1,4 @@
-import { isRecord } from "../../../config/values";
+import { isRecord } from "../../../config/base/values";
 
 /** A value that Authentik resolves, such as `!KeyOf flow`. */
 export class Tag {

@@ -1,4 +1,4 @@
-import { scriptFile } from "../../../config/kubernetes/scriptFile";
+import { scriptFile } from "../../../config/base/kubernetes/scriptFile";
 import {
   firstAdministrator,
   managedScopes,

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
-import { type Json, objectAt, textAt, valueAt } from "../../../config/json";
+import { type Json, objectAt, textAt, valueAt } from "../../../config/base/json";
 import { hybridOf } from "../../../drills/harness/hybrid";
 import { modelsUrl, opensVault, wikiUrl } from "./person";
 import { clientsIn, hostnames } from "./stack";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { numberAt, textAt } from "../../../config/json";
+import { numberAt, textAt } from "../../../config/base/json";
 import { seconds } from "../../../drills/grounds/daemons/command";
 import { runStep } from "../../../drills/grounds/daemons/vault/configuration";
 import { VaultClient } from "../../../drills/grounds/daemons/vault/server";

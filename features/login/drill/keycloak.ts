@@ -1,5 +1,5 @@
 import path from "node:path";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { Daemon, type Host } from "../../../drills/grounds/daemons/segment";
 import { at } from "../../../drills/grounds/daemons/vault/configuration";
 import { toolDirectory } from "../../../simulation/installation";

@@ -9,9 +9,9 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../../config/json";
-import { clusterMtu } from "../../../config/planning/mtuChain";
-import type { Settings } from "../../../config/schema";
+} from "../../../config/base/json";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
+import type { Settings } from "../../../config/sections/settings";
 import { startAlone } from "../../../drills/grounds/controlPlane/alone";
 import type { ControlPlane } from "../../../lab/controlPlane/controlPlane";
 import type { Flags } from "../../../lab/controlPlane/programs";

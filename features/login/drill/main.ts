@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { flavors } from "../../../components/vault/flavors";
-import { messageOf } from "../../../config/messageOf";
+import { messageOf } from "../../../config/base/messageOf";
 import { findChromium, withBrowser } from "../../../drills/harness/browser";
 import { runInside } from "../../../drills/grounds/daemons/inside";
 import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";

@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
 import type { Browser, BrowserContext } from "../../../drills/harness/browser";
 import { loginFile } from "../../../cli/stack/cluster/loginKubeconfig";
-import { type Json, textAt } from "../../../config/json";
-import { run, type RunResult } from "../../../config/processes";
-import { vaultRedirectUris } from "../../../config/vaultSchema";
+import { type Json, textAt } from "../../../config/base/json";
+import { run, type RunResult } from "../../../config/base/processes";
+import { vaultRedirectUris } from "../../../config/sections/vault";
 import { at } from "../../../drills/grounds/daemons/vault/configuration";
 import { VaultClient } from "../../../drills/grounds/daemons/vault/server";
 import { toolDirectory } from "../../../simulation/installation";

@@ -7,7 +7,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import { Daemon, type Host } from "../../../drills/grounds/daemons/segment";
 import { at } from "../../../drills/grounds/daemons/vault/configuration";
 

@@ -1,5 +1,5 @@
-import type { JsonObject } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import type { JsonObject } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { type Client, clientsOf, storedSecretOf } from "../clients";
 import type { LoginSettings } from "../schema";
 import { renderProgram, settingsOf } from "../../../drills/grounds/program";

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import { applyScript } from "../authentik/scripts";
 
 /* A model of Authentik's API, with one result on a page. It stores users, keys and settings, and only records deletions. */

@@ -4,11 +4,11 @@ import path from "node:path";
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import { rootFiles, rootsDirectory } from "../../../catalog/apps/roots";
 import { podSpec } from "../../../components/apps/pod";
-import { appsIn } from "../../../config/apps/resolved";
-import type { AppSettings } from "../../../config/appSchema";
-import { withFilesBeside } from "../../../config/filesBeside";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
-import { type App, completeAppIn } from "../../../config/planning/apps";
+import { appsIn } from "../../../config/model/apps/resolved";
+import type { AppSettings } from "../../../config/sections/app";
+import { withFilesBeside } from "../../../config/file/filesBeside";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import { type App, completeAppIn } from "../../../config/model/apps/apps";
 import { privateRoot } from "../../../tests/support/privateRoot";
 import { keycloak, problemsOf, settingsWith, wiki } from "./stacks";
 

@@ -1,4 +1,4 @@
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import { exampleText } from "../../../tests/support/examples";
 import { closeFakes, deployedProject, FakeCluster } from "../../../tests/support/fakeCluster";
 import { runHybrid } from "../../../tests/support/runHybrid";

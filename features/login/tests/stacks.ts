@@ -1,8 +1,8 @@
 import { z } from "zod";
-import type { Feature, Features } from "../../../config/features/feature";
-import type { Plan } from "../../../config/features/plan";
-import { type JsonObject, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import type { Feature, Features } from "../../../config/model/features/feature";
+import type { Plan } from "../../../config/model/features/plan";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";

@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { recordedText } from "../../../tests/support/recordedState";
 import { loginConsequences } from "../consequences";
 import { loginSchema } from "../schema";

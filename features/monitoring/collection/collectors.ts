@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { size } from "../../../catalog/chart";
-import type { CoreSettings } from "../../../config/schema";
+import type { CoreSettings } from "../../../config/sections/settings";
 import { images } from "../images";
 import { prober, proberFiles } from "./exporters";
 import { scrapeAccess, type ScrapeConfig, scrapeInterval, type Scraper } from "./scrapeConfigs";

@@ -1,10 +1,10 @@
 import { stringify } from "yaml";
 import { size } from "../../../catalog/chart";
-import { secretVariable } from "../../../config/kubernetes/secretVariable";
-import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
-import { gpuLabelKey } from "../../../config/nodeLabels";
-import { topologyOf } from "../../../config/planning/topology";
-import type { CoreSettings } from "../../../config/schema";
+import { secretVariable } from "../../../config/base/kubernetes/secretVariable";
+import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
+import { gpuLabelKey } from "../../../config/model/nodes/labels";
+import { topologyOf } from "../../../config/model/nodes/topology";
+import type { CoreSettings } from "../../../config/sections/settings";
 import { images } from "../images";
 import type { Scraper } from "./scrapeConfigs";
 import { exporterPorts, hasGalera, hasGpu } from "./targets";

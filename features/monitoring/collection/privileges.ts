@@ -1,4 +1,4 @@
-import type { Privileges } from "../../../config/features/feature";
+import type { Privileges } from "../../../config/model/features/feature";
 
 export const privilegesIn = (namespace: string): Privileges => ({
   namespaces: [namespace],

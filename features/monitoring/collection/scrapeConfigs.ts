@@ -1,5 +1,5 @@
-import type { Site } from "../../../config/schema";
-import { siteLabelKey } from "../../../config/siteLabel";
+import type { Site } from "../../../config/sections/settings";
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import type { Collected, Target } from "../requests";
 import { exporterPorts, type NodeTarget } from "./targets";
 import { reads } from "./workload";

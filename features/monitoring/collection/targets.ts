@@ -1,7 +1,7 @@
 import { charts } from "../../../catalog";
-import { podLabelsOf } from "../../../config/apps/external";
-import { appsIn } from "../../../config/apps/resolved";
-import type { CoreSettings } from "../../../config/schema";
+import { podLabelsOf } from "../../../config/model/apps/external";
+import { appsIn } from "../../../config/model/apps/resolved";
+import type { CoreSettings } from "../../../config/sections/settings";
 import type { Collected, Target } from "../requests";
 
 /* What is scraped of the core. The lists name every metric that an alert or a dashboard uses. */

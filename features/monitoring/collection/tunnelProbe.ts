@@ -1,6 +1,6 @@
 import { size } from "../../../catalog/chart";
 import { images } from "../../../catalog/images";
-import type { CoreSettings } from "../../../config/schema";
+import type { CoreSettings } from "../../../config/sections/settings";
 import { tunnelMetric } from "./targets";
 import { type Container, dataDirectory, fieldVariable } from "./workload";
 

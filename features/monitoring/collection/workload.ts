@@ -1,22 +1,22 @@
 import { createHash } from "node:crypto";
 import type { Placement, SizeWithPeak } from "../../../catalog/chart";
 import { resourcesOf } from "../../../catalog/values";
-import type { PlannedObject, PlannedPods } from "../../../config/features/plan";
-import { containerSecurity } from "../../../config/kubernetes/containerSecurity";
+import type { PlannedObject, PlannedPods } from "../../../config/model/features/plan";
+import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";
 import {
   kubernetesObject,
   type ContainerSpec,
   type PodSpec,
   type RoleRule,
   type ServiceSpec,
-} from "../../../config/kubernetes/object";
-import { steadyLimitMiB } from "../../../config/kubernetes/pods";
-import { boundRole } from "../../../config/kubernetes/roles";
-import { placementOf } from "../../../config/planning/placement";
-import { sum } from "../../../config/planning/sum";
-import { volumeClassOf } from "../../../config/planning/volumeClasses";
-import type { CoreSettings, Site } from "../../../config/schema";
-import { onSite } from "../../../config/siteLabel";
+} from "../../../config/base/kubernetes/object";
+import { steadyLimitMiB } from "../../../config/model/cluster/pods";
+import { boundRole } from "../../../config/base/kubernetes/roles";
+import { placementOf } from "../../../config/model/nodes/placement";
+import { sum } from "../../../config/base/sum";
+import { volumeClassOf } from "../../../config/model/storage/volumeClasses";
+import type { CoreSettings, Site } from "../../../config/sections/settings";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { appName } from "./targets";
 
 export interface Container {

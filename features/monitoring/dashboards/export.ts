@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import { dashboardFiles } from ".";
 
 /** Writes the dashboards of a stack for another Grafana. @returns their paths */

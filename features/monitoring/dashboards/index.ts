@@ -1,4 +1,4 @@
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import { hasGalera, hasGpu } from "../collection/targets";
 import { applicationsDashboard } from "./applications";
 import { buildDashboard } from "./build";

@@ -1,5 +1,5 @@
-import { topologyOf } from "../../../config/planning/topology";
-import type { CoreSettings } from "../../../config/schema";
+import { topologyOf } from "../../../config/model/nodes/topology";
+import type { CoreSettings } from "../../../config/sections/settings";
 import {
   type Dashboard,
   filling,

@@ -1,6 +1,6 @@
-import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
-import { sum } from "../../../config/planning/sum";
-import { onSite } from "../../../config/siteLabel";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
+import { sum } from "../../../config/base/sum";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import type { Drill, DrillContext } from "../../../drills/harness/drill";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { objectName } from "../operator";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
 import { images as coreImages } from "../../../catalog/images";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import { onSite } from "../../../config/siteLabel";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
 import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { RealNodeOptions } from "../../../drills/grounds/realNode/stage";
@@ -18,7 +18,7 @@ import {
   prometheusImages,
 } from "../../../drills/grounds/realNode/monitoring/operator";
 import { type Program, renderProgram, settingsOf } from "../../../drills/grounds/program";
-import { fullKey } from "../../../config/stackKeys";
+import { fullKey } from "../../../config/file/stackKeys";
 import { nameOf } from "../../../cli/stack/cluster/objects";
 import { hostname, ports } from "./receivers";
 

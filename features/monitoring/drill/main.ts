@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/json";
+import { textAt } from "../../../config/base/json";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { runDrills } from "../../../drills/grounds/daemons/run";
 import type { Drill, DrillContext } from "../../../drills/harness/drill";

@@ -1,6 +1,6 @@
-import type { JsonObject } from "../../../config/json";
-import { numberAt, objectsAt, textAt } from "../../../config/json";
-import { onSite } from "../../../config/siteLabel";
+import type { JsonObject } from "../../../config/base/json";
+import { numberAt, objectsAt, textAt } from "../../../config/base/json";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import type { Drill } from "../../../drills/harness/drill";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { oidcPrefix } from "../../login/requests";

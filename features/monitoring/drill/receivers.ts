@@ -5,8 +5,8 @@ import { createServer as createTcpServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
-import { type JsonObject, objectsAt } from "../../../config/json";
-import { upstreamHeader } from "../../../config/kubernetes/upstreamHeader";
+import { type JsonObject, objectsAt } from "../../../config/base/json";
+import { upstreamHeader } from "../../../config/base/kubernetes/upstreamHeader";
 import { drillAddress } from "../../../drills/grounds/realNode/network";
 import type { Authority } from "../../../simulation/certificates";
 

@@ -1,6 +1,6 @@
 import { features } from "../..";
-import { objectAt, objectsAt, textAt } from "../../../config/json";
-import { sum } from "../../../config/planning/sum";
+import { objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { sum } from "../../../config/base/sum";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { recordStack } from "../../../tests/support/featureExamples";

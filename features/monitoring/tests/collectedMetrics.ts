@@ -1,4 +1,4 @@
-import type { CoreSettings } from "../../../config/schema";
+import type { CoreSettings } from "../../../config/sections/settings";
 import {
   kubernetesTargets,
   nodeExporterTarget,

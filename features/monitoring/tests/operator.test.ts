@@ -1,6 +1,6 @@
 import { platformParts } from "../../../cli/health/status/platformParts";
-import { objectsOf } from "../../../config/features/planObjects";
-import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
+import { objectsOf } from "../../../config/model/features/planObjects";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { exampleInput } from "../../../tests/support/examples";
 import { roleName } from "../../tenants/role";
 import { definitions, images } from "../images";

@@ -1,9 +1,9 @@
 import { parse } from "yaml";
 import { features } from "../..";
-import type { Plan } from "../../../config/features/plan";
-import { receivedBy } from "../../../config/features/requests";
-import { type JsonObject, objectAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import type { Plan } from "../../../config/model/features/plan";
+import { receivedBy } from "../../../config/model/features/requests";
+import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import type { Sections } from "../../../tests/support/featureExamples";
 import { everything } from "../../../tests/support/programGraph";

@@ -1,5 +1,5 @@
 import { once } from "../../../cli/base/once";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import type { Drill } from "../../../drills/harness/drill";
 import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { drillAddress } from "../../../drills/grounds/realNode/network";

@@ -1,7 +1,7 @@
 import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { extended } from "../../../cli/stack/context";
-import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { seconds } from "../../../drills/grounds/daemons/command";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import type { Drill } from "../../../drills/harness/drill";

@@ -5,7 +5,7 @@ import { Cluster } from "../../../cli/stack/cluster/cluster";
 import type { Administrator } from "../../../cli/stack/cluster/openAdministrator";
 import type { StackContext } from "../../../cli/stack/context";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { withPlainBucket } from "./plainBucket";
 import doctor from "../doctor";

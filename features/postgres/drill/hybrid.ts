@@ -1,5 +1,5 @@
-import { run } from "../../../config/processes";
-import { program } from "../../../config/root";
+import { run } from "../../../config/base/processes";
+import { program } from "../../../config/base/root";
 import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
 
 /** Runs `hybrid postgres` with an answer to its question. @returns its exit code and output */

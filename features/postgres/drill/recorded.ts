@@ -1,6 +1,6 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import type { Drill } from "../../../drills/harness/drill";
 import { becomesReady, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { recoveredInstance, segmentFile } from "../../../tests/support/barmanArchive";
 import { Archive } from "../archive";
 import { compareEnd } from "../liveEnd";

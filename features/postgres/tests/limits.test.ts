@@ -1,5 +1,5 @@
-import { type JsonObject, textAt, valueAt } from "../../../config/json";
-import { run } from "../../../config/processes";
+import { type JsonObject, textAt, valueAt } from "../../../config/base/json";
+import { run } from "../../../config/base/processes";
 import { exampleInput } from "../../../tests/support/examples";
 import { objectIn, planIn, problemsWith, settingsWith } from "../../monitoring/tests/stack";
 import { database as tenantDatabase } from "../../selfService/kinds/database";

@@ -4,13 +4,13 @@ import { z } from "zod";
 import {
   fixedFeatureProblems,
   fixedFeatureSettings,
-} from "../../../config/features/deployedFeatures";
-import type { Feature } from "../../../config/features/feature";
-import { isKept } from "../../../config/features/planObjects";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
-import { memoryOnOneVps } from "../../../config/planning/memory";
-import { root } from "../../../config/root";
-import type { Settings } from "../../../config/schema";
+} from "../../../config/deployed/state/features";
+import type { Feature } from "../../../config/model/features/feature";
+import { isKept } from "../../../config/model/features/planObjects";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { memoryOnOneVps } from "../../../config/model/cluster/memory";
+import { root } from "../../../config/base/root";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { closeFakes, deployedProject, FakeCluster } from "../../../tests/support/fakeCluster";
 import { fakeContext, fakeMachine } from "../../../tests/support/runHybrid";
 import { cnpgApi } from "../databases";

@@ -1,8 +1,8 @@
 import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { BucketSettings } from "../../../config/bucketSchema";
-import { runSync } from "../../../config/processes";
+import type { BucketSettings } from "../../../config/sections/bucket";
+import { runSync } from "../../../config/base/processes";
 import {
   type ArchiveFiles,
   baseFiles,

@@ -1,7 +1,7 @@
 import {
   fixedFeatureProblems,
   fixedFeatureSettings,
-} from "../../../config/features/deployedFeatures";
+} from "../../../config/deployed/state/features";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import { postgres } from "..";

@@ -1,4 +1,4 @@
-import { program } from "../../../config/root";
+import { program } from "../../../config/base/root";
 import { missingForCilium } from "../../../drills/grounds/cilium/prerequisites";
 import { runExamples } from "../../../drills/grounds/cilium/runExamples";
 import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";

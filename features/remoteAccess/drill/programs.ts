@@ -1,7 +1,13 @@
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
-import { type JsonObject, objectAt, objectsAt, templateText, textAt } from "../../../config/json";
-import { homeNamespace } from "../../../config/planning/homeAccess";
-import { toStrings } from "../../../config/values";
+import {
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  templateText,
+  textAt,
+} from "../../../config/base/json";
+import { homeNamespace } from "../../../config/model/network/homeAccess";
+import { toStrings } from "../../../config/base/values";
 import { coreDnsProgram } from "../../../drills/grounds/cilium/clusterDns";
 import { programFor } from "../../../drills/grounds/cilium/programs";
 import { programOf, searchPath } from "../../../drills/grounds/daemons/prerequisites";

@@ -1,6 +1,6 @@
 import { copyFileSync } from "node:fs";
-import { objectsAt, textAt } from "../../../config/json";
-import { homeNamespace } from "../../../config/planning/homeAccess";
+import { objectsAt, textAt } from "../../../config/base/json";
+import { homeNamespace } from "../../../config/model/network/homeAccess";
 import { agentsSettle, type Context, deploy } from "../../../drills/grounds/cilium/deployment";
 import { type Example, ofKind } from "../../../drills/grounds/cilium/example";
 import { workDirectory } from "../../../drills/grounds/cilium/sandbox";

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { textAt } from "../../../config/json";
-import { root } from "../../../config/root";
+import { textAt } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import { type Example, ofKind, renderExample } from "../../../drills/grounds/cilium/example";
 import { plannedNodes } from "../../../drills/grounds/cilium/nodes";
 import { run } from "../../../drills/grounds/daemons/command";
@@ -8,7 +8,7 @@ import { administrator, router } from "../../../drills/grounds/daemons/mesh/netw
 import { exampleText } from "../../../tests/support/examples";
 import { extended } from "../../../cli/stack/context";
 import { withSection } from "../../../cli/stack/featureCommand";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { stateText } from "../../../tests/support/fakePulumi";
 import { fakeContext, fakeMachine } from "../../../tests/support/runHybrid";
 import { addDevice } from "../command";

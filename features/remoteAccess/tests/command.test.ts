@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { parseSettings } from "../../../config/stackSettings";
 import { exampleText } from "../../../tests/support/examples";
 import { closeFakes, fakeProject } from "../../../tests/support/fakeCluster";

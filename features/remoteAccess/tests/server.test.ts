@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, textAt } from "../../../config/json";
+import { type Json, textAt } from "../../../config/base/json";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack } from "../../../tests/support/featureExamples";

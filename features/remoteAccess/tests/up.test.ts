@@ -1,7 +1,7 @@
 import os from "node:os";
 import type { PlannedResource } from "../../../cli/deploy/guard/plan";
 import { featureNotes } from "../../../cli/deploy/up/featureNotes";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { laptop, phone, settingsWith } from "./stack";
 
 const deployed = { devices: [laptop, phone], proxmox: ["192.168.1.2"] };

@@ -1,5 +1,5 @@
 import { features } from "../..";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { validate } from "../../../config/validate";
 import { CiliumPolicies } from "../../../tests/support/ciliumPolicies";
 import { exampleInput } from "../../../tests/support/examples";

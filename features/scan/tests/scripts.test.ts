@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import { nucleiFlags } from "../job";
 import { scanSchema } from "../schema";
 import { prepareScript, scanScript } from "../scripts";

@@ -1,5 +1,5 @@
-import { objectAt, textAt } from "../../../config/json";
-import { gatewayName } from "../../../config/planning/gatewayListeners";
+import { objectAt, textAt } from "../../../config/base/json";
+import { gatewayName } from "../../../config/model/network/gatewayListeners";
 import type { Drill } from "../../../drills/harness/drill";
 import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { parse } from "yaml";
-import { run } from "../../../config/processes";
+import { run } from "../../../config/base/processes";
 import type { Drill } from "../../../drills/harness/drill";
 import {
   addressOf,

@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import { size } from "../../../catalog/chart";
 import { images } from "../../../catalog/images";
 import { resourcesOf } from "../../../catalog/values";
-import { nonRootPod } from "../../../config/kubernetes/containerSecurity";
+import { nonRootPod } from "../../../config/base/kubernetes/containerSecurity";
 import {
   type ContainerSpec,
   deploymentObject,
   kubernetesObject,
-} from "../../../config/kubernetes/object";
-import { visitorFilters } from "../../../config/kubernetes/visitorHeaders";
-import { podsOf, tcp } from "../../../config/networkRules";
+} from "../../../config/base/kubernetes/object";
+import { visitorFilters } from "../../../config/base/kubernetes/visitorHeaders";
+import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
 import {
   endpointVariables,
   keyVariables,

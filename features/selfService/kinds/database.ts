@@ -1,6 +1,6 @@
-import type { PlannedObject } from "../../../config/features/plan";
-import { boundPolicy } from "../../../config/kubernetes/object";
-import { podsOf, tcp } from "../../../config/networkRules";
+import type { PlannedObject } from "../../../config/model/features/plan";
+import { boundPolicy } from "../../../config/base/kubernetes/object";
+import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
 import { cloudNativePg, images } from "../../postgres/chart";
 import { cnpgApi } from "../../postgres/databases";
 import { reserveAnnotation } from "../../postgres/reserve";

@@ -1,4 +1,4 @@
-import type { PlannedObject } from "../../../config/features/plan";
+import type { PlannedObject } from "../../../config/model/features/plan";
 import { namespaceOf, type RoleRule, type TenantRequest } from "../../tenants/requests";
 import { templating } from "../packages";
 

@@ -1,7 +1,7 @@
 import querystring from "node:querystring";
-import type { EnabledSection } from "../../../config/features/feature";
-import type { PlannedObject } from "../../../config/features/plan";
-import { valueAt } from "../../../config/values";
+import type { EnabledSection } from "../../../config/model/features/feature";
+import type { PlannedObject } from "../../../config/model/features/plan";
+import { valueAt } from "../../../config/base/values";
 import { namespace } from "../chart";
 import { composed, composedSecret, condition, hostnameSchema, type Kind, name } from "./kind";
 

@@ -1,4 +1,4 @@
-import { objectsOf } from "../../../config/features/planObjects";
+import { objectsOf } from "../../../config/model/features/planObjects";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { exampleInput } from "../../../tests/support/examples";

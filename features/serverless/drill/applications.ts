@@ -1,6 +1,6 @@
-import { fieldManager } from "../../../config/fieldManager";
-import { type JsonObject, textAt } from "../../../config/json";
-import { kourier, servingApi, servingNamespace } from "../../../config/planning/scaleToZero";
+import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import { kourier, servingApi, servingNamespace } from "../../../config/model/apps/scaleToZero";
 import { seconds } from "../../../drills/grounds/daemons/command";
 import type { Drill } from "../../../drills/harness/drill";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { kourier, servingApi, servingNamespace } from "../../../config/planning/scaleToZero";
+import { kourier, servingApi, servingNamespace } from "../../../config/model/apps/scaleToZero";
 import type { Drill } from "../../../drills/harness/drill";
 import { addressOf, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { nodesDirectory } from "../../../drills/grounds/realNode/node";

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { images as coreImages } from "../../../catalog/images";
-import { root } from "../../../config/root";
-import { onSite } from "../../../config/siteLabel";
+import { root } from "../../../config/base/root";
+import { onSite } from "../../../config/base/kubernetes/siteLabel";
 import { programOf } from "../../../drills/grounds/daemons/prerequisites";
 import type { Image } from "../../../drills/grounds/realNode/images";
 import { drillAddress } from "../../../drills/grounds/realNode/network";

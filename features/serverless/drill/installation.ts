@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
-import { gatewayApiChart } from "../../../config/gatewayApiChart";
+import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
 import {
   type JsonObject,
   isObject,
@@ -10,9 +10,9 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../../config/json";
-import { root } from "../../../config/root";
-import { siteLabelKey } from "../../../config/siteLabel";
+} from "../../../config/base/json";
+import { root } from "../../../config/base/root";
+import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import { applyDefinitions } from "../../../drills/harness/controller";
 import type { Drill } from "../../../drills/harness/drill";
 import { ciliumDefinitions } from "../../../lab/kubernetes/definitions/cilium";

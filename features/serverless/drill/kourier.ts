@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
-import { kourier, servingNamespace } from "../../../config/planning/scaleToZero";
+import { numberAt, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import { kourier, servingNamespace } from "../../../config/model/apps/scaleToZero";
 import { seconds } from "../../../drills/grounds/daemons/command";
 import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { fieldManager } from "../../../config/fieldManager";
-import { type JsonObject, objectsAt, textAt } from "../../../config/json";
+import { fieldManager } from "../../../config/base/kubernetes/fieldManager";
+import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 import { addressOf, type Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import { adapt } from "../../../drills/grounds/realNode/adapt";

@@ -1,5 +1,5 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
-import { completeAppIn } from "../../../config/planning/apps";
+import { completeAppIn } from "../../../config/model/apps/apps";
 import { app, login, problemsOf, settingsWith, sleeper } from "./stack";
 
 const refusal = /^apps\[0\]\.scaleToZero: expected false, got true; .* cannot sleep, because /;

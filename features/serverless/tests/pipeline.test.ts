@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
-import { type Json, valueAt } from "../../../config/json";
-import { runSync } from "../../../config/processes";
-import { root } from "../../../config/root";
+import { type Json, valueAt } from "../../../config/base/json";
+import { runSync } from "../../../config/base/processes";
+import { root } from "../../../config/base/root";
 
 /* The job `deploy` of the CI template, with a release whose `kn` prints its arguments. */
 

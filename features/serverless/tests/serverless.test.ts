@@ -1,7 +1,7 @@
 import { features } from "../..";
 import { firstLoginOf } from "../../../cli/commands/app/password";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { kourier, servingNamespace } from "../../../config/planning/scaleToZero";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { kourier, servingNamespace } from "../../../config/model/apps/scaleToZero";
 import { packViolations } from "../../../tests/features/packViolations";
 import { CiliumPolicies, type Pod } from "../../../tests/support/ciliumPolicies";
 import { recordStack } from "../../../tests/support/featureExamples";

@@ -1,7 +1,7 @@
 import { features } from "../..";
-import { objectsOf } from "../../../config/features/planObjects";
-import { type JsonObject, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import { objectsOf } from "../../../config/model/features/planObjects";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../../tests/support/examples";
 import type { Sections } from "../../../tests/support/featureExamples";

@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, mergeJson } from "../../../config/json";
+import { type Json, type JsonObject, mergeJson } from "../../../config/base/json";
 import type { ApiObject } from "../../../lab/kubernetes/apiObject";
 
 /* What alice tries in her namespace. */

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { run } from "../../../drills/grounds/daemons/command";
 import { runInside } from "../../../drills/grounds/daemons/inside";
 import { missingPrerequisites } from "../../../drills/grounds/daemons/prerequisites";

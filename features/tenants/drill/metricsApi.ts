@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { objectsAt } from "../../../config/json";
+import { objectsAt } from "../../../config/base/json";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";
 import type { Stage } from "./stage";
 

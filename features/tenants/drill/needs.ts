@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { textAt, valueAt } from "../../../config/json";
+import { textAt, valueAt } from "../../../config/base/json";
 import { attempt } from "../../../drills/grounds/daemons/command";
 import type { Drill, DrillContext } from "../../../drills/harness/drill";
 import { type ApiObject, referenceTo } from "../../../lab/kubernetes/apiObject";

@@ -1,5 +1,11 @@
 import { createHash } from "node:crypto";
-import { type JsonObject, objectAt, templateText, textAt, valueAt } from "../../../config/json";
+import {
+  type JsonObject,
+  objectAt,
+  templateText,
+  textAt,
+  valueAt,
+} from "../../../config/base/json";
 import type { ApiObject } from "../apiObject";
 import { ciliumDefinitions } from "../definitions/cilium";
 import type { ChartExtras, ReleaseContext } from "./model";

@@ -1,4 +1,4 @@
-import { featureFile } from "../../../config/features/featureFile";
+import { featureFile } from "../../../config/model/features/featureFile";
 import { features } from "../../../features";
 import type { ChartModel, FeatureLab } from "./model";
 

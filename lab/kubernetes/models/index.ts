@@ -1,5 +1,5 @@
 import { chartNameOf, chartsByName } from "../../../catalog";
-import { objectAt, templateText, valueAt } from "../../../config/json";
+import { objectAt, templateText, valueAt } from "../../../config/base/json";
 import { runtimeClassName } from "../../../components/inference/gpuChartValues";
 import type { ApiObject } from "../apiObject";
 import { certManagerDefinitions } from "../definitions/certManager";

@@ -8,7 +8,7 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import type { ApiObject } from "../apiObject";
 import type { ChartModel, ReleaseContext } from "./model";
 

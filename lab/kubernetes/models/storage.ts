@@ -5,7 +5,7 @@ import {
   templateText,
   textAt,
   valueAt,
-} from "../../../config/json";
+} from "../../../config/base/json";
 import type { ApiObject } from "../apiObject";
 import { secretsStoreDefinitions } from "../definitions/secrets";
 import type { ChartExtras } from "./model";

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { App } from "../../../components/app";
 import { gatewaySpec } from "../../../components/platform/gateway";
-import { gatewayApiChart } from "../../../config/gatewayApiChart";
+import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
 import {
   isList,
   isObject,
@@ -13,11 +13,11 @@ import {
   objectAt,
   objectsAt,
   textAt,
-} from "../../../config/json";
-import { messageOf } from "../../../config/messageOf";
-import { listenerHostnames } from "../../../config/planning/apps";
-import { root } from "../../../config/root";
-import type { Settings } from "../../../config/schema";
+} from "../../../config/base/json";
+import { messageOf } from "../../../config/base/messageOf";
+import { listenerHostnames } from "../../../config/model/apps/apps";
+import { root } from "../../../config/base/root";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { recordGraph } from "../../../tests/support/programGraph";
 import fc from "../../../tests/support/properties";

@@ -16,7 +16,7 @@ import { defaultStorageClass } from "../../../components/platform/defaultStorage
 import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
 import { localPathNodes, localPathValues } from "../../../components/platform/localPathValues";
 import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
-import { mtuChain } from "../../../config/planning/mtuChain";
+import { mtuChain } from "../../../config/model/network/mtuChain";
 import {
   externalSecretsValues,
   reloaderValues,

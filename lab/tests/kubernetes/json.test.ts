@@ -1,4 +1,4 @@
-import { deepEqual, type Json, mergeJson } from "../../../config/json";
+import { deepEqual, type Json, mergeJson } from "../../../config/base/json";
 
 it.each<[string, Json, Json, Json]>([
   ["merge maps", { a: { b: 1, c: 2 } }, { a: { c: 3 } }, { a: { b: 1, c: 3 } }],

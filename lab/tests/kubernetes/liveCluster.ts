@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { Connection } from "../../../components/kubernetes/connection";
-import { nodeLabels } from "../../../config/nodeLabels";
-import type { NodeSettings } from "../../../config/schema";
+import { nodeLabels } from "../../../config/model/nodes/labels";
+import type { NodeSettings } from "../../../config/sections/settings";
 import { toolDirectory } from "../../../simulation/installation";
 import { Inventory } from "../../../simulation/plugins/inventory";
 import { Lifecycle } from "../../../simulation/plugins/lifecycle";

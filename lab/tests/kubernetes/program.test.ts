@@ -6,8 +6,8 @@ import {
   authorityConfigMap,
   clusterMark,
   clusterMarkPath,
-} from "../../../config/kubernetes/clusterMark";
-import { objectAt, objectsAt, textAt } from "../../../config/json";
+} from "../../../config/base/kubernetes/clusterMark";
+import { objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { features } from "../../../features";
 import type { Item } from "../../../simulation/plugins/inventory";
 import type { Properties } from "../../../simulation/plugins/values";

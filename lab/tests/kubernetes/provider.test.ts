@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { additionWarnings } from "../../../cli/deploy/up/additions";
 import { compareWithCluster } from "../../../cli/deploy/up/unrecorded";
 import { switchToRecreate } from "../../../components/apps/deploymentHooks";
-import { objectAt } from "../../../config/json";
+import { objectAt } from "../../../config/base/json";
 import type { Item } from "../../../simulation/plugins/inventory";
 import { IncompleteError } from "../../../simulation/plugins/lifecycle";
 import { type Properties, secret, secretTexts } from "../../../simulation/plugins/values";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { Connection } from "../../../components/kubernetes/connection";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import type { DesiredCluster } from "../../../simulation/desiredLab";
 import { ApiClient as PathClient } from "../../controlPlane/apiClient";
 import { ControlPlane } from "../../controlPlane/controlPlane";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { descendants, stillRunning } from "../../../tests/support/processes";
 import { programNames } from "../../controlPlane/programs";
 import { until } from "../../../drills/grounds/daemons/command";

@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/resourceTypes";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { collectUnknowns, known, unchecked } from "../../engine/unknown";
 import { isOfHybrid } from "../ancestry";

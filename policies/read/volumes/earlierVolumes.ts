@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { isRestore } from "../../../config/backups/restoreRun";
+import { isRestore } from "../../../config/base/pulumi/restoreRun";
 import { currentStack } from "../../engine/currentStack";
 import { toleratedFindings } from "../../engine/rule";
 import { isOfHybrid } from "../ancestry";

@@ -1,4 +1,4 @@
-import { isRecord, lazyRecord, toText, valueAt } from "../../../config/values";
+import { isRecord, lazyRecord, toText, valueAt } from "../../../config/base/values";
 import { known } from "../../engine/unknown";
 import type { KubernetesObject } from "../kubernetesObjects";
 import { replicasIn } from "../operatorClaims";

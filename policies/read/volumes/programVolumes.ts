@@ -1,10 +1,10 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import type { CostItems } from "../../../config/cost/hetznerBillables";
-import { volumeGb } from "../../../config/cost/quantity";
-import { sum } from "../../../config/planning/sum";
-import type { StatedVolumes } from "../../../config/policySettings";
-import { resourceType } from "../../../config/resourceTypes";
-import { valueAt } from "../../../config/values";
+import type { CostItems } from "../../../config/model/cost/hetznerBillables";
+import { volumeGb } from "../../../config/model/cost/quantity";
+import { sum } from "../../../config/base/sum";
+import type { StatedVolumes } from "../../../config/sections/policy";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { type Place, storageClassesOf } from "./classes";

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { claimedGib } from "../../../config/cost/quantity";
-import { classKeys, eachMap, sizePaths } from "../../../config/cost/storageClaims";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { claimedGib } from "../../../config/model/cost/quantity";
+import { classKeys, eachMap, sizePaths } from "../../../config/model/cost/storageClaims";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { collectUnknowns, known, missingIn } from "../../engine/unknown";

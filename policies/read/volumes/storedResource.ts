@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { maskedSecret, unknownValue } from "../../../config/pulumi/engineValues";
-import { signatureKey } from "../../../config/pulumi/state";
-import { isRecord, withoutNulls } from "../../../config/values";
+import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
+import { signatureKey } from "../../../config/base/pulumi/state";
+import { isRecord, withoutNulls } from "../../../config/base/values";
 import { throwingOnUnknown } from "../../engine/unknown";
 
 /** Keys that decide about claims. A secret below another key does not matter. */

@@ -3,11 +3,11 @@ import { costSummary } from "../../read/costSummary";
 import { budgetOf, defaultCostSettings, takeCostSettings } from "../../engine/costSettings";
 import { type Exempting, exemptionsSchema, isExempt, noteExpired } from "../../engine/exemptions";
 import { programInputs } from "../../engine/program";
-import { priceAgeDays } from "../../../config/prices/lookup";
-import { hetznerPrices } from "../../../config/prices/hetzner";
+import { priceAgeDays } from "../../../config/model/cost/lookup";
+import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
 import { programCost } from "../../read/programCost";
-import { totalEuros } from "../../../config/cost/bill";
-import { reportFact } from "../../../config/pulumi/runFacts";
+import { totalEuros } from "../../../config/model/cost/bill";
+import { reportFact } from "../../../config/base/pulumi/runFacts";
 
 const subject = "monthly cost";
 

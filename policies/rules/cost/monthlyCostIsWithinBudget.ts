@@ -1,4 +1,4 @@
-import { type Bill, totalEuros } from "../../../config/cost/bill";
+import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import { ofSite, ofStorage, shownEuros, sites } from "../../read/costSummary";
 import { costThresholds, noteCostSettings } from "../../engine/costSettings";
 import { programCost } from "../../read/programCost";

@@ -3,7 +3,7 @@ import { powerDnsSettings } from "../../read/powerDns";
 import { type Report, resourceRule } from "../../engine/rule";
 import { isNameServer } from "../../engine/sitePlacement";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/values";
+import { elementReaders, valueAt } from "../../../config/base/values";
 import { eachWorkload, type Workload } from "../../read/workloads";
 
 function checkVolumes({ subject, podSpec, claims }: Workload, report: Report): void {

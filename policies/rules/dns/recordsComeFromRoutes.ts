@@ -1,6 +1,6 @@
 import { chartRule } from "../../engine/chartRule";
 import { nameList } from "../../engine/nameList";
-import { toStrings } from "../../../config/values";
+import { toStrings } from "../../../config/base/values";
 
 /**
  * A Service has an address inside the cluster. Without an owner id, ExternalDNS deletes records that it

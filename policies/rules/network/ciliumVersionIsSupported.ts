@@ -1,7 +1,7 @@
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
-import { formatJson } from "../../../config/values";
-import { isOlder, minorDistance, parseVersion } from "../../../config/versions";
+import { formatJson } from "../../../config/base/values";
+import { isOlder, minorDistance, parseVersion } from "../../../config/base/versions";
 
 /** Whether a release has the minor version of the oldest one, and is not older. */
 const isInLine = (version: string, oldest: string): boolean =>

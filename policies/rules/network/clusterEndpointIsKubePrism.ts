@@ -1,8 +1,8 @@
 import { machineDocuments, ofKind, settingAt } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { isRecord, formatJson } from "../../../config/values";
+import { isRecord, formatJson } from "../../../config/base/values";
 
 const virtualAddressKinds = ["Layer2VIPConfig", "HCloudVIPConfig"];
 

@@ -1,6 +1,6 @@
-import { homeNamespace } from "../../../config/planning/homeAccess";
-import { resourceType } from "../../../config/resourceTypes";
-import { formatJson, toStrings, valueAt } from "../../../config/values";
+import { homeNamespace } from "../../../config/model/network/homeAccess";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { formatJson, toStrings, valueAt } from "../../../config/base/values";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
 import { isWithin, privateRanges } from "../../read/addresses";

@@ -3,9 +3,9 @@ import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { isCovered, opened, type PortSpan } from "../../read/firewalls";
 import { stackRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/values";
+import { elementReaders, valueAt } from "../../../config/base/values";
 
 function opensToEveryone(rule: unknown, span: PortSpan): boolean {
   if (valueAt(rule, "direction") !== "in") return false;

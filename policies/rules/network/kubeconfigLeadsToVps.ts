@@ -3,9 +3,9 @@ import { parse } from "yaml";
 import { privateRanges, reach } from "../../read/addresses";
 import { resourceRule } from "../../engine/rule";
 import { coreSetting } from "../../engine/siteSetting";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns, known } from "../../engine/unknown";
-import { elementReaders, isRecord, toText, valueAt } from "../../../config/values";
+import { elementReaders, isRecord, toText, valueAt } from "../../../config/base/values";
 import { isProgramResource } from "../../read/ancestry";
 
 /** API servers in a kubeconfig; none in any other text. */

@@ -2,7 +2,7 @@ import { eachObject } from "../../read/kubernetesObjects";
 import { releaseOf } from "../../read/releases";
 import { type Finding, programRule } from "../../engine/rule";
 import { known, collectUnknowns } from "../../engine/unknown";
-import { isRecord, valueAt } from "../../../config/values";
+import { isRecord, valueAt } from "../../../config/base/values";
 
 const controllers =
   /^(?:hcloud-cloud-controller-manager|metallb|kube-vip(?:-cloud-provider)?|tailscale-operator)$/;

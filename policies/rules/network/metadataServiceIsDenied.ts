@@ -1,8 +1,8 @@
 import { objectsOf } from "../../read/kubernetesObjects";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, isRecord, valueAt } from "../../../config/values";
+import { elementReaders, isRecord, valueAt } from "../../../config/base/values";
 
 const metadataAddress = "169.254.169.254/32";
 

@@ -12,9 +12,9 @@ import {
 import { nameList } from "../../engine/nameList";
 import { programInputs } from "../../engine/program";
 import { type Finding, type Report, resourceRule, type Settings } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, toStrings, valueAt } from "../../../config/values";
+import { elementReaders, formatJson, toStrings, valueAt } from "../../../config/base/values";
 
 const thresholds = {
   publicPorts: nameList(

@@ -2,14 +2,14 @@ import { issuerKeys } from "../../read/issuers";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { programRule, type Report } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { tlsAtProxyKey } from "../../../config/planning/gatewayListeners";
+import { tlsAtProxyKey } from "../../../config/model/network/gatewayListeners";
 import {
   elementReaders,
   formatJson,
   textOrEmpty,
   toStrings,
   valueAt,
-} from "../../../config/values";
+} from "../../../config/base/values";
 
 const hasIssuer = (object: unknown): boolean =>
   issuerKeys.some((key) => valueAt(object, "metadata", "annotations", key) !== undefined);

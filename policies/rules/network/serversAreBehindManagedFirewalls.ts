@@ -2,7 +2,7 @@ import type { PolicyResource } from "@pulumi/policy";
 import { isNodeMachine } from "../../read/ancestry";
 import { attachedFirewalls } from "../../read/attachedFirewalls";
 import { type Report, stackRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
 
 function checkServer(server: PolicyResource, report: Report): void {

@@ -1,7 +1,7 @@
 import { type MachineDocument, machineDocuments } from "../../read/machineDocuments";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
-import { isRecord } from "../../../config/values";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isRecord } from "../../../config/base/values";
 
 /** Device names that the kernel gives in the order of detection. */
 const passingName = /\/dev\/(?:[hsv]d[a-z]|xvd[a-z]|nvme\d)/;

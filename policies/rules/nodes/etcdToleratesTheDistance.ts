@@ -1,7 +1,7 @@
 import { programMachines } from "../../read/programMachines";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/values";
+import { formatJson } from "../../../config/base/values";
 
 const etcdArgs = ["cluster", "etcd", "extraArgs"] as const;
 

@@ -1,6 +1,6 @@
 import { machineRule } from "../../engine/machineRule";
 import { nodeOf } from "../../read/ancestry";
-import { toText } from "../../../config/values";
+import { toText } from "../../../config/base/values";
 
 /** Without a fixed name, a node can register again under another name after an upgrade. */
 export const hostNamesArePinned = machineRule(

@@ -1,10 +1,10 @@
 import { tagOf } from "../../read/images";
 import { programMachines } from "../../read/programMachines";
 import { type Program, programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, toText, valueAt } from "../../../config/values";
-import { parseVersion } from "../../../config/versions";
+import { formatJson, toText, valueAt } from "../../../config/base/values";
+import { parseVersion } from "../../../config/base/versions";
 
 const controlPlaneImages = ["apiServer", "controllerManager", "scheduler"] as const;
 

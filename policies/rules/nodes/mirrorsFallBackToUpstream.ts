@@ -1,7 +1,7 @@
 import { machineOf } from "../../read/machines";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, isRecord, formatJson, valueAt } from "../../../config/values";
+import { elementReaders, isRecord, formatJson, valueAt } from "../../../config/base/values";
 
 const upstreamHosts: Readonly<Record<string, string>> = { "docker.io": "registry-1.docker.io" };
 

@@ -1,8 +1,8 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, valueAt } from "../../../config/values";
+import { elementReaders, valueAt } from "../../../config/base/values";
 
 const isSet = (value: unknown): boolean =>
   Array.isArray(value) ? elementReaders(value).length > 0 : value !== undefined && value !== "";

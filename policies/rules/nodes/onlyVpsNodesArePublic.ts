@@ -4,9 +4,9 @@ import { privateRanges, reach } from "../../read/addresses";
 import { ancestors } from "../../read/ancestry";
 import { clusterNodes, nodeSubject, nodeText } from "../../read/clusterNodes";
 import { type Report, stackRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, valueAt } from "../../../config/values";
+import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 
 function checkRole(node: PolicyResource, vpsWorkersAllowed: boolean, report: Report): void {
   const site = nodeText(node, "site");

@@ -1,4 +1,4 @@
-import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
+import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { installerOf, installImage } from "../../read/installers";
 import { programMachines } from "../../read/programMachines";
 import { nameList } from "../../engine/nameList";

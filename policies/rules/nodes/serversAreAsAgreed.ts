@@ -1,9 +1,9 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
 import { type Finding, programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/values";
+import { formatJson, valueAt } from "../../../config/base/values";
 
 const anyNumber = -1;
 

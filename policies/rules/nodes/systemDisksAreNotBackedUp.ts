@@ -1,8 +1,8 @@
 import { isNodeMachine } from "../../read/ancestry";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, valueAt } from "../../../config/values";
+import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 
 /** During a backup, each write waits for a copy of the old block, and etcd loses its leader. */
 export const systemDisksAreNotBackedUp = resourceRule(

@@ -3,7 +3,7 @@ import { releaseOf } from "../../read/releases";
 import type { Workload } from "../../read/workloads";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { valueAt } from "../../../config/values";
+import { valueAt } from "../../../config/base/values";
 
 /** A drain evicts as many members as the budget allows. Two of three are the majority. */
 export const disruptionBudgetsKeepQuorum = programRule(

@@ -1,7 +1,7 @@
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
 import { entrySetting } from "../../engine/siteSetting";
-import { isRecord, formatJson } from "../../../config/values";
+import { isRecord, formatJson } from "../../../config/base/values";
 
 /** Without a selector, every node listens. An announced address needs the Service, which the host network replaces. */
 export const gatewayListensOnVpsOnly = resourceRule(

@@ -3,9 +3,9 @@ import { currentStack } from "../../engine/currentStack";
 import { nodeOf } from "../../read/ancestry";
 import { declaredPciDevices } from "../../read/pciDevices";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns, unchecked } from "../../engine/unknown";
-import { elementReaders, textOrEmpty, toText, valueAt } from "../../../config/values";
+import { elementReaders, textOrEmpty, toText, valueAt } from "../../../config/base/values";
 
 /** A PCI device of a VM. */
 interface Device {

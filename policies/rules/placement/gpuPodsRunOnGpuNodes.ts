@@ -2,9 +2,9 @@ import { featureOf } from "../../read/ancestry";
 import { eligibleNodes, isOnGpu, nodeList } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { programRule } from "../../engine/rule";
-import { gpuRuntimeName } from "../../../config/planning/appNames";
-import { resourceType } from "../../../config/resourceTypes";
-import { toText, valueAt } from "../../../config/values";
+import { gpuRuntimeName } from "../../../config/model/apps/names";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { toText, valueAt } from "../../../config/base/values";
 import { someContainer, type Workload } from "../../read/workloads";
 
 const gpu = "nvidia.com/gpu";

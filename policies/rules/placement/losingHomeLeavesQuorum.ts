@@ -1,4 +1,4 @@
-import { majorityOf } from "../../../config/planning/topology";
+import { majorityOf } from "../../../config/model/nodes/topology";
 import { clusters, controlPlanesBySite } from "../../read/clusterNodes";
 import { stackRule } from "../../engine/rule";
 import { atSite, coreSetting } from "../../engine/siteSetting";

@@ -3,9 +3,9 @@ import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { type Program, programRule } from "../../engine/rule";
 import { entrySetting } from "../../engine/siteSetting";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { isRecord } from "../../../config/values";
+import { isRecord } from "../../../config/base/values";
 import { takesPort } from "../../engine/sitePlacement";
 
 const minimum = (what: string) =>

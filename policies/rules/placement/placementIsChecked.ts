@@ -1,6 +1,6 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { resourceType } from "../../../config/resourceTypes";
-import { textOrEmpty, valueAt } from "../../../config/values";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";

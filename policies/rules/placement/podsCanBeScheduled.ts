@@ -4,8 +4,8 @@ import { isKeptApart } from "../../read/podSelectors";
 import { mountedClaims } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { type Program, programRule, type Report } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
-import { isRecord, formatJson, valueAt } from "../../../config/values";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { isRecord, formatJson, valueAt } from "../../../config/base/values";
 import type { Workload } from "../../read/workloads";
 
 /** The field that decides the placement of a pod, and its value. */

@@ -1,5 +1,5 @@
-import { resourceType } from "../../../config/resourceTypes";
-import { toStrings, valueAt } from "../../../config/values";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { toStrings, valueAt } from "../../../config/base/values";
 import { type Program, programRule } from "../../engine/rule";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { isOfHybrid } from "../../read/ancestry";

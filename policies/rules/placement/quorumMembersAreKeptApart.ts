@@ -2,7 +2,7 @@ import { eachMemberGroup } from "../../read/members";
 import { hostLabel } from "../../read/placement";
 import { antiAffinityTerms } from "../../read/podSelectors";
 import { programRule } from "../../engine/rule";
-import { valueAt } from "../../../config/values";
+import { valueAt } from "../../../config/base/values";
 
 /** Two members on one node fail together, and with them the majority. */
 export const quorumMembersAreKeptApart = programRule(

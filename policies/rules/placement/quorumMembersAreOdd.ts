@@ -1,7 +1,7 @@
 import { eachMemberGroup } from "../../read/members";
 import { eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
 import { programRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 /**
  * An even number of members tolerates no more failures than one fewer. Members never share a node, so

@@ -1,4 +1,4 @@
-import { majorityOf } from "../../../config/planning/topology";
+import { majorityOf } from "../../../config/model/nodes/topology";
 import { eachMemberGroup, eligibleBySite } from "../../read/members";
 import { programRule } from "../../engine/rule";
 import { atSite, coreSetting, otherSite } from "../../engine/siteSetting";

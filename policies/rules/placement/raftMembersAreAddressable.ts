@@ -1,6 +1,6 @@
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/values";
+import { formatJson } from "../../../config/base/values";
 import { vaultRelease } from "../../read/vaultCharts";
 
 /** The address of a pod changes with every restart, and then the other members do not find it. */

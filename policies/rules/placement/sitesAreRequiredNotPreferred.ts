@@ -1,6 +1,6 @@
 import { prefersSite } from "../../read/placement";
 import { resourceRule } from "../../engine/rule";
-import { isRecord, valueAt } from "../../../config/values";
+import { isRecord, valueAt } from "../../../config/base/values";
 import { eachWorkload } from "../../read/workloads";
 
 /** The scheduler ignores a preference when the preferred nodes are full, and never moves the pod back. */

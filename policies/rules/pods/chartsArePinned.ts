@@ -2,7 +2,7 @@ import { isExactVersion, requestedVersion } from "../../../catalog/chartVersion"
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, textOrEmpty } from "../../../config/values";
+import { formatJson, textOrEmpty } from "../../../config/base/values";
 
 /** With a range or without a version, a later run may install another chart than the reviewed one. */
 export const chartsArePinned = resourceRule(

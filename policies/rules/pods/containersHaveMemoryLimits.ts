@@ -1,5 +1,5 @@
 import { resourceRule } from "../../engine/rule";
-import { valueAt } from "../../../config/values";
+import { valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 /** When memory is short, Talos kills pods with a container without a memory limit first. */

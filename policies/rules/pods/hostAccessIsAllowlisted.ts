@@ -6,11 +6,11 @@ import {
   isCoreResource,
   isOfVaultWithCsi,
 } from "../../read/ancestry";
-import { shareHostPaths } from "../../../config/apps/machineShares";
+import { shareHostPaths } from "../../../config/model/storage/machineShares";
 import { nameList } from "../../engine/nameList";
 import { type Report, resourceRule, type Settings } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, toStrings, toText, valueAt } from "../../../config/values";
+import { elementReaders, toStrings, toText, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
 
 const thresholds = {

@@ -2,7 +2,7 @@ import { isExactTag, isPinned } from "../../read/images";
 import { releaseOf } from "../../read/releases";
 import { type Report, resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/values";
+import { formatJson, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload, type Workload } from "../../read/workloads";
 
 function checkWorkload({ subject, chart, kind, podSpec }: Workload, report: Report): void {

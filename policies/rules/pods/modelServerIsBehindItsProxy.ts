@@ -3,7 +3,7 @@ import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
 import { type Report, resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { elementReaders, formatJson, valueAt } from "../../../config/values";
+import { elementReaders, formatJson, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 const hostVariable = "OLLAMA_HOST";

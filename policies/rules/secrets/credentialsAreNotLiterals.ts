@@ -4,8 +4,8 @@ import { isSecretAt } from "../../engine/readOnce";
 import { releaseOf } from "../../read/releases";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { referencesIn } from "../../../config/planning/appVariables";
-import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/values";
+import { referencesIn } from "../../../config/model/apps/variables";
+import { elementReaders, isRecord, toStrings, toText, valueAt } from "../../../config/base/values";
 import { eachContainer, eachWorkload } from "../../read/workloads";
 
 /**

@@ -1,10 +1,10 @@
-import { variablesSecret } from "../../../config/apps/external";
+import { variablesSecret } from "../../../config/model/apps/external";
 import { appOf, isProgramResource } from "../../read/ancestry";
 import { eachObject } from "../../read/kubernetesObjects";
 import { resourceRule } from "../../engine/rule";
 import { fileWithLiteral } from "../../read/sourceLiterals";
 import { known } from "../../engine/unknown";
-import { isRecord, valueAt } from "../../../config/values";
+import { isRecord, valueAt } from "../../../config/base/values";
 
 /** Keys whose values are not credentials. */
 const plainKey =

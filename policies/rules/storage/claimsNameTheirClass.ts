@@ -1,6 +1,6 @@
 import { classOf, eachClaim } from "../../read/programClaims";
 import { resourceRule } from "../../engine/rule";
-import { valueAt } from "../../../config/values";
+import { valueAt } from "../../../config/base/values";
 
 /** Which class is the default can change, and then new volumes are on another site. */
 export const claimsNameTheirClass = resourceRule(

@@ -1,7 +1,7 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
-import { sum } from "../../../config/planning/sum";
-import { attachmentLimit, attachmentsLabel } from "../../../config/planning/volumeAttachments";
+import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
+import { sum } from "../../../config/base/sum";
+import { attachmentLimit, attachmentsLabel } from "../../../config/model/storage/volumeAttachments";
 import { eligibleNodes, programNodes, toleratedNodes } from "../../read/placement";
 import { type ClassPlace, eachMount, requestedClass } from "../../read/programClaims";
 import { storageClassesOf } from "../../read/volumes/classes";

@@ -1,7 +1,7 @@
 import { classOf, eachProgramClaim } from "../../read/programClaims";
 import { withClassPlaces } from "../../read/volumes/classes";
 import { programRule } from "../../engine/rule";
-import { formatJson, toStrings, valueAt } from "../../../config/values";
+import { formatJson, toStrings, valueAt } from "../../../config/base/values";
 
 const single = ["ReadWriteOnce", "ReadWriteOncePod"];
 

@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { instanceTypeKey, instanceTypes } from "../../../config/nodeLabels";
+import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
 import { eachObject, objectsOf } from "../../read/kubernetesObjects";
 import { eligibleNodes, nodeList, programNodes, toleratedNodes } from "../../read/placement";
 import { eachClass, eachMount, provisionerPlaces, requestedClass } from "../../read/programClaims";
@@ -7,7 +7,7 @@ import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
 import { programRule } from "../../engine/rule";
 import { known, collectUnknowns } from "../../engine/unknown";
-import { valueAt } from "../../../config/values";
+import { valueAt } from "../../../config/base/values";
 import { withClassPlaces } from "../../read/volumes/classes";
 import type { Workload } from "../../read/workloads";
 

@@ -2,7 +2,7 @@ import { nameList } from "../../engine/nameList";
 import { eachClass, knownProvisioners } from "../../read/programClaims";
 import { resourceRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson } from "../../../config/values";
+import { formatJson } from "../../../config/base/values";
 
 /** Drivers that write every block to several nodes. */
 const replicating = /longhorn|rook|ceph|linstor|openebs|mayastor|glusterfs/i;

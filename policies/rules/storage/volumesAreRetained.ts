@@ -1,9 +1,9 @@
 import { eachObject } from "../../read/kubernetesObjects";
 import { eachClass } from "../../read/programClaims";
 import { resourceRule } from "../../engine/rule";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
-import { formatJson, valueAt } from "../../../config/values";
+import { formatJson, valueAt } from "../../../config/base/values";
 
 /** With `Delete`, a deleted claim or database takes its data with it. */
 export const volumesAreRetained = resourceRule(

@@ -4,7 +4,7 @@ import { classOf, eachClaim, mountedClaims } from "../../read/programClaims";
 import { withClassPlaces } from "../../read/volumes/classes";
 import { programRule } from "../../engine/rule";
 import { collectUnknowns } from "../../engine/unknown";
-import { toText, valueAt } from "../../../config/values";
+import { toText, valueAt } from "../../../config/base/values";
 import { eachWorkload, someContainer, type Workload } from "../../read/workloads";
 
 function isPostgres({ podSpec }: Workload): boolean {

@@ -1,1 +1,1 @@
-export * from "../../../config/certificates/roots";
+export * from "../../../config/model/network/trustedRoots";

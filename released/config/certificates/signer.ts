@@ -1,1 +1,1 @@
-export * from "../../../config/certificates/signer";
+export * from "../../../config/base/secrets/signer";

@@ -1,1 +1,1 @@
-export * from "../../../config/certificates/x509";
+export * from "../../../config/base/secrets/x509";

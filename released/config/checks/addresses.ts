@@ -1,1 +1,1 @@
-export * from "../../../config/checks/addresses";
+export * from "../../../config/checks/network/addresses";

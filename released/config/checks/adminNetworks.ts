@@ -1,1 +1,1 @@
-export * from "../../../config/checks/adminNetworks";
+export * from "../../../config/checks/network/adminNetworks";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appAttachments";
+export * from "../../../config/checks/applications/attachments";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appConnectionTraps";
+export * from "../../../config/checks/applications/connectionTraps";

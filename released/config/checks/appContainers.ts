@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appContainers";
+export * from "../../../config/checks/applications/containers";

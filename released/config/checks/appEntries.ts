@@ -1,3 +1,3 @@
-export * from "../../../config/checks/appEntries";
-export { clusterOf } from "../../../config/apps/validEntries";
-export { type AppEntry } from "../../../config/apps/validEntries";
+export * from "../../../config/checks/common/appEntries";
+export { clusterOf } from "../../../config/model/apps/validEntries";
+export { type AppEntry } from "../../../config/model/apps/validEntries";

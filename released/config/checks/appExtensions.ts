@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appExtensions";
+export * from "../../../config/checks/applications/extensions";

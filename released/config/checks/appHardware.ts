@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appHardware";
+export * from "../../../config/checks/applications/hardware";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appHostnames";
+export * from "../../../config/checks/applications/hostnames";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appImageTraps";
+export * from "../../../config/checks/applications/imageTraps";

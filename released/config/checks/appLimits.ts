@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appLimits";
+export * from "../../../config/checks/applications/limits";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appMounts";
+export * from "../../../config/checks/applications/mounts";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appNames";
+export * from "../../../config/checks/applications/names";

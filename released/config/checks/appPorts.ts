@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appPorts";
+export * from "../../../config/checks/applications/ports";

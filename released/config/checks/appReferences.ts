@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appReferences";
+export * from "../../../config/checks/applications/references";

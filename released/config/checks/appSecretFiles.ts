@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appSecretFiles";
+export * from "../../../config/checks/applications/secretFiles";

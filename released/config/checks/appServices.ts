@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appServices";
+export * from "../../../config/checks/applications/services";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appSites";
+export * from "../../../config/checks/applications/sites";

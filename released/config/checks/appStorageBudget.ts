@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appStorageBudget";
+export * from "../../../config/checks/applications/storageBudget";

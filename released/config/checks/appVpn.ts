@@ -1,1 +1,1 @@
-export * from "../../../config/checks/appVpn";
+export * from "../../../config/checks/applications/vpn";

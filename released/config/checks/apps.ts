@@ -1,1 +1,1 @@
-export * from "../../../config/checks/apps";
+export * from "../../../config/checks/applications/apps";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/certificateAuthority";
+export * from "../../../config/checks/common/certificateAuthority";

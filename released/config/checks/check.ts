@@ -1,1 +1,1 @@
-export * from "../../../config/checks/check";
+export * from "../../../config/checks/common/check";

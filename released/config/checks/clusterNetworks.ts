@@ -1,1 +1,1 @@
-export * from "../../../config/checks/clusterNetworks";
+export * from "../../../config/checks/network/clusterNetworks";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/controlPlanes";
+export * from "../../../config/checks/nodes/controlPlanes";

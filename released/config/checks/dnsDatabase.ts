@@ -1,1 +1,1 @@
-export * from "../../../config/checks/dnsDatabase";
+export * from "../../../config/checks/dns/database";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/dnsNameServers";
+export * from "../../../config/checks/dns/nameServers";

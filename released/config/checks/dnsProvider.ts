@@ -1,1 +1,1 @@
-export * from "../../../config/checks/dnsProvider";
+export * from "../../../config/checks/dns/provider";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/dnsRecords";
+export * from "../../../config/checks/dns/records";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/endpoints";
+export * from "../../../config/checks/common/endpoints";

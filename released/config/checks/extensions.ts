@@ -1,1 +1,1 @@
-export * from "../../../config/checks/extensions";
+export * from "../../../config/checks/nodes/extensions";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/externalVault";
+export * from "../../../config/checks/platform/externalVault";

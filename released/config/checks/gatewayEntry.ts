@@ -1,1 +1,1 @@
-export * from "../../../config/checks/gatewayEntry";
+export * from "../../../config/checks/network/gatewayEntry";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/gatewayHostnames";
+export * from "../../../config/checks/dns/gatewayHostnames";

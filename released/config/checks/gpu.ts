@@ -1,1 +1,1 @@
-export * from "../../../config/checks/gpu";
+export * from "../../../config/checks/nodes/gpu";

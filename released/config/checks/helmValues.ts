@@ -1,1 +1,1 @@
-export * from "../../../config/checks/helmValues";
+export * from "../../../config/checks/platform/helmValues";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/homeAccess";
+export * from "../../../config/checks/platform/homeAccess";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/homeLan";
+export * from "../../../config/checks/network/homeLan";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/homeMemory";
+export * from "../../../config/checks/sizing/homeMemory";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/inference";
+export * from "../../../config/checks/platform/inference";

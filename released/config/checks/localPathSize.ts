@@ -1,1 +1,1 @@
-export * from "../../../config/checks/localPathSize";
+export * from "../../../config/checks/storage/localPathSize";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/mtu";
+export * from "../../../config/checks/network/mtu";

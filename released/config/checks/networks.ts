@@ -1,1 +1,1 @@
-export * from "../../../config/checks/networks";
+export * from "../../../config/checks/network/networks";

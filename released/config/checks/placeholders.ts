@@ -1,1 +1,1 @@
-export * from "../../../config/checks/placeholders";
+export * from "../../../config/checks/input/placeholders";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/placementGroup";
+export * from "../../../config/checks/nodes/placementGroup";

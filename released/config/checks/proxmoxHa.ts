@@ -1,1 +1,1 @@
-export * from "../../../config/checks/proxmoxHa";
+export * from "../../../config/checks/nodes/proxmoxHa";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/publicAddresses";
+export * from "../../../config/checks/network/publicAddresses";

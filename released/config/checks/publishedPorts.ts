@@ -1,1 +1,1 @@
-export * from "../../../config/checks/publishedPorts";
+export * from "../../../config/checks/network/publishedPorts";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/quorumMembers";
+export * from "../../../config/checks/nodes/quorumMembers";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/readyMade";
+export * from "../../../config/checks/applications/readyMade";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/serverLocations";
+export * from "../../../config/checks/sizing/serverLocations";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/serverTypeChoice";
+export * from "../../../config/checks/sizing/serverTypeChoice";

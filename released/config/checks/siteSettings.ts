@@ -1,1 +1,1 @@
-export * from "../../../config/checks/siteSettings";
+export * from "../../../config/checks/nodes/siteSettings";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/smtp";
+export * from "../../../config/checks/platform/smtp";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/talosPatches";
+export * from "../../../config/checks/nodes/talosPatches";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/tenantHostnames";
+export * from "../../../config/checks/dns/tenantHostnames";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/timeouts";
+export * from "../../../config/checks/nodes/timeouts";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/uniqueValues";
+export * from "../../../config/checks/input/uniqueValues";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/unreachableServer";
+export * from "../../../config/checks/common/unreachableServer";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/vault";
+export * from "../../../config/checks/platform/vault";

@@ -1,1 +1,1 @@
-export * from "../../../config/checks/versions";
+export * from "../../../config/checks/nodes/versions";

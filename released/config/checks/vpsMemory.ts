@@ -1,1 +1,1 @@
-export * from "../../../config/checks/vpsMemory";
+export * from "../../../config/checks/sizing/vpsMemory";

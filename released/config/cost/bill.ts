@@ -1,1 +1,1 @@
-export * from "../../../config/cost/bill";
+export * from "../../../config/model/cost/bill";

@@ -1,1 +1,1 @@
-export * from "../../../config/cost/billable";
+export * from "../../../config/model/cost/billable";

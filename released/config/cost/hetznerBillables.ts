@@ -1,1 +1,1 @@
-export * from "../../../config/cost/hetznerBillables";
+export * from "../../../config/model/cost/hetznerBillables";

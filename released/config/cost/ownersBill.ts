@@ -1,1 +1,1 @@
-export * from "../../../config/cost/ownersBill";
+export * from "../../../config/model/cost/ownersBill";

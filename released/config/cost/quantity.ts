@@ -1,1 +1,1 @@
-export * from "../../../config/cost/quantity";
+export * from "../../../config/model/cost/quantity";

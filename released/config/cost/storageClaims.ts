@@ -1,1 +1,1 @@
-export * from "../../../config/cost/storageClaims";
+export * from "../../../config/model/cost/storageClaims";

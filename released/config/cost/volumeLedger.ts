@@ -1,1 +1,1 @@
-export * from "../../../config/cost/volumeLedger";
+export * from "../../../config/model/cost/volumeLedger";

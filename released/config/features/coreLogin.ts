@@ -1,1 +1,1 @@
-export * from "../../../config/features/coreLogin";
+export * from "../../../config/model/features/coreLogin";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/deployedFeatures";
+export * from "../../../config/deployed/state/features";

@@ -1,2 +1,2 @@
-export * from "../../../config/features/enabled";
-export { smallestSection } from "../../../config/features/stackSchema";
+export * from "../../../config/model/features/enabled";
+export { smallestSection } from "../../../config/sections/stackSchema";

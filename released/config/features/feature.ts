@@ -1,1 +1,1 @@
-export * from "../../../config/features/feature";
+export * from "../../../config/model/features/feature";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/featureFile";
+export * from "../../../config/model/features/featureFile";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/plan";
+export * from "../../../config/model/features/plan";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/planObjects";
+export * from "../../../config/model/features/planObjects";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/plans";
+export * from "../../../config/model/features/plans";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/readyMadeKeys";
+export * from "../../../config/model/features/readyMadeKeys";

@@ -1,1 +1,1 @@
-export * from "../../../config/features/siteCheck";
+export * from "../../../config/model/features/siteCheck";

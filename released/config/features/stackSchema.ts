@@ -1,1 +1,1 @@
-export * from "../../../config/features/stackSchema";
+export * from "../../../config/sections/stackSchema";

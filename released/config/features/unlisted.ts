@@ -1,1 +1,1 @@
-export * from "../../../config/features/unlisted";
+export * from "../../../config/model/features/unlisted";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appChanges";
+export * from "../../../config/deployed/apps/changes";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appContainers";
+export * from "../../../config/model/apps/containers";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appExtensions";
+export * from "../../../config/model/apps/extensions";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appNames";
+export * from "../../../config/model/apps/names";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appPaths";
+export * from "../../../config/model/apps/paths";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appPorts";
+export * from "../../../config/model/apps/ports";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appPrivileges";
+export * from "../../../config/model/apps/privileges";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appSecrets";
+export * from "../../../config/model/apps/secrets";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appVariables";
+export * from "../../../config/model/apps/variables";

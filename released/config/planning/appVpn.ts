@@ -1,1 +1,1 @@
-export * from "../../../config/planning/appVpn";
+export * from "../../../config/model/apps/vpn";

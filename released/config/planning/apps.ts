@@ -1,1 +1,1 @@
-export * from "../../../config/planning/apps";
+export * from "../../../config/model/apps/apps";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/deployedNodes";
+export * from "../../../config/deployed/state/nodes";

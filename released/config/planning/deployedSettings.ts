@@ -1,1 +1,1 @@
-export * from "../../../config/planning/deployedSettings";
+export * from "../../../config/deployed/changes/deployedSettings";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/failureImpact";
+export * from "../../../config/model/cluster/failureImpact";

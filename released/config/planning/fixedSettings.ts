@@ -1,1 +1,1 @@
-export * from "../../../config/planning/fixedSettings";
+export * from "../../../config/deployed/changes/fixedSettings";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/galeraOptions";
+export * from "../../../config/model/dns/galeraOptions";

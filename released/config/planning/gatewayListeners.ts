@@ -1,1 +1,1 @@
-export * from "../../../config/planning/gatewayListeners";
+export * from "../../../config/model/network/gatewayListeners";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/homeAccess";
+export * from "../../../config/model/network/homeAccess";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/hostnames";
+export * from "../../../config/model/cluster/hostnames";

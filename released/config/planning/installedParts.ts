@@ -1,1 +1,1 @@
-export * from "../../../config/planning/installedParts";
+export * from "../../../config/model/cluster/installedParts";

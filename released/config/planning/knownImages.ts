@@ -1,1 +1,1 @@
-export * from "../../../config/planning/knownImages";
+export * from "../../../config/model/images/knownImages";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/memory";
+export * from "../../../config/model/cluster/memory";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/modelMemory";
+export * from "../../../config/model/cluster/modelMemory";

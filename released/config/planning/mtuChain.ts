@@ -1,1 +1,1 @@
-export * from "../../../config/planning/mtuChain";
+export * from "../../../config/model/network/mtuChain";

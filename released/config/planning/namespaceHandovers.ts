@@ -1,1 +1,1 @@
-export * from "../../../config/planning/namespaceHandovers";
+export * from "../../../config/deployed/changes/namespaceHandovers";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/nodeChanges";
+export * from "../../../config/deployed/changes/nodeChanges";

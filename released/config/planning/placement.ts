@@ -1,1 +1,1 @@
-export * from "../../../config/planning/placement";
+export * from "../../../config/model/nodes/placement";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/proxmoxHosts";
+export * from "../../../config/model/nodes/proxmoxHosts";

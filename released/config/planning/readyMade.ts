@@ -1,1 +1,1 @@
-export * from "../../../config/planning/readyMade";
+export * from "../../../config/model/apps/readyMade";

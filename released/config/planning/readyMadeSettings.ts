@@ -1,1 +1,1 @@
-export * from "../../../config/planning/readyMadeSettings";
+export * from "../../../config/model/apps/readyMadeSettings";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/refusedChange";
+export * from "../../../config/deployed/changes/refusedChange";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/removals";
+export * from "../../../config/deployed/changes/removals";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/scaleToZero";
+export * from "../../../config/model/apps/scaleToZero";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/shapeChanges";
+export * from "../../../config/deployed/changes/shapeChanges";

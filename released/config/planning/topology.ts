@@ -1,1 +1,1 @@
-export * from "../../../config/planning/topology";
+export * from "../../../config/model/nodes/topology";

@@ -1,1 +1,1 @@
-export * from "../../../config/planning/volumeAttachments";
+export * from "../../../config/model/storage/volumeAttachments";

@@ -1,1 +1,1 @@
-export * from "../../../config/prices/hetzner";
+export * from "../../../config/model/cost/hetznerPrices";

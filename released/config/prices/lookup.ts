@@ -1,1 +1,1 @@
-export * from "../../../config/prices/lookup";
+export * from "../../../config/model/cost/lookup";

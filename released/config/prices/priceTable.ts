@@ -1,1 +1,1 @@
-export * from "../../../config/prices/priceTable";
+export * from "../../../config/model/cost/priceTable";

@@ -1,1 +1,1 @@
-export * from "../../../config/prices/regions";
+export * from "../../../config/model/cost/regions";

@@ -1,9 +1,9 @@
-import type { JsonObject } from "../../../config/json";
-import { hetznerLocation } from "../../../config/nodeSchema";
-import { hetznerPrices } from "../../../config/prices/hetzner";
-import { serverPrice } from "../../../config/prices/lookup";
-import { regionOf } from "../../../config/prices/regions";
-import { type ServerType, serverTypes } from "../../../config/serverTypes";
+import type { JsonObject } from "../../../config/base/json";
+import { hetznerLocation } from "../../../config/sections/node";
+import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
+import { serverPrice } from "../../../config/model/cost/lookup";
+import { regionOf } from "../../../config/model/cost/regions";
+import { type ServerType, serverTypes } from "../../../config/sections/values/serverTypes";
 import { systemImages } from "../../hetzner/catalogue";
 import type { HetznerCloud, Kind, Kinds } from "../../hetzner/cloud";
 import { firewallsOf } from "../../hetzner/firewalls";

@@ -3,9 +3,9 @@ import { Progress } from "../../../cli/base/terminal/progress";
 import type { StackContext } from "../../../cli/stack/context";
 import { deploymentSpec } from "../../../components/apps/pod";
 import { backupJob, restoreJob } from "../../../components/apps/volumeBackup";
-import { appsIn } from "../../../config/apps/resolved";
-import { type JsonObject, objectAt, objectsAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import {

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt } from "../../../config/json";
+import { type JsonObject, objectsAt } from "../../../config/base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket, wiki } from "./cluster";
 

@@ -12,7 +12,7 @@ import { Application } from "../../../cli/stack/cluster/application";
 import { extended } from "../../../cli/stack/context";
 import * as scripts from "../../../components/apps/backupScripts";
 import { backupLabel } from "../../../components/backup/names";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeMachine } from "../../support/runHybrid";
 import { backupAt, BackupCluster, bucket, holder, scriptOf, wiki } from "./cluster";

@@ -10,7 +10,7 @@ import { extended } from "../../../cli/stack/context";
 import { noRepository } from "../../../components/backup/client";
 import { maintenanceJob } from "../../../components/backup/pods";
 import { findDamageScript, findLossScript } from "../../../components/backup/scripts";
-import { type Json, mergeJson, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type Json, mergeJson, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { certificateAuthority } from "../../support/controlPlanes";
 import { closeFakes } from "../../support/fakeCluster";
 import { fakeContext, ran } from "../../support/runHybrid";

@@ -7,10 +7,10 @@ import { volumeHolder } from "../../../cli/backups/volumes/volumes";
 import { isWriter, writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
 import { claimClientName } from "../../../components/backup/claims/pods";
 import { backupLabel } from "../../../components/backup/names";
-import { bucketJobName } from "../../../config/backups/buckets";
-import { databaseLabel } from "../../../config/backups/claims";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import { tenantLabel } from "../../../config/tenantLabel";
+import { bucketJobName } from "../../../config/model/backups/buckets";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { closeFakes } from "../../support/fakeCluster";
 import { backupAt, BackupCluster, bucket, wiki } from "./cluster";
 

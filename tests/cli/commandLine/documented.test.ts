@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { commands } from "../../../cli/commandLine/commands";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { parseWords, wordsOf } from "../../support/commandLine";
 
 const texts = globSync(

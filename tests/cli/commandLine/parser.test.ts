@@ -4,7 +4,7 @@ import path from "node:path";
 import { isCommand, type ParsedCommand } from "../../../cli/base/command/parser";
 import { commands } from "../../../cli/commandLine/commands";
 import { commandPage, commandReference } from "../../../cli/schema/commandReference";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { parseWords, wordsOf } from "../../support/commandLine";
 
 const parse = (line: string) => parseWords(wordsOf(line).slice(1));

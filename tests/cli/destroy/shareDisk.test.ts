@@ -4,9 +4,9 @@ import { resetMachines } from "../../../cli/commands/destroy/machines";
 import { planMachine, resetMachine } from "../../../cli/commands/replace-node/ownMachine";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import type { StackContext } from "../../../cli/stack/context";
-import { machineKeysOf } from "../../../config/planning/deployedNodes";
-import { resourceType } from "../../../config/resourceTypes";
-import { sharedVolumeSpec } from "../../../config/sharedVolume";
+import { machineKeysOf } from "../../../config/deployed/state/nodes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { sharedVolumeSpec } from "../../../config/model/storage/sharedVolume";
 import {
   content,
   disk,

@@ -1,7 +1,7 @@
 import { checkOtherBackups, runningKeys } from "../../../cli/health/doctor/otherBackups";
 import { backupLabel } from "../../../components/backup/names";
-import { reportsPath } from "../../../config/backups/reports";
-import type { Json, JsonObject } from "../../../config/json";
+import { reportsPath } from "../../../config/model/backups/reports";
+import type { Json, JsonObject } from "../../../config/base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket } from "../backups/cluster";
 

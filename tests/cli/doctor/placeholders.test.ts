@@ -1,5 +1,5 @@
-import { root } from "../../../config/root";
-import { readStackFile } from "../../../config/stackFile";
+import { root } from "../../../config/base/root";
+import { readStackFile } from "../../../config/file/stackFile";
 import { parseSettings } from "../../../config/stackSettings";
 import { checkContext, outcomes, runCheck } from "./checkContext";
 

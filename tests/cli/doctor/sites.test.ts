@@ -1,7 +1,7 @@
 import { runChecks } from "../../../cli/health/checks/runChecks";
 import { checksFor } from "../../../cli/health/doctor";
-import { withAbsentHome } from "../../../config/absentKeys";
-import type { Settings } from "../../../config/schema";
+import { withAbsentHome } from "../../../config/sections/absentKeys";
+import type { Settings } from "../../../config/sections/settings";
 import { homeNode, vpsNode } from "../../support/settings";
 import { checkContext, secrets } from "./checkContext";
 import { VendorStub } from "./vendorStub";

@@ -1,7 +1,7 @@
 import { defaultVersions } from "../../../catalog/images";
 import { exitCode } from "../../../cli/health/checks/runChecks";
-import { resourceType } from "../../../config/resourceTypes";
-import { newestTalos, talosctlFor } from "../../../config/versions";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { newestTalos, talosctlFor } from "../../../config/base/versions";
 import { stateText } from "../../support/fakePulumi";
 import { ran } from "../../support/runHybrid";
 import { checkContext, type ContextInput, runCheck } from "./checkContext";

@@ -1,10 +1,10 @@
 import { readyMadeEntries } from "../../../catalog/apps/entries";
 import { projectFiles } from "../../../cli/stack/project/templates";
-import { repositoryOf } from "../../../config/apps/imageName";
-import { resolveApp } from "../../../config/apps/resolve";
-import { imageVersion } from "../../../config/apps/version";
-import type { AppSettings } from "../../../config/appSchema";
-import { tagOf } from "../../../config/versions";
+import { repositoryOf } from "../../../config/model/images/imageName";
+import { resolveApp } from "../../../config/model/apps/resolve";
+import { imageVersion } from "../../../config/model/images/version";
+import type { AppSettings } from "../../../config/sections/app";
+import { tagOf } from "../../../config/base/versions";
 
 /* A model of Renovate. It does not run the JSONata query: docs/development/versions.md has the command for Renovate's validator. */
 

@@ -2,7 +2,7 @@ import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
 import { drain } from "../../../cli/deploy/nodes/drain";
 import { podProblems } from "../../../cli/deploy/nodes/health";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
-import type { Json } from "../../../config/json";
+import type { Json } from "../../../config/base/json";
 import { priorityClass } from "../../../features/tenants/defaults";
 import { closeFakeNodes, FakeNodes } from "./fakeNodes";
 

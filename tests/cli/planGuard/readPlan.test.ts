@@ -1,6 +1,6 @@
 import { PlanError } from "../../../cli/deploy/guard/planError";
 import { readPlan } from "../../../cli/deploy/guard/readPlan";
-import { stackSchemaOf } from "../../../config/features/stackSchema";
+import { stackSchemaOf } from "../../../config/sections/stackSchema";
 import { features } from "../../../features";
 import { clusterResources, planText, serverType, vmType } from "./plans";
 

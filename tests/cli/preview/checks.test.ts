@@ -1,7 +1,7 @@
 import { checkBeforePreview } from "../../../cli/commands/preview/checks";
-import { MissingProgramError } from "../../../config/processes";
+import { MissingProgramError } from "../../../config/base/processes";
 import { generateSecrets } from "../../../simulation/talos/talosctl";
-import { stackText } from "../../config/fixes/faultyFiles";
+import { stackText } from "../../config/problems/fixes/faultyFiles";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
 jest.mock("../../../simulation/talos/talosctl", () => {

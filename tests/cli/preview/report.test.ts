@@ -1,7 +1,7 @@
 import { parse } from "yaml";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
-import { failureImpactSummary } from "../../../config/planning/failureImpact";
+import { failureImpactSummary } from "../../../config/model/cluster/failureImpact";
 import { toAllow } from "../../policies/permissions";
 import { settings } from "../../support/settings";
 

@@ -3,10 +3,10 @@ import { defaultVersions } from "../../../catalog/images";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
 import { talosSupportLines } from "../../../cli/deploy/preview/talosSupport";
-import { resourceType } from "../../../config/resourceTypes";
-import { root } from "../../../config/root";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { root } from "../../../config/base/root";
 import { validate } from "../../../config/validate";
-import { newestTalos, versionObstacle } from "../../../config/versions";
+import { newestTalos, versionObstacle } from "../../../config/base/versions";
 import { settings, settingsInput } from "../../support/settings";
 
 const expired = { talosVersion: "v1.13.9", kubernetesVersion: defaultVersions.kubernetes };

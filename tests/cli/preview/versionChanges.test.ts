@@ -10,8 +10,8 @@ import {
 } from "../../../cli/deploy/preview/versionChanges";
 import { knativePodSpec } from "../../../components/apps/knativePod";
 import { cronJobSpec, deploymentSpec } from "../../../components/apps/pod";
-import { resolveApp } from "../../../config/apps/resolve";
-import { imageVersion } from "../../../config/apps/version";
+import { resolveApp } from "../../../config/model/apps/resolve";
+import { imageVersion } from "../../../config/model/images/version";
 
 const urn = "urn:pulumi:prod::hybrid::hybrid:app:App$kubernetes:apps/v1:Deployment::app-server";
 const appOf = (own: object) => resolveApp({ name: "app", ...own }, {}).app;

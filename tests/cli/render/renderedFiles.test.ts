@@ -3,7 +3,7 @@ import { defaultVersions } from "../../../catalog/images";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
 import { snapshotCommands } from "../../../components/machines/snapshotCommands";
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 
 const files = (stack = settings()): Record<string, string> =>

@@ -1,8 +1,8 @@
 import { validateMachineConfigs } from "../../../cli/deploy/render/machineConfigs";
 import { settings } from "../../support/settings";
 
-jest.mock("../../../config/processes", () => ({
-  ...jest.requireActual<object>("../../../config/processes"),
+jest.mock("../../../config/base/processes", () => ({
+  ...jest.requireActual<object>("../../../config/base/processes"),
   run: () => Promise.resolve({ code: 1, stdout: "", stderr: "" }),
 }));
 

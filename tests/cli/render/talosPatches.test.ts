@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { program, root } from "../../../config/root";
+import { program, root } from "../../../config/base/root";
 import { finished } from "../../support/engine";
 
 const directory = mkdtempSync(path.join(tmpdir(), "hybrid-render-"));

@@ -1,9 +1,9 @@
 import { rootCertificates } from "node:tls";
-import { mtuChain } from "../../../config/planning/mtuChain";
+import { mtuChain } from "../../../config/model/network/mtuChain";
 import { serializeDocument } from "../../../components/talos/document";
 import { endpointDocument } from "../../../components/talos/cluster";
 import { addressDocument, machineDocuments } from "../../../components/talos/machineDocuments";
-import type { NodeSettings } from "../../../config/schema";
+import type { NodeSettings } from "../../../config/sections/settings";
 import { homeNode, prodNodes, settings, vpsNode } from "../../support/settings";
 import { Talosctl } from "../../support/talosctl";
 

@@ -2,7 +2,7 @@ import { schematicRefusals, versionRefusals } from "../../../cli/commands/replac
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
-import { resourceType } from "../../../config/resourceTypes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 import { closeFakeNodes, deployed, FakeNodes } from "../maintenance/fakeNodes";
 

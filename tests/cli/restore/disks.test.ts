@@ -1,7 +1,7 @@
 import { disksOfLiveCluster, disksOfNewCluster } from "../../../cli/commands/restore/disks";
 import type { Views } from "../../../cli/commands/restore/vendors";
-import type { JsonObject } from "../../../config/json";
-import { sharedStorageClass } from "../../../config/sharedStorageSchema";
+import type { JsonObject } from "../../../config/base/json";
+import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { viewsWithout } from "./recorded";
 
 const volumeName = "pvc-11111111-2222-4333-8444-555555555555";

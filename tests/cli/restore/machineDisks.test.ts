@@ -16,9 +16,9 @@ import type { MachineAnswer } from "../../../cli/stack/vendors/machines";
 import { callTalos } from "../../../components/gate/talosApi";
 import { type Disk, eraseCode, mainboardOf } from "../../../components/machines/own/hardware";
 import { volumeDocuments } from "../../../components/talos/volumes";
-import { type DeployedNode, machineKeysOf } from "../../../config/planning/deployedNodes";
-import { nodeChanges } from "../../../config/planning/nodeChanges";
-import { resourceType } from "../../../config/resourceTypes";
+import { type DeployedNode, machineKeysOf } from "../../../config/deployed/state/nodes";
+import { nodeChanges } from "../../../config/deployed/changes/nodeChanges";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { parseSettings } from "../../../config/stackSettings";
 import { exampleText } from "../../support/examples";
 import {

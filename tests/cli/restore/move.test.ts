@@ -7,8 +7,8 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../../cli/stack/state/resources";
-import { root } from "../../../config/root";
-import type { Settings } from "../../../config/schema";
+import { root } from "../../../config/base/root";
+import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { exampleText } from "../../support/examples";

@@ -1,7 +1,7 @@
 import { parseDocument } from "yaml";
 import type { RestoreRun } from "../../../cli/commands/restore/context";
 import { proposeMove } from "../../../cli/commands/restore/move/move";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { exampleText } from "../../support/examples";

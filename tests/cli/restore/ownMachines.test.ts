@@ -7,8 +7,8 @@ import {
 } from "../../../cli/commands/restore/ownMachines";
 import { verdictOf } from "../../../cli/commands/restore/verdict";
 import { fatesOf, type Resource } from "../../../cli/stack/state/resources";
-import { type Json, mergeJson } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
+import { type Json, mergeJson } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { hardware, machineNode } from "../../support/hardware";
 
 const node = machineNode();

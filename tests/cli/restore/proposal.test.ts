@@ -6,8 +6,8 @@ import { proposalText } from "../../../cli/commands/restore/proposal";
 import { foreignLan } from "../../../cli/deploy/nodes/newMachines";
 import type { Resource } from "../../../cli/stack/state/resources";
 import { repositoryKey } from "../../../components/backup/key";
-import { deriveKey } from "../../../config/keys/derive";
-import { resourceType } from "../../../config/resourceTypes";
+import { deriveKey } from "../../../config/base/secrets/derive";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { settingsWith } from "../restoreData/fixtures";
 
 const recovery: Recovery = {

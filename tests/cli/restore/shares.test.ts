@@ -22,11 +22,15 @@ import type { ClusterWork } from "../../../cli/stack/cluster/application";
 import type { Resource } from "../../../cli/stack/state/resources";
 import { deadDiskFix } from "../../../cli/stack/vendors/deadDisk";
 import { resetLabels } from "../../../components/machines/own/installation";
-import { savedDirectoryMark } from "../../../config/backups/claims";
-import type { JsonObject } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
-import type { AnyShare } from "../../../config/sharedStorageSchema";
-import { savedClaimName, sharedClaimName, sharedVolumeSpec } from "../../../config/sharedVolume";
+import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
+import type { JsonObject } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
+import type { AnyShare } from "../../../config/sections/sharedStorage";
+import {
+  savedClaimName,
+  sharedClaimName,
+  sharedVolumeSpec,
+} from "../../../config/model/storage/sharedVolume";
 import { exampleInput } from "../../support/examples";
 import {
   content,

@@ -9,9 +9,9 @@ import { keepOptIns } from "../../../cli/backups/recovery/sharedExport";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { askAboutExport, refuseIdleExport } from "../../../cli/commands/restore/lostExport";
 import { checkSkipped } from "../../../cli/commands/restore/skipped";
-import { backupMark } from "../../../config/backups/claims";
-import { type JsonObject, textAt } from "../../../config/json";
-import { sharedClaimName } from "../../../config/sharedVolume";
+import { backupMark } from "../../../config/model/cluster/claimBackups";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import { sharedClaimName } from "../../../config/model/storage/sharedVolume";
 import {
   bucketWith,
   claim,

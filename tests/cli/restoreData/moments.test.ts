@@ -8,7 +8,7 @@ import { planRecovery } from "../../../cli/backups/recovery/plan";
 import { withLostExport } from "../../../cli/backups/recovery/sharedExport";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { currentBackup } from "../../../cli/commands/restore/data/storeBackup";
-import { sharedClaimName } from "../../../config/sharedVolume";
+import { sharedClaimName } from "../../../config/model/storage/sharedVolume";
 import { baseFiles, historyFile, lsnAt, segmentFile, without } from "../../support/barmanArchive";
 import {
   archive,

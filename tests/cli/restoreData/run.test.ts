@@ -10,7 +10,7 @@ import { writesAnnotation } from "../../../cli/stack/cluster/writingJobs";
 import { extended } from "../../../cli/stack/context";
 import { listScript, salvageScript } from "../../../components/apps/backupScripts";
 import { ApiError } from "../../../components/kubernetes/connection";
-import { type Json, objectsAt, textAt } from "../../../config/json";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket, holder, scriptOf, wiki } from "../backups/cluster";
 

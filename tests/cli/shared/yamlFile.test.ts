@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { readYaml, schemaProblems } from "../../../cli/base/files/yamlFile";
-import { expectedValue } from "../../../config/expectedValue";
-import { edited } from "../../config/fixes/edits";
+import { expectedValue } from "../../../config/problems/expectedValue";
+import { edited } from "../../config/problems/fixes/edits";
 
 const text = "# größe\r\nname: zoë\r\nsize: 3\r\n";
 const withMark = Buffer.from(`\uFEFF${text}`, "utf16le");

@@ -14,8 +14,8 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { type Archive, readArchive } from "../../../cli/backups/state/archive";
 import { decrypt } from "../../../cli/backups/state/encryption";
 import { objectPath, readObjectPath, unverifiedPath } from "../../../cli/backups/state/objectName";
-import { run } from "../../../config/processes";
-import type { StackInfo } from "../../../config/pulumi/cli";
+import { run } from "../../../config/base/processes";
+import type { StackInfo } from "../../../config/base/pulumi/cli";
 import { type Answer, pulumiProgram } from "../../support/fakePulumi";
 import { type CommandResult, type FakeProgram, runHybrid } from "../../support/runHybrid";
 

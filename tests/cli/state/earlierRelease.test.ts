@@ -1,7 +1,7 @@
 import { withRunningRelease } from "../../../cli/backups/state/earlierRelease";
 import { filesToWrite } from "../../../cli/backups/state/restoreProject";
-import type { Json } from "../../../config/json";
-import { root } from "../../../config/root";
+import type { Json } from "../../../config/base/json";
+import { root } from "../../../config/base/root";
 import { images } from "../../../features/postgres/chart";
 import { majorVersionOf } from "../../../features/postgres/databases";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";

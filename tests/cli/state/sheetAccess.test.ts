@@ -8,7 +8,7 @@ import { writeArchive } from "../../../cli/backups/state/archive";
 import { encrypt } from "../../../cli/backups/state/encryption";
 import { objectPath } from "../../../cli/backups/state/objectName";
 import { checksumOf } from "../../../cli/base/files/checksum";
-import { PassphraseCipher } from "../../../config/passphraseCipher";
+import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
 import { fakeStackFile } from "../../support/fakeCluster";
 import { pulumiProgram } from "../../support/fakePulumi";
 import { privateRoot } from "../../support/privateRoot";

@@ -2,7 +2,7 @@ import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
 import { modelAnnotation } from "../../../components/inference/names";
-import type { JsonObject } from "../../../config/json";
+import type { JsonObject } from "../../../config/base/json";
 import { settings } from "../../support/settings";
 import { ago, StatusCluster } from "../../support/statusCluster";
 

@@ -7,8 +7,8 @@ import {
   subjectsOf,
 } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
-import type { JsonObject } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import type { JsonObject } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { prodNodes, settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 

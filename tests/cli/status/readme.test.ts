@@ -1,6 +1,6 @@
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { statusScreen } from "../../../cli/health/status/screen";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { readmeBlock } from "../../support/readme";

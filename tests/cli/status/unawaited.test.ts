@@ -16,10 +16,10 @@ import {
   labelOf,
   namespaceOf,
 } from "../../../cli/stack/cluster/objects";
-import { ownerLabel } from "../../../config/backups/buckets";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
-import { parseStackFile } from "../../../config/stackText";
+import { ownerLabel } from "../../../config/model/backups/buckets";
+import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
+import { parseStackFile } from "../../../config/file/stackText";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { entries, nodes, safe, sharedStorage } from "../../support/readyMade";

@@ -1,6 +1,6 @@
 import { insideLabVariable } from "../../../cli/base/lab/insideLab";
 import { ensureTools } from "../../../cli/base/tools/ensureTools";
-import { root } from "../../../config/root";
+import { root } from "../../../config/base/root";
 
 const ofProject = `${root}/.tools/bin:${root}/node_modules/.bin`;
 const PATH = `/first:${ofProject}:/last`;

@@ -14,8 +14,8 @@ import { Progress } from "../../../cli/base/terminal/progress";
 import { install } from "../../../cli/base/tools/install";
 import type { Platform } from "../../../cli/base/tools/platform";
 import { drillToolOf, programsOf, type ToolName, toolOf } from "../../../cli/base/tools/recipes";
-import { root } from "../../../config/root";
-import { minorOf, talosctlFor } from "../../../config/versions";
+import { root } from "../../../config/base/root";
+import { minorOf, talosctlFor } from "../../../config/base/versions";
 import { runOn } from "../../support/otherMachine";
 import { fillToolCache } from "../../support/toolCache";
 

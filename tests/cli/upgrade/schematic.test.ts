@@ -9,8 +9,8 @@ import {
   type UpgradeTarget,
 } from "../../../cli/deploy/nodes/upgradeSteps";
 import { nodeSchematic, schematic } from "../../../components/schematic";
-import type { Settings } from "../../../config/schema";
-import { schematicAnnotation } from "../../../config/schematicId";
+import type { Settings } from "../../../config/sections/settings";
+import { schematicAnnotation } from "../../../config/model/nodes/schematicId";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const runs = "v1.13.8";

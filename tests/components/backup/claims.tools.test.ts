@@ -2,11 +2,17 @@ import { findClaims, reportKeyOf } from "../../../cli/backups/data/claims/search
 import { writerOf } from "../../../cli/backups/data/claims/claimHolder";
 import { inTurns } from "../../../cli/backups/data/claims/holders";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
-import { backupMark, savedDirectoryMark } from "../../../config/backups/claims";
-import { reportsOf } from "../../../config/backups/reports";
-import { type Json, type JsonObject, mergeJson, objectsAt, textAt } from "../../../config/json";
-import { outputOf } from "../../../config/processes";
-import { tenantBackupClass, tenantLabel } from "../../../config/tenantLabel";
+import { backupMark, savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
+import { reportsOf } from "../../../config/model/backups/reports";
+import {
+  type Json,
+  type JsonObject,
+  mergeJson,
+  objectsAt,
+  textAt,
+} from "../../../config/base/json";
+import { outputOf } from "../../../config/base/processes";
+import { tenantBackupClass, tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 
 const nodeSites = { "vps-0": "vps", "home-1": "home" } as const;
 const settings = { skipped: ["monitoring"], defaultSite: "home", nodeSites } as const;

@@ -1,9 +1,13 @@
 import { podTemplates } from "../../../components/backup/claims/search";
 import { serverLabelsAt } from "../../../components/backup/client";
-import { backupMark, databaseLabel, skippedNamespaces } from "../../../config/backups/claims";
-import { inventoryOf } from "../../../config/backups/inventory";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/json";
-import type { Settings } from "../../../config/schema";
+import {
+  backupMark,
+  databaseLabel,
+  skippedNamespaces,
+} from "../../../config/model/cluster/claimBackups";
+import { inventoryOf } from "../../../config/model/backups/inventory";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type { Settings } from "../../../config/sections/settings";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";

@@ -10,9 +10,9 @@ import { otherUserCode } from "../../../components/backup/claims/podScripts";
 import { claimClientLabel } from "../../../components/backup/claims/pods";
 import { podProgram, podTemplates, searchProgram } from "../../../components/backup/claims/search";
 import { clientCredentials } from "../../../components/backup/credentials";
-import { reportsOf } from "../../../config/backups/reports";
-import { type Json, type JsonObject, mergeJson, numberAt, textAt } from "../../../config/json";
-import { run } from "../../../config/processes";
+import { reportsOf } from "../../../config/model/backups/reports";
+import { type Json, type JsonObject, mergeJson, numberAt, textAt } from "../../../config/base/json";
+import { run } from "../../../config/base/processes";
 import { selfSigned } from "../../../simulation/certificates";
 
 /* The script runs against a stub of the API. The drill `backup` has the real one. */

@@ -4,7 +4,7 @@ import { dnsStore } from "../../../cli/backups/recovery/dns";
 import { synchronizeZones } from "../../../components/dns/synchronize";
 import { recordObjectName } from "../../../components/dns/zoneObjects";
 import type { Call } from "../../../components/kubernetes/connection";
-import { type Json, objectsAt, valueAt } from "../../../config/json";
+import { type Json, objectsAt, valueAt } from "../../../config/base/json";
 import { settings } from "../../support/settings";
 
 /* The drill `zone-edits` runs the Job and the operator. */

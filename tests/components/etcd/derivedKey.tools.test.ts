@@ -1,11 +1,11 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { ageKey, ageKeyPair } from "../../../config/backups/ageIdentity";
-import { type Json, objectsAt, textAt } from "../../../config/json";
-import { deriveKey } from "../../../config/keys/derive";
-import { run, runSync } from "../../../config/processes";
-import { toStrings } from "../../../config/values";
+import { ageKey, ageKeyPair } from "../../../config/base/secrets/ageIdentity";
+import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { deriveKey } from "../../../config/base/secrets/derive";
+import { run, runSync } from "../../../config/base/processes";
+import { toStrings } from "../../../config/base/values";
 import { opened } from "../dns/recordedDns";
 import { recordWithBackup, snapshotSettings } from "./recordedSnapshots";
 

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { EtcdSnapshots } from "../../../components/etcdSnapshots";
 import { DerivedKeys } from "../../../components/keys/derivedKeys";
-import { withBackupSettings } from "../../../config/backups/destination";
+import { withBackupSettings } from "../../../config/model/backups/destination";
 import { type Recorded, record } from "../../support/record";
 import { settings, type SettingsInput } from "../../support/settings";
 import { Earlier } from "../platform/recordings";

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { pullSpec } from "../../../components/inference/modelServer";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { models } from "./recordedInference";
 import { hangSeconds } from "../../support/hang";
 

@@ -12,7 +12,7 @@ import {
   planInstallation,
   resetLabels,
 } from "../../../components/machines/own/installation";
-import type { MachineNode } from "../../../config/planning/topology";
+import type { MachineNode } from "../../../config/model/nodes/topology";
 import {
   content,
   disk,

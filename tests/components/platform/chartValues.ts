@@ -5,7 +5,7 @@ import { ciliumValues } from "../../../components/platform/ciliumValues";
 import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
 import { localPathValues } from "../../../components/platform/localPathValues";
 import { proxmoxCsiValues } from "../../../components/platform/proxmoxCsiValues";
-import { mtuChain } from "../../../config/planning/mtuChain";
+import { mtuChain } from "../../../config/model/network/mtuChain";
 
 const defaultClass = "proxmox";
 

@@ -2,7 +2,7 @@ import { charts } from "../../../catalog";
 import { gatewayApiVersion } from "../../../catalog/gatewayApi";
 import type { ChartValues } from "../../../catalog/values";
 import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
-import { mtuChain } from "../../../config/planning/mtuChain";
+import { mtuChain } from "../../../config/model/network/mtuChain";
 import { record } from "../../support/record";
 import { named, releases } from "./recordings";
 

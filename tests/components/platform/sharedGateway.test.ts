@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
 import { type Environment, gatewaySpec } from "../../../components/platform/gateway";
 import { sharedGateway } from "../../../components/platform/sharedGateway";
-import { mtuChain } from "../../../config/planning/mtuChain";
+import { mtuChain } from "../../../config/model/network/mtuChain";
 import fc from "../../support/properties";
 import { record } from "../../support/record";
 import { settings } from "../../support/settings";

@@ -1,9 +1,9 @@
 import fc from "../../support/properties";
 import { ciliumValues } from "../../../components/platform/ciliumValues";
 import { localPathValues } from "../../../components/platform/localPathValues";
-import { inferenceSchema } from "../../../config/inferenceSchema";
-import { mtuChain } from "../../../config/planning/mtuChain";
-import { homeRegion, topology } from "../../../config/nodeLabels";
+import { inferenceSchema } from "../../../config/sections/inference";
+import { mtuChain } from "../../../config/model/network/mtuChain";
+import { homeRegion, topology } from "../../../config/model/nodes/labels";
 import { homeNode, settings } from "../../support/settings";
 import { at, chartValues } from "./chartValues";
 

@@ -1,10 +1,10 @@
 import { parse } from "yaml";
 import { defaultVersions } from "../../../catalog/images";
-import { mtuChain } from "../../../config/planning/mtuChain";
+import { mtuChain } from "../../../config/model/network/mtuChain";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { addressDocument, machineDocuments } from "../../../components/talos/machineDocuments";
-import type { NodeSettings, Settings } from "../../../config/schema";
+import type { NodeSettings, Settings } from "../../../config/sections/settings";
 import { homeNode, prodNodes, settings } from "../../support/settings";
 
 const agentSchematic = "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515";

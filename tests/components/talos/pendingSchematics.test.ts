@@ -3,11 +3,11 @@ import { nodeSchematic } from "../../../components/schematic";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { pendingSchematics } from "../../../components/talos/pendingSchematics";
-import type { Json, JsonObject } from "../../../config/json";
-import { resourceType } from "../../../config/resourceTypes";
-import type { Settings } from "../../../config/schema";
-import { schematicAnnotation } from "../../../config/schematicId";
-import { simulatedVariable } from "../../../config/simulatedRun";
+import type { Json, JsonObject } from "../../../config/base/json";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../../config/sections/settings";
+import { schematicAnnotation } from "../../../config/model/nodes/schematicId";
+import { simulatedVariable } from "../../../config/base/pulumi/simulatedRun";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 
 const old: Settings = {

@@ -1,6 +1,6 @@
 import { type ClusterSettings, HybridCluster, setMocks, TalosNode } from "../../../api";
 import { vxlanRules } from "../../../components/talos/vxlanRule";
-import { allSecretKeys } from "../../../config/secrets";
+import { allSecretKeys } from "../../../config/base/secrets/coreSecrets";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../support/examples";
 

@@ -5,12 +5,15 @@ import path from "node:path";
 import { rootCertificates } from "node:tls";
 import * as pulumi from "@pulumi/pulumi";
 import { renderedFiles } from "../../../cli/deploy/render/renderedFiles";
-import { withFilesBeside } from "../../../config/filesBeside";
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/json";
-import { fixedSettingsOf, fixedSettingWarnings } from "../../../config/planning/fixedSettings";
-import { installedPods } from "../../../config/planning/memory";
-import type { Settings } from "../../../config/schema";
-import { requiredSecrets } from "../../../config/neededSecrets";
+import { withFilesBeside } from "../../../config/file/filesBeside";
+import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import {
+  fixedSettingsOf,
+  fixedSettingWarnings,
+} from "../../../config/deployed/changes/fixedSettings";
+import { installedPods } from "../../../config/model/cluster/memory";
+import type { Settings } from "../../../config/sections/settings";
+import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
 import { validate } from "../../../config/validate";
 import { features } from "../../../features";
 import { packViolations } from "../../features/packViolations";

@@ -1,5 +1,5 @@
 import { policies, policyNames, policyText } from "../../../components/vault/policies";
-import { vaultRoles } from "../../../config/vaultSchema";
+import { vaultRoles } from "../../../config/sections/vault";
 import { blocksOf, parseHcl } from "../../support/hcl";
 
 const capabilities = (name: keyof typeof policies): Readonly<Record<string, unknown>> =>

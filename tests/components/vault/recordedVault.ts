@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Vault } from "../../../components/vault";
-import type { VaultSecretKey } from "../../../config/secrets";
-import { requiredSecrets } from "../../../config/neededSecrets";
+import type { VaultSecretKey } from "../../../config/base/secrets/coreSecrets";
+import { requiredSecrets } from "../../../config/model/cluster/neededSecrets";
 import { type Recorded, record } from "../../support/record";
 import { type Overrides, type SettingsInput, settings } from "../../support/settings";
 import { Earlier } from "../platform/recordings";

@@ -1,6 +1,6 @@
 import { nextRestart, type VaultPod } from "../../../components/vault/restart";
 import { unsealsItself } from "../../../components/vault/rollout";
-import type { Settings } from "../../../config/schema";
+import type { Settings } from "../../../config/sections/settings";
 
 const pod = (state: string, index: number): VaultPod => ({
   name: `vault-${index}`,

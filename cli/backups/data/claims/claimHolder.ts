@@ -5,7 +5,7 @@ import {
   claimPath,
   listGroupsScript,
 } from "../../../../components/backup/claims/podScripts";
-import { savedDirectoryMark } from "../../../../config/backups/claims";
+import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
 import {
   type Json,
   type JsonObject,
@@ -14,10 +14,10 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../../config/json";
-import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
+} from "../../../../config/base/json";
+import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
-import { volumeClassOf } from "../../../../config/planning/volumeClasses";
+import { volumeClassOf } from "../../../../config/model/storage/volumeClasses";
 import { annotationOf, claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";

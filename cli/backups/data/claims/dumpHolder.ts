@@ -5,8 +5,8 @@ import {
   databaseVerifyScript,
   dumpPath,
 } from "../../../../components/backup/claims/podScripts";
-import { databaseLabel } from "../../../../config/backups/claims";
-import { objectsAt, textAt } from "../../../../config/json";
+import { databaseLabel } from "../../../../config/model/cluster/claimBackups";
+import { objectsAt, textAt } from "../../../../config/base/json";
 import { runStep, type JobStep } from "../../../stack/cluster/job";
 import { isActive } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";

@@ -1,9 +1,9 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
-import { exportsOf, savedDirectoriesOf } from "../../../../config/apps/shares";
-import { reportsOf, reportsPath } from "../../../../config/backups/reports";
-import { textAt } from "../../../../config/json";
-import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
-import { savedClaimName } from "../../../../config/sharedVolume";
+import { exportsOf, savedDirectoriesOf } from "../../../../config/model/apps/shares";
+import { reportsOf, reportsPath } from "../../../../config/model/backups/reports";
+import { textAt } from "../../../../config/base/json";
+import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
+import { savedClaimName } from "../../../../config/model/storage/sharedVolume";
 import { once } from "../../../base/once";
 import { queue } from "../../../base/queue";
 import { findNamed, qualifiedName } from "../../../stack/cluster/objects";

@@ -1,9 +1,9 @@
 import { nightlyCommand } from "../../../../components/backup/claims/nightlyScript";
 import { claimClientName } from "../../../../components/backup/claims/pods";
-import { claimsJobName } from "../../../../config/backups/claims";
-import { backupNamespace } from "../../../../config/backups/server";
-import { type Json, type JsonObject, mergeJson } from "../../../../config/json";
-import { tenantBackupClass, tenantLabel } from "../../../../config/tenantLabel";
+import { claimsJobName } from "../../../../config/model/cluster/claimBackups";
+import { backupNamespace } from "../../../../config/model/backups/server";
+import { type Json, type JsonObject, mergeJson } from "../../../../config/base/json";
+import { tenantBackupClass, tenantLabel } from "../../../../config/base/kubernetes/tenantLabel";
 import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
 import { labelOf, nameOf } from "../../../stack/cluster/objects";

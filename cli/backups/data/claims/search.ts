@@ -4,11 +4,11 @@ import {
   provisionerSites,
   type SearchSettings,
 } from "../../../../components/backup/claims/search";
-import { backupMark, databaseLabel } from "../../../../config/backups/claims";
-import type { Report } from "../../../../config/backups/reports";
-import { type Json, objectsAt, ownValue, textAt } from "../../../../config/json";
-import type { Site } from "../../../../config/schema";
-import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
+import { backupMark, databaseLabel } from "../../../../config/model/cluster/claimBackups";
+import type { Report } from "../../../../config/model/backups/reports";
+import { type Json, objectsAt, ownValue, textAt } from "../../../../config/base/json";
+import type { Site } from "../../../../config/sections/settings";
+import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import {
   annotationOf,
   isDeleted,

@@ -1,11 +1,11 @@
 import { ApiError } from "../../../../components/kubernetes/connection";
-import { claimOfCopy } from "../../../../config/apps/copyMark";
-import { appsIn } from "../../../../config/apps/resolved";
-import { sharedDirectoriesOf } from "../../../../config/apps/shares";
-import { messageOf } from "../../../../config/messageOf";
-import { volumeName } from "../../../../config/planning/appNames";
-import { sharesNamespace } from "../../../../config/sharedStorageSchema";
-import { savedClaimName } from "../../../../config/sharedVolume";
+import { claimOfCopy } from "../../../../config/deployed/apps/copyMark";
+import { appsIn } from "../../../../config/model/apps/resolved";
+import { sharedDirectoriesOf } from "../../../../config/model/apps/shares";
+import { messageOf } from "../../../../config/base/messageOf";
+import { volumeName } from "../../../../config/model/apps/names";
+import { sharesNamespace } from "../../../../config/sections/sharedStorage";
+import { savedClaimName } from "../../../../config/model/storage/sharedVolume";
 import { foundClaims } from "../../../backups/data/claims/holders";
 import { backupContext, deployedSettings } from "../../../backups/data/context";
 import type { Backup, Holder } from "../../../backups/data/holder";

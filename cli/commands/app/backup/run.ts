@@ -1,4 +1,4 @@
-import { textAt } from "../../../../config/json";
+import { textAt } from "../../../../config/base/json";
 import { backupTable } from "../../../backups/data/text";
 import { unfinishedJobOf } from "../../../backups/data/unfinishedJob";
 import { repairRepository } from "../../../backups/server/repair";

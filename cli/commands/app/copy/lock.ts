@@ -5,7 +5,7 @@ import {
   type CopyMark,
   copyPodName,
   unfinishedJobError,
-} from "../../../../config/apps/copyMark";
+} from "../../../../config/deployed/apps/copyMark";
 import { markedWorkload } from "../../../backups/data/unfinishedJob";
 import { Workloads } from "../../../backups/data/workloads";
 import { NotYet } from "../../../base/wait";

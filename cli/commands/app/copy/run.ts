@@ -1,4 +1,4 @@
-import { formatValue } from "../../../../config/problem";
+import { formatValue } from "../../../../config/problems/problem";
 import { refuseSeveral, UsageError } from "../../../base/command/exitCodes";
 import type { Invocation } from "../../../stack/command";
 import { type DeployedApp, findApp, hasStoppedEntry } from "../deployedApp";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import { formatValue } from "../../../../config/problem";
+import { formatValue } from "../../../../config/problems/problem";
 import { UsageError } from "../../../base/command/exitCodes";
 import { shellWord } from "../../../base/terminal/shell";
 import type { PipedProgram } from "./streams";

@@ -1,4 +1,4 @@
-import { messageOf } from "../../../../config/messageOf";
+import { messageOf } from "../../../../config/base/messageOf";
 import { shellWord } from "../../../base/terminal/shell";
 import type { StackContext } from "../../../stack/context";
 

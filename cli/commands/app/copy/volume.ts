@@ -1,7 +1,7 @@
 import path from "node:path";
 import { images } from "../../../../catalog/images";
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { undoCopyCommand, unfinishedJob } from "../../../../config/apps/copyMark";
+import { undoCopyCommand, unfinishedJob } from "../../../../config/deployed/apps/copyMark";
 import {
   type Json,
   type JsonObject,
@@ -10,11 +10,11 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../../config/json";
-import { containerSecurity } from "../../../../config/kubernetes/containerSecurity";
-import { ownersName, volumeName } from "../../../../config/planning/appNames";
-import { formatValue } from "../../../../config/problem";
-import { savedNameIn } from "../../../../config/sharedVolume";
+} from "../../../../config/base/json";
+import { containerSecurity } from "../../../../config/base/kubernetes/containerSecurity";
+import { ownersName, volumeName } from "../../../../config/model/apps/names";
+import { formatValue } from "../../../../config/problems/problem";
+import { savedNameIn } from "../../../../config/model/storage/sharedVolume";
 import { markedWorkload, refuseUnfinishedJob } from "../../../backups/data/unfinishedJob";
 import { Workloads } from "../../../backups/data/workloads";
 import { saveVolume } from "../../../backups/volumes/volumes";

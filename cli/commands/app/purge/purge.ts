@@ -1,5 +1,5 @@
-import { featureFile } from "../../../../config/features/featureFile";
-import { messageOf } from "../../../../config/messageOf";
+import { featureFile } from "../../../../config/model/features/featureFile";
+import { messageOf } from "../../../../config/base/messageOf";
 import { features } from "../../../../features";
 import { leftoverBackups } from "../../../backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../../backups/leftovers/leftover";

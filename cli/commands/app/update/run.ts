@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { imagesIn } from "../../../../config/apps/deployedImages";
-import { imageVersion } from "../../../../config/apps/version";
-import { messageOf } from "../../../../config/messageOf";
-import { readStackFile } from "../../../../config/stackFile";
-import { valueAt } from "../../../../config/values";
+import { imagesIn } from "../../../../config/deployed/apps/images";
+import { imageVersion } from "../../../../config/model/images/version";
+import { messageOf } from "../../../../config/base/messageOf";
+import { readStackFile } from "../../../../config/file/stackFile";
+import { valueAt } from "../../../../config/base/values";
 import { exitCodes, UsageError } from "../../../base/command/exitCodes";
 import { rewriteFile } from "../../../base/files/newFile";
 import { titledTable } from "../../../base/terminal/table";

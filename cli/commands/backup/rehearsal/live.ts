@@ -1,5 +1,5 @@
-import { objectsAt, textAt } from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
+import { objectsAt, textAt } from "../../../../config/base/json";
+import { messageOf } from "../../../../config/base/messageOf";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { timeText } from "../../../backups/data/text";
 import type { StackContext } from "../../../stack/context";

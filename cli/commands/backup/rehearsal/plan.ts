@@ -1,4 +1,4 @@
-import { inventoryOf } from "../../../../config/backups/inventory";
+import { inventoryOf } from "../../../../config/model/backups/inventory";
 import type { Backup, Holder } from "../../../backups/data/holder";
 import { timeText } from "../../../backups/data/text";
 import type { BucketContext } from "../../../backups/loss/loss";

@@ -1,8 +1,8 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { type JsonObject, textAt } from "../../../../config/json";
-import { proxmoxHosts } from "../../../../config/planning/proxmoxHosts";
-import { topologyOf } from "../../../../config/planning/topology";
-import { siteOfClass } from "../../../../config/planning/volumeClasses";
+import { type JsonObject, textAt } from "../../../../config/base/json";
+import { proxmoxHosts } from "../../../../config/model/nodes/proxmoxHosts";
+import { topologyOf } from "../../../../config/model/nodes/topology";
+import { siteOfClass } from "../../../../config/model/storage/volumeClasses";
 import type { TestNeeds } from "../../../backups/data/holder";
 import { sizeText } from "../../../base/terminal/amounts";
 import { mayRunOn, shortages } from "../../../health/pods/podFit";

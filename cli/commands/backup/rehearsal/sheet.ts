@@ -1,5 +1,5 @@
-import { messageOf } from "../../../../config/messageOf";
-import { parseState } from "../../../../config/pulumi/state";
+import { messageOf } from "../../../../config/base/messageOf";
+import { parseState } from "../../../../config/base/pulumi/state";
 import type { Holder } from "../../../backups/data/holder";
 import { collectSheet } from "../../../backups/sheet/collect";
 import { storedSheet } from "../../../backups/sheet/sheet";

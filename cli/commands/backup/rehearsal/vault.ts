@@ -7,11 +7,11 @@ import { apiPort, clusterPort, vaultNamespace } from "../../../../components/vau
 import { sealOf } from "../../../../components/vault/seal";
 import { directories } from "../../../../components/vault/serverConfiguration";
 import { startSecret } from "../../../../components/vault/values";
-import { type JsonObject, objectsAt } from "../../../../config/json";
-import { ciliumPolicy } from "../../../../config/kubernetes/ciliumPolicy";
-import { scriptFile } from "../../../../config/kubernetes/scriptFile";
-import { topologyOf } from "../../../../config/planning/topology";
-import type { Settings } from "../../../../config/schema";
+import { type JsonObject, objectsAt } from "../../../../config/base/json";
+import { ciliumPolicy } from "../../../../config/base/kubernetes/ciliumPolicy";
+import { scriptFile } from "../../../../config/base/kubernetes/scriptFile";
+import { topologyOf } from "../../../../config/model/nodes/topology";
+import type { Settings } from "../../../../config/sections/settings";
 import type { BackupContext, Holder } from "../../../backups/data/holder";
 import { removeScratchVolume, withScratchVolume } from "../../../backups/data/scratchVolume";
 import {

@@ -1,5 +1,5 @@
-import { storagePaths } from "../../../../config/backups/objects";
-import { type JsonObject, objectAt, textAt } from "../../../../config/json";
+import { storagePaths } from "../../../../config/model/backups/objects";
+import { type JsonObject, objectAt, textAt } from "../../../../config/base/json";
 import { claimOfVolume, type DataContext } from "../../../backups/loss/loss";
 import {
   claimsStep,

@@ -1,5 +1,5 @@
-import { type Json, textAt } from "../../../../config/json";
-import { resourceType } from "../../../../config/resourceTypes";
+import { type Json, textAt } from "../../../../config/base/json";
+import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { ProgramObject } from "../../../backups/loss/store";
 import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
 import type { UpContext } from "../../../deploy/up/context";

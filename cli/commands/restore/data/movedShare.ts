@@ -1,8 +1,8 @@
-import { placeOf } from "../../../../config/apps/shares";
-import { savedDirectoryMark } from "../../../../config/backups/claims";
-import type { JsonObject } from "../../../../config/json";
-import { sharedStorageClass } from "../../../../config/sharedStorageSchema";
-import { sharedClaimName, sharedVolumeSpec } from "../../../../config/sharedVolume";
+import { placeOf } from "../../../../config/model/apps/shares";
+import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
+import type { JsonObject } from "../../../../config/base/json";
+import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
+import { sharedClaimName, sharedVolumeSpec } from "../../../../config/model/storage/sharedVolume";
 import type { DataContext } from "../../../backups/loss/loss";
 import { createIfMissing, manifestOf } from "../../../backups/loss/manifest";
 import type { LostPart } from "../../../backups/loss/record";

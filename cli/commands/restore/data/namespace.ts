@@ -1,7 +1,7 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
+import { type Json, textAt } from "../../../../config/base/json";
+import { messageOf } from "../../../../config/base/messageOf";
 import { claimHolder } from "../../../backups/data/claims/claimHolder";
 import { dumpHolder } from "../../../backups/data/claims/dumpHolder";
 import { ClaimJobs } from "../../../backups/data/claims/jobs";

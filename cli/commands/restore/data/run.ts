@@ -1,4 +1,4 @@
-import { messageOf } from "../../../../config/messageOf";
+import { messageOf } from "../../../../config/base/messageOf";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
 import { platform } from "../../../backups/data/platform";

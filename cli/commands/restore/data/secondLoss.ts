@@ -1,4 +1,4 @@
-import { type JsonObject, mergeJson, objectAt } from "../../../../config/json";
+import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";

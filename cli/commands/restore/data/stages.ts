@@ -1,4 +1,4 @@
-import { featureType } from "../../../../config/features/deployedFeatures";
+import { featureType } from "../../../../config/deployed/state/features";
 import type { ProgramObject } from "../../../backups/loss/store";
 
 /** What a run of the program may create of the applications. */

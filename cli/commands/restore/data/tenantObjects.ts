@@ -1,6 +1,12 @@
 import { ApiError } from "../../../../components/kubernetes/connection";
-import { tenantObjectsRole } from "../../../../config/backups/objects";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
+import { tenantObjectsRole } from "../../../../config/model/backups/objects";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "../../../../config/base/json";
 import { managedLabel, reservedPrefix } from "../../../../features/tenants/requests";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
 import {

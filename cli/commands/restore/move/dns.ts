@@ -1,6 +1,6 @@
 import { charts } from "../../../../catalog";
-import { messageOf } from "../../../../config/messageOf";
-import { stackNames } from "../../../../config/stackNames";
+import { messageOf } from "../../../../config/base/messageOf";
+import { stackNames } from "../../../../config/base/pulumi/stackNames";
 import { deploy } from "../../../deploy/up/deploy";
 import { nameOf } from "../../../stack/cluster/objects";
 import { nodesOf, openStack, type RestoreRun, usePassphrase } from "../context";

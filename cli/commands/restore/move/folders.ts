@@ -1,8 +1,8 @@
-import { backupFolder, backupPrefix } from "../../../../config/backups/destination";
-import { type BackupFolder, backupSchedules, ownBuckets } from "../../../../config/backups/schema";
-import { writtenBuckets } from "../../../../config/backups/writtenBuckets";
-import type { BucketSettings } from "../../../../config/bucketSchema";
-import type { Settings } from "../../../../config/schema";
+import { backupFolder, backupPrefix } from "../../../../config/model/backups/destination";
+import { type BackupFolder, backupSchedules, ownBuckets } from "../../../../config/sections/backup";
+import { writtenBuckets } from "../../../../config/model/backups/writtenBuckets";
+import type { BucketSettings } from "../../../../config/sections/bucket";
+import type { Settings } from "../../../../config/sections/settings";
 import { RcloneError } from "../../../stack/bucket/bucket";
 import type { RestoreRun } from "../context";
 import type { StackKeys } from "./keys";

@@ -1,6 +1,6 @@
-import type { ExportedState } from "../../../../config/pulumi/state";
-import { resourceType } from "../../../../config/resourceTypes";
-import type { Settings } from "../../../../config/schema";
+import type { ExportedState } from "../../../../config/base/pulumi/state";
+import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../../../config/sections/settings";
 import { without } from "../../../deploy/removal/stateEdits";
 import { referenceOf, type Resource } from "../../../stack/state/resources";
 import type { StackEdits } from "../stackEdits";

@@ -1,10 +1,10 @@
-import { withKeptVersions } from "../../../../config/apps/keptVersions";
-import type { JsonObject } from "../../../../config/json";
-import { fixedSettingsOf } from "../../../../config/planning/fixedSettings";
-import { isEmpty } from "../../../../config/pulumi/state";
-import { resourceType } from "../../../../config/resourceTypes";
-import type { Settings } from "../../../../config/schema";
-import { fullKey } from "../../../../config/stackKeys";
+import { withKeptVersions } from "../../../../config/deployed/apps/keptVersions";
+import type { JsonObject } from "../../../../config/base/json";
+import { fixedSettingsOf } from "../../../../config/deployed/changes/fixedSettings";
+import { isEmpty } from "../../../../config/base/pulumi/state";
+import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../../../config/sections/settings";
+import { fullKey } from "../../../../config/file/stackKeys";
 import { databasesOf } from "../../../../features/postgres/databases";
 import { saltOfStackFile } from "../../../stack/passphrase";
 import { StackSecrets } from "../../../stack/project/stackSecrets";

@@ -1,5 +1,5 @@
 import { Resolver } from "node:dns/promises";
-import { isWithin } from "../../../../config/planning/zones/names";
+import { isWithin } from "../../../../config/sections/values/dnsNames";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { codeOf, failed, notChecked } from "../diagnosis";

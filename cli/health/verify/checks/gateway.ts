@@ -1,8 +1,8 @@
 import { get } from "node:http";
 import { gatewayName, gatewayNamespace } from "../../../../components/platform/gateway";
-import { objectsAt, textAt } from "../../../../config/json";
-import { httpListener } from "../../../../config/planning/gatewayListeners";
-import { topologyOf } from "../../../../config/planning/topology";
+import { objectsAt, textAt } from "../../../../config/base/json";
+import { httpListener } from "../../../../config/model/network/gatewayListeners";
+import { topologyOf } from "../../../../config/model/nodes/topology";
 import { type Finding, ok } from "../../checks/check";
 import { announcingNode } from "../announcingNode";
 import type { ClusterCheck, VerifyContext } from "../check";

@@ -3,16 +3,16 @@ import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import { rootCertificates } from "node:tls";
 import { isReady } from "../../../../components/kubernetes/readiness";
-import { privateRoots } from "../../../../config/certificates/roots";
-import { contains } from "../../../../config/cidr";
-import type { Json } from "../../../../config/json";
+import { privateRoots } from "../../../../config/model/network/trustedRoots";
+import { contains } from "../../../../config/base/cidr";
+import type { Json } from "../../../../config/base/json";
 import {
   gatewayName,
   gatewayNamespace,
   terminatesTls,
-} from "../../../../config/planning/gatewayListeners";
-import { homeAccessOf, homeNamespace } from "../../../../config/planning/homeAccess";
-import { topologyOf } from "../../../../config/planning/topology";
+} from "../../../../config/model/network/gatewayListeners";
+import { homeAccessOf, homeNamespace } from "../../../../config/model/network/homeAccess";
+import { topologyOf } from "../../../../config/model/nodes/topology";
 import { printable } from "../../../base/terminal/printable";
 import { namespaceOf } from "../../../stack/cluster/objects";
 import type { Finding } from "../../checks/check";

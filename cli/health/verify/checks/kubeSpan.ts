@@ -1,7 +1,7 @@
 import type { ClientCredentials } from "../../../../components/certificates/clientCertificate";
 import { listResources } from "../../../../components/gate/machineState";
-import { type JsonObject, textAt } from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
+import { type JsonObject, textAt } from "../../../../config/base/json";
+import { messageOf } from "../../../../config/base/messageOf";
 import { type ClusterCheck, lackingPeers } from "../check";
 import { textsAt } from "../hostnames";
 import { hasCut, type Look, meshVerdict } from "../meshVerdict";

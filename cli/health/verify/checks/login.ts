@@ -1,7 +1,7 @@
 import { rootCertificates } from "node:tls";
-import { receivedBy } from "../../../../config/features/requests";
-import { textAt, tryParseJson } from "../../../../config/json";
-import type { Settings } from "../../../../config/schema";
+import { receivedBy } from "../../../../config/model/features/requests";
+import { textAt, tryParseJson } from "../../../../config/base/json";
+import type { Settings } from "../../../../config/sections/settings";
 import { clientsOf } from "../../../../features/login/clients";
 import { kubectlClient } from "../../../../features/login/kubernetes";
 import { type Login, namespace } from "../../../../features/login/requests";

@@ -1,7 +1,7 @@
 import * as names from "../../../../components/inference/names";
 import { keyDirectories, minKeyLength } from "../../../../components/inference/proxy/keyScript";
 import { directories } from "../../../../components/inference/proxyFiles";
-import { type Json, numberAt, objectsAt, textAt } from "../../../../config/json";
+import { type Json, numberAt, objectsAt, textAt } from "../../../../config/base/json";
 import { type Finding, ok } from "../../checks/check";
 import { safeMessage } from "../../pods/podText";
 import { noGpu } from "../../status/models";

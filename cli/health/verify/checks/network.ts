@@ -1,5 +1,5 @@
-import { clusterMtu } from "../../../../config/planning/mtuChain";
-import type { Settings } from "../../../../config/schema";
+import { clusterMtu } from "../../../../config/model/network/mtuChain";
+import type { Settings } from "../../../../config/sections/settings";
 import { type Finding, ok } from "../../checks/check";
 import { type ClusterCheck, lackingPeers, type VerifyContext } from "../check";
 import { type Diagnosis, failed, restartCilium } from "../diagnosis";

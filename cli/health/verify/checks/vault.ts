@@ -9,7 +9,7 @@ import {
   secretStoreNames,
 } from "../../../../components/secrets/serviceSecret";
 import { servicesMountOf } from "../../../../components/vault/external";
-import { textAt } from "../../../../config/json";
+import { textAt } from "../../../../config/base/json";
 import { ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";
 import { failed, notChecked } from "../diagnosis";

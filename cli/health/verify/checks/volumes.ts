@@ -1,15 +1,15 @@
 import { charts } from "../../../../catalog";
 import { controlPlaneToleration } from "../../../../components/platform/placement";
 import { datastoresByClass } from "../../../../components/platform/proxmoxCsiValues";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/json";
-import { hasSite, hasVendor } from "../../../../config/planning/topology";
+import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/base/json";
+import { hasSite, hasVendor } from "../../../../config/model/nodes/topology";
 import {
   hcloudStorageClass,
   machineStorageClass,
   machinesWithVolumes,
-} from "../../../../config/planning/volumeClasses";
-import type { Settings } from "../../../../config/schema";
-import { onSite } from "../../../../config/siteLabel";
+} from "../../../../config/model/storage/volumeClasses";
+import type { Settings } from "../../../../config/sections/settings";
+import { onSite } from "../../../../config/base/kubernetes/siteLabel";
 import { nameOf, phaseOf } from "../../../stack/cluster/objects";
 import { type Finding, ok } from "../../checks/check";
 import type { ClusterCheck } from "../check";

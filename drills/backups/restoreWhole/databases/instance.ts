@@ -8,9 +8,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../../config/json";
-import { outputOf } from "../../../../config/processes";
-import { root } from "../../../../config/root";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../../../config/base/json";
+import { outputOf } from "../../../../config/base/processes";
+import { root } from "../../../../config/base/root";
 import { seconds } from "../../../grounds/daemons/command";
 
 export const instances = "/run/postgres";

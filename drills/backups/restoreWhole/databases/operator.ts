@@ -7,8 +7,8 @@ import {
   objectsAt,
   textAt,
   valueAt,
-} from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
+} from "../../../../config/base/json";
+import { messageOf } from "../../../../config/base/messageOf";
 import { barmanApi, baseBackup } from "../../../../features/postgres/backups";
 import { cnpgApi, namespace } from "../../../../features/postgres/databases";
 import { instancesOf, realInstances } from "../../../../features/postgres/lab";

@@ -1,9 +1,9 @@
 import { cpSync, globSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { tryReadJson } from "../../../../cli/base/files/tryRead";
-import { textAt } from "../../../../config/json";
-import { outputOf } from "../../../../config/processes";
-import { root } from "../../../../config/root";
+import { textAt } from "../../../../config/base/json";
+import { outputOf } from "../../../../config/base/processes";
+import { root } from "../../../../config/base/root";
 import { copyCheckout } from "../../../harness/npmUser";
 import type { Owner } from "../../../harness/owner";
 import { checkOutRelease, releaseCommits } from "../../../harness/releaseSources";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { runningVersion } from "../../../../cli/backups/state/hybridSource";
 import { tryReadJson } from "../../../../cli/base/files/tryRead";
-import { textAt } from "../../../../config/json";
+import { textAt } from "../../../../config/base/json";
 import { deployFirst, initStack } from "../../../grounds/cluster/estate";
 import { withRelease } from "../../../grounds/cluster/release";
 import type { Fault } from "../../../grounds/daemons/volumes/faultyProxy";

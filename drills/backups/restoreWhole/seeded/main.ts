@@ -1,4 +1,4 @@
-import { root } from "../../../../config/root";
+import { root } from "../../../../config/base/root";
 import { withEstate } from "../../../grounds/cluster/estate";
 import { Stage } from "../../../grounds/cluster/stage";
 import { runInside } from "../../../grounds/daemons/inside";

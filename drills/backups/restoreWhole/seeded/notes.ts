@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { chmodSync, chownSync, rmSync, writeFileSync } from "node:fs";
 import { isDeleted, namespaceOf } from "../../../../cli/stack/cluster/objects";
-import { textAt } from "../../../../config/json";
+import { textAt } from "../../../../config/base/json";
 import { databaseNameOf } from "../../../../features/postgres/databases";
 import type { ApiObject } from "../../../../lab/kubernetes/apiObject";
 import { isRealPod } from "../../../../lab/nodes/realPods";

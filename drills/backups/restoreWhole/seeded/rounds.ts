@@ -1,4 +1,4 @@
-import type { Json } from "../../../../config/json";
+import type { Json } from "../../../../config/base/json";
 import { namespace as databases } from "../../../../features/postgres/databases";
 import type { Drill, DrillContext } from "../../../harness/drill";
 import { requireEnd } from "../../../harness/hybrid";

@@ -1,7 +1,7 @@
 import { Resolver } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { runSync } from "../../../../config/processes";
-import { versionIn } from "../../../../config/versions";
+import { runSync } from "../../../../config/base/processes";
+import { versionIn } from "../../../../config/base/versions";
 import { PowerDnsServer } from "../powerDns";
 import { drillAddress, type Host, Segment } from "../segment";
 import { Service } from "../service";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { powerDnsDatabase, accountStatements } from "../../../../components/dns/galera/accounts";
 import { disconnectedStatus } from "../../../../components/dns/galera/liveness";
-import { galeraProviderOptions } from "../../../../config/planning/galeraOptions";
+import { galeraProviderOptions } from "../../../../config/model/dns/galeraOptions";
 import { schemaStatements } from "../../../../components/dns/galera/schema";
 import { serverConfiguration } from "../../../../components/dns/galera/serverConfiguration";
 import { MariaDbServer } from "../mariadb";

@@ -2,8 +2,8 @@ import {
   type ServerSettings,
   serverSettings,
 } from "../../../../components/dns/galera/serverConfiguration";
-import type { GaleraOptions } from "../../../../config/planning/galeraOptions";
-import { root } from "../../../../config/root";
+import type { GaleraOptions } from "../../../../config/model/dns/galeraOptions";
+import { root } from "../../../../config/base/root";
 import { loadSettings } from "../../../../config/stackSettings";
 import { features } from "../../../../features";
 

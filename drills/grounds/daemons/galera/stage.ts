@@ -1,6 +1,6 @@
 import { powerDnsDatabase } from "../../../../components/dns/galera/accounts";
-import { runSync } from "../../../../config/processes";
-import { versionIn } from "../../../../config/versions";
+import { runSync } from "../../../../config/base/processes";
+import { versionIn } from "../../../../config/base/versions";
 import type { DaemonStage } from "../run";
 import { Segment } from "../segment";
 import { type Connection, sql, SqlError } from "../sql";

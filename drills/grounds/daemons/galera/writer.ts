@@ -1,4 +1,4 @@
-import { messageOf } from "../../../../config/messageOf";
+import { messageOf } from "../../../../config/base/messageOf";
 import { seconds, waitFor } from "../command";
 import { type Connection, sql, SqlError } from "../sql";
 

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
-import type { MtuChain } from "../../../../config/planning/mtuChain";
+import type { MtuChain } from "../../../../config/model/network/mtuChain";
 import { run, waitFor } from "../command";
 import { programOf } from "../prerequisites";
 import { Daemon, type Host } from "../segment";

@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { replicationProbe } from "../../../../components/vault/replication";
-import type { Json } from "../../../../config/json";
-import type { Settings } from "../../../../config/schema";
+import type { Json } from "../../../../config/base/json";
+import type { Settings } from "../../../../config/sections/settings";
 import { programOf } from "../prerequisites";
 import { Daemon, type Host } from "../segment";
 import { at, flavor, runStep, sealToken, serverConfiguration } from "./configuration";

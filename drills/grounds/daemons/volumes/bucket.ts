@@ -1,6 +1,6 @@
 import { createServer, type TlsOptions } from "node:tls";
 import { clientCredentials } from "../../../../components/backup/credentials";
-import { repositoryPath, verifyRunsOf } from "../../../../config/backups/server";
+import { repositoryPath, verifyRunsOf } from "../../../../config/model/backups/server";
 import { attempt } from "../command";
 import { programOf } from "../prerequisites";
 import { DrillBucket } from "../../cluster/bucket";

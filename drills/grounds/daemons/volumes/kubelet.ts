@@ -4,9 +4,15 @@ import { createServer, type ServerOptions } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { images } from "../../../../catalog/images";
 import { flavors, imageOf } from "../../../../components/vault/flavors";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
-import { onSite } from "../../../../config/siteLabel";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "../../../../config/base/json";
+import { messageOf } from "../../../../config/base/messageOf";
+import { onSite } from "../../../../config/base/kubernetes/siteLabel";
 import { timings } from "../../../../lab/controlPlane/timing";
 import { podDirectory, startContainer } from "../container";
 import { programOf } from "../prerequisites";

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { root } from "../../../../config/root";
+import { root } from "../../../../config/base/root";
 import { releaseCommits } from "../../../harness/releaseSources";
 import { appBackups, plainEndpoint } from "./bucket";
 

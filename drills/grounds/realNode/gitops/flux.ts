@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { type JsonObject, objectAt, textAt, valueAt } from "../../../../config/json";
+import { type JsonObject, objectAt, textAt, valueAt } from "../../../../config/base/json";
 import { freePorts } from "../../../../lab/controlPlane/ports";
 import type { Cluster } from "../../cluster/cluster";
 import type { Stoppable } from "../../../harness/confinedProcess";

@@ -2,8 +2,14 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { images as coreImages } from "../../../../catalog/images";
-import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../../../config/json";
-import { root } from "../../../../config/root";
+import {
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../../config/base/json";
+import { root } from "../../../../config/base/root";
 import { programOf } from "../../daemons/prerequisites";
 import { isReady } from "../../../../lab/kubernetes/apiObject";
 import type { Context } from "../pods/podDrill";

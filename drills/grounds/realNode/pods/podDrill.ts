@@ -1,4 +1,4 @@
-import { numberAt, objectsAt, textAt } from "../../../../config/json";
+import { numberAt, objectsAt, textAt } from "../../../../config/base/json";
 import type { Drill, DrillContext } from "../../../harness/drill";
 import { isReady } from "../../../../lab/kubernetes/apiObject";
 import type { Image } from "../images";

@@ -2,7 +2,13 @@ import { flavors, imageOf } from "../../../../components/vault/flavors";
 import { clientUser } from "../../../../components/vault/initializationJob";
 import { apiPort, vaultNamespace } from "../../../../components/vault/names";
 import { serverLabels } from "../../../../components/vault/values";
-import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../../../config/json";
+import {
+  type JsonObject,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "../../../../config/base/json";
 import { vaultCharts } from "../../../../lab/kubernetes/models/vault";
 
 const name = flavors.openbao.chart.release;

@@ -1,4 +1,4 @@
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../../config/json";
+import { type JsonObject, objectsAt, textAt, valueAt } from "../../../../config/base/json";
 import { databaseSecret } from "../../../../features/postgres/requests";
 import { becomesReady, type Context, shellOf } from "../pods/podDrill";
 import type { Image } from "../images";

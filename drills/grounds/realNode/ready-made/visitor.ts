@@ -1,6 +1,6 @@
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import type { Json } from "../../../../config/json";
+import type { Json } from "../../../../config/base/json";
 import { addressOf, type Context } from "../pods/podDrill";
 
 export interface Answer {

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { type Json, type JsonObject, objectsAt } from "../../../../config/json";
+import { type Json, type JsonObject, objectsAt } from "../../../../config/base/json";
 import { programOf } from "../../daemons/prerequisites";
 import { applyDefinitions } from "../../../harness/controller";
 import { nodesDirectory } from "../node";

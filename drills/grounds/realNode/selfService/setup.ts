@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { images } from "../../../../catalog/images";
-import { gatewayApiChart } from "../../../../config/gatewayApiChart";
+import { gatewayApiChart } from "../../../../config/base/kubernetes/gatewayApiChart";
 import {
   isObject,
   type Json,
@@ -10,10 +10,10 @@ import {
   mergeJson,
   objectAt,
   textAt,
-} from "../../../../config/json";
-import { run } from "../../../../config/processes";
-import { root } from "../../../../config/root";
-import { onSite } from "../../../../config/siteLabel";
+} from "../../../../config/base/json";
+import { run } from "../../../../config/base/processes";
+import { root } from "../../../../config/base/root";
+import { onSite } from "../../../../config/base/kubernetes/siteLabel";
 import { seconds } from "../../daemons/command";
 import { programOf } from "../../daemons/prerequisites";
 import type { Drill } from "../../../harness/drill";

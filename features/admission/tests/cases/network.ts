@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../../../config/json";
+import type { Json, JsonObject } from "../../../../config/base/json";
 import { type Cases, ingress, issuer, objectOf, parent, route } from "./objects";
 
 /** The application with `access: home`. */

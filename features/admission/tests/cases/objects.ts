@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../../../../config/json";
+import type { Json, JsonObject } from "../../../../config/base/json";
 import type { ApiObject } from "../../../../lab/kubernetes/apiObject";
 
 /** An object that breaks one rule, or none. */

@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../../config/json";
+import type { JsonObject } from "../../../../config/base/json";
 import { type Cases, claimSpec, objectOf, running, workload } from "./objects";
 
 const storageClass = (fields: JsonObject = {}) =>

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { accessOfText } from "../../../../components/kubernetes/clusterAccess";
 import { Connection } from "../../../../components/kubernetes/connection";
-import { fieldManager } from "../../../../config/fieldManager";
-import { type JsonObject, mergeJson, objectAt, textAt } from "../../../../config/json";
-import { messageOf } from "../../../../config/messageOf";
-import { tenantLabel } from "../../../../config/tenantLabel";
+import { fieldManager } from "../../../../config/base/kubernetes/fieldManager";
+import { type JsonObject, mergeJson, objectAt, textAt } from "../../../../config/base/json";
+import { messageOf } from "../../../../config/base/messageOf";
+import { tenantLabel } from "../../../../config/base/kubernetes/tenantLabel";
 import { ApiClient } from "../../../../lab/kubernetes/apiClient";
 import { type ApiObject, referenceTo } from "../../../../lab/kubernetes/apiObject";
 import { definitions } from "../../../../lab/kubernetes/definitions/schema";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { run } from "../../../../config/processes";
+import { run } from "../../../../config/base/processes";
 import { proxyScript, setupScript } from "../../mirror";
 
 /* The scripts of the mirror with real nginx and curl, against a model of the API of Harbor 2.15. */

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { stringify } from "yaml";
-import { type JsonObject, numberAt, objectsAt, textAt } from "../../../../config/json";
-import { run } from "../../../../config/processes";
+import { type JsonObject, numberAt, objectsAt, textAt } from "../../../../config/base/json";
+import { run } from "../../../../config/base/processes";
 import { exampleInput } from "../../../../tests/support/examples";
 import { dashboardFiles } from "../../dashboards";
 import { exportDashboards } from "../../dashboards/export";

@@ -1,4 +1,4 @@
-import { textAt } from "../../../../config/json";
+import { textAt } from "../../../../config/base/json";
 import type { Drill } from "../../../../drills/harness/drill";
 import { type Context, shellOf } from "../../../../drills/grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../../../drills/grounds/realNode/stage";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Moment } from "../../../../cli/backups/loss/store";
 import { storesOf } from "../../../../cli/backups/recovery/stores";
 import { extended } from "../../../../cli/stack/context";
-import { messageOf } from "../../../../config/messageOf";
+import { messageOf } from "../../../../config/base/messageOf";
 import { seconds } from "../../../../drills/grounds/daemons/command";
 import { putObject, storedObjects } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { replayFault } from "../../../../drills/grounds/daemons/volumes/faultyProxy";

@@ -1,4 +1,4 @@
-import { onSite } from "../../../../config/siteLabel";
+import { onSite } from "../../../../config/base/kubernetes/siteLabel";
 import { runDrills } from "../../../../drills/grounds/daemons/run";
 import { runOnRealNode } from "../../../../drills/grounds/realNode/run";
 import { formerImage, options } from "../../../../drills/grounds/realNode/postgres/deployment";

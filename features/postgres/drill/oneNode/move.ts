@@ -7,7 +7,7 @@ import { findHolders, searchesOf } from "../../../../cli/backups/data/searches";
 import { thisMachine } from "../../../../cli/base/machine";
 import { Wait } from "../../../../cli/base/wait";
 import { backUpInNewPlace } from "../../../../cli/deploy/up/firstBaseBackups";
-import type { Settings } from "../../../../config/schema";
+import type { Settings } from "../../../../config/sections/settings";
 import type { Drill } from "../../../../drills/harness/drill";
 import { becomesReady, type Context } from "../../../../drills/grounds/realNode/pods/podDrill";
 import { drillAddress } from "../../../../drills/grounds/realNode/network";

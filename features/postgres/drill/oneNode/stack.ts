@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { Feature } from "../../../../config/features/feature";
-import { type JsonObject, objectsAt } from "../../../../config/json";
+import type { Feature } from "../../../../config/model/features/feature";
+import { type JsonObject, objectsAt } from "../../../../config/base/json";
 import { appBackups } from "../../../../drills/grounds/daemons/volumes/bucket";
 import { exampleInput } from "../../../../tests/support/examples";
 import { features } from "../../..";

@@ -1,5 +1,5 @@
-import { objectsAt } from "../../../../config/json";
-import { servingApi } from "../../../../config/planning/scaleToZero";
+import { objectsAt } from "../../../../config/base/json";
+import { servingApi } from "../../../../config/model/apps/scaleToZero";
 import type { ApiObject } from "../../../../lab/kubernetes/apiObject";
 import { knativeOperator } from "../../chart";
 import { operatorApi } from "../../installation";

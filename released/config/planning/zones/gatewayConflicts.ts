@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/gatewayConflicts";
+export * from "../../../../config/model/dns/gatewayConflicts";

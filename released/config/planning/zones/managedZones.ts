@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/managedZones";
+export * from "../../../../config/model/dns/managedZones";

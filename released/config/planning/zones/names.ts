@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/names";
+export * from "../../../../config/sections/values/dnsNames";

@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/parseZones";
+export * from "../../../../config/model/dns/parseZones";

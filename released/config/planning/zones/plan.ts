@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/plan";
+export * from "../../../../config/model/dns/plan";

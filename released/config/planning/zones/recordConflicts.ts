@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/recordConflicts";
+export * from "../../../../config/model/dns/recordConflicts";

@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/recordValues";
+export * from "../../../../config/sections/values/recordValues";

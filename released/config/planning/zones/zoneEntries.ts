@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/zoneEntries";
+export * from "../../../../config/file/zoneEntries";

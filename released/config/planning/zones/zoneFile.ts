@@ -1,1 +1,1 @@
-export * from "../../../../config/planning/zones/zoneFile";
+export * from "../../../../config/file/zoneFile";

@@ -1,7 +1,7 @@
 import { rollOutGalera } from "../../../../components/dns/galera/rollout";
 import type { Call } from "../../../../components/kubernetes/connection";
 import { configHashKey } from "../../../../components/platform/storageSecrets";
-import type { Json, JsonObject } from "../../../../config/json";
+import type { Json, JsonObject } from "../../../../config/base/json";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
 jest.mock("../../../../components/hooks", () => ({ report: () => undefined }));

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { type Json, objectAt, objectsAt, textAt } from "../../../../../config/json";
+import { type Json, objectAt, objectsAt, textAt } from "../../../../../config/base/json";
 import { NotYet } from "../../../../base/wait";
 import type { Application } from "../../../../stack/cluster/application";
 import { claimsOfCronJob } from "../../../../stack/cluster/job";

@@ -1,6 +1,6 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import path, { posix } from "node:path";
-import { formatValue } from "../../../../../config/problem";
+import { formatValue } from "../../../../../config/problems/problem";
 import type { FoundHolders } from "../../../../backups/data/searches";
 import { timeText } from "../../../../backups/data/text";
 import { appsWithBackups, readableId, volumeHolder } from "../../../../backups/volumes/volumes";

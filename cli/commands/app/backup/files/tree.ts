@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { text } from "node:stream/consumers";
 import { copyDirectory, volumeDirectory } from "../../../../../components/apps/snapshotScripts";
-import { numberAt, textAt, tryParseJson } from "../../../../../config/json";
+import { numberAt, textAt, tryParseJson } from "../../../../../config/base/json";
 import type { Restic } from "./reader";
 
 /* The files of a snapshot, by the paths that the application knows. */

@@ -1,0 +1,93 @@
+import SemVer from "semver/classes/semver";
+import coerce from "semver/functions/coerce";
+import { defaultVersions } from "../../catalog/images";
+
+/** A minor version of Talos with the minor versions of Kubernetes that it supports. */
+interface SupportedVersion {
+  readonly talos: string;
+  readonly kubernetes: readonly string[];
+}
+
+interface TalosRelease extends SupportedVersion {
+  /** Its newest patch release. */
+  readonly release: string;
+  /** The release of talosctl that commands install for it, and the oldest that they accept. */
+  readonly talosctl: string;
+  /** The day on which its security updates ended. Talos gives them to its two newest minor versions. */
+  readonly endOfSupport?: string;
+}
+
+/** The newest release of Talos that the program supports. */
+export const newestTalos = "v1.14.8";
+
+/** Talos 1.12 and older lack configuration documents that the program needs. */
+const talosReleases: readonly TalosRelease[] = [
+  {
+    talos: "1.13",
+    kubernetes: ["1.31", "1.32", "1.33", "1.34", "1.35", "1.36"],
+    release: defaultVersions.talos,
+    talosctl: "v1.13.9",
+    endOfSupport: "2026-12-23",
+  },
+  {
+    talos: "1.14",
+    kubernetes: ["1.33", "1.34", "1.35", "1.36"],
+    release: newestTalos,
+    talosctl: "v1.14.6",
+  },
+];
+
+/** Versions that the program supports. All get machine configs in the format `generatorContract`. */
+export const supportedVersions: readonly SupportedVersion[] = talosReleases;
+
+/** What the program knows of the minor version of a Talos release; undefined if it does not support it. */
+export const talosReleaseOf = (version: string): TalosRelease | undefined =>
+  talosReleases.find(({ talos }) => talos === minorOf(version));
+
+/** The talosctl for the newest of some Talos releases; for none, that of the default. */
+export const talosctlFor = (...versions: readonly string[]): string =>
+  talosReleases.findLast(
+    ({ talos }, index) => index === 0 || versions.some((version) => minorOf(version) === talos),
+  )?.talosctl ?? "";
+
+/** The numbers of a release such as `v1.13.9` or `5.0`, without a suffix. Missing numbers count as 0. */
+export const parseVersion = (release: string): SemVer =>
+  coerce(release, { loose: true }) ?? new SemVer("0.0.0");
+
+/** The first version in a text, such as `1.13.9` in the output of `talosctl version`. */
+export const versionIn = (text: string): string | undefined => /\d+\.\d+(\.\d+)?/.exec(text)?.[0];
+
+/** Whether a release is older than another. */
+export const isOlder = (release: string, other: string): boolean =>
+  parseVersion(release).compare(parseVersion(other)) < 0;
+
+/** The minor version of a release: `1.13` for `v1.13.9`. */
+export function minorOf(release: string): string {
+  const { major, minor } = parseVersion(release);
+  return `${major}.${minor}`;
+}
+
+/** Number of minor versions from one release to another; negative for an older one, NaN for a tag such as `latest`. */
+export function minorDistance(from: string, to: string): number {
+  if (!versionIn(from) || !versionIn(to)) return Number.NaN;
+  const [old, next] = [parseVersion(from), parseVersion(to)];
+  return 1_000 * (next.major - old.major) + next.minor - old.minor;
+}
+
+/** The versions of Node.js that run hybrid. An older one only installs it. `tools/nodeVersion.sh` has the same range. */
+export const supportedNode = {
+  text: "22.21, 24.5 or newer",
+  includes: (release: string): boolean =>
+    !isOlder(release, parseVersion(release).major === 22 ? "22.21" : "24.5"),
+} as const;
+
+/** The tag of an image, without its digest; empty if it has none. */
+export const tagOf = (image: string): string =>
+  /:([^:/]+)$/.exec(image.replace(/@.*/, ""))?.[1] ?? "";
+
+/** Why a node cannot go from one release to another; undefined if it can. */
+export function versionObstacle(from: string, to: string): string | undefined {
+  const distance = minorDistance(from, to);
+  if (distance < 0) return "a running cluster cannot go back to an older minor version";
+  return distance > 1 ? "upgrade one minor version at a time" : undefined;
+}

@@ -1,0 +1,132 @@
+import type { ResolvedApp } from "../../model/apps/app";
+import {
+  type Exports,
+  sharedDirectoriesOf,
+  shareNodesOfApp,
+} from "../../model/storage/sharedDirectories";
+import { engineOf } from "../../model/backups/databaseServers";
+import { volumeOf } from "../../model/backups/volumeOf";
+import { isOtherServer } from "./databaseWarnings";
+import { containersOf, isSetupStep } from "../../model/apps/containers";
+import { mountsOf } from "../../model/apps/paths";
+import type { App } from "../../model/apps/apps";
+import { entryOf } from "../../model/apps/readyMadeSettings";
+import { formatValue, type Problem } from "../../problems/problem";
+import { appProblem, appWarning, completeAppsOf } from "../common/appEntries";
+import type { Check } from "../common/check";
+
+/** The paths of `shared` that have files of a database. */
+function databasePaths(app: App): readonly string[] {
+  const files = [...(app.sqlite ?? []), ...Object.keys(app.backupCopies ?? {})];
+  const ofServers = containersOf(app)
+    .filter((one) => !isSetupStep(one) && (engineOf(one) !== undefined || isOtherServer(one)))
+    .flatMap((one) => mountsOf(app, one))
+    .filter(({ target }) =>
+      /^\/(var\/lib|bitnami|data(\/db)?$|usr\/share\/\w+\/data)/.test(target),
+    );
+  return [
+    ...files.map((file) => volumeOf(file, { ...app.volumes, ...app.shared })),
+    ...ofServers.map(({ source }) => source?.path),
+  ].flatMap((path) => path ?? []);
+}
+
+/** Only warnings: earlier releases have accepted these paths, and the first start checks the files. */
+const risksOf = ({ path, entry, app }: ResolvedApp): readonly Problem[] =>
+  Object.keys(app.shared ?? {}).flatMap((mountPath) => {
+    const risk = app.cleanedShares?.[mountPath]?.includes(mountPath)
+      ? {
+          reason: `'${app.name}' deletes files there, also those that it did not create`,
+          edit: "keep your own files out of it, or choose another path",
+        }
+      : entryOf(entry)?.shareRisk?.(mountPath);
+    return risk
+      ? appWarning(
+          path,
+          "shared",
+          `${mountPath} is unsafe for your files: ${risk.reason}`,
+          risk.edit,
+        )
+      : [];
+  });
+
+function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readonly Problem[] {
+  const { replacedVolumes = [] } = app;
+  const databases = databasePaths(app);
+  const unconfirmable = (entry.copiedToShare ?? []).filter(
+    (one) => !replacedVolumes.includes(one) && !app.cleanedShares?.[one],
+  );
+  return [
+    ...sharedDirectoriesOf(app, exports).flatMap(({ mountPath, share, storage, directory }) => {
+      const replaces = replacedVolumes.includes(mountPath);
+      const refuse = (message: string, edit: string) => appProblem(path, "shared", message, edit);
+      if (share !== undefined && !Object.hasOwn(exports.shares ?? {}, share)) {
+        const names = Object.keys(exports.shares ?? {}).join(", ");
+        return refuse(
+          `expected a name in hybrid:shares (${names}), got ${formatValue(share)}`,
+          "correct the name",
+        );
+      }
+      if (directory.split("/").includes(".."))
+        return refuse(
+          `expected a directory in the share, got ${formatValue(directory)}`,
+          "remove '..'",
+        );
+      if (replaces && storage?.readOnly) {
+        return refuse(
+          `expected a writable share for the volume ${mountPath}, got ${formatValue(share)}`,
+          "mount that share at another path",
+        );
+      }
+      if (!databases.includes(mountPath)) {
+        const message = `${mountPath} needs an export with no_root_squash, because '${app.name}' sets the owners of its files`;
+        const edit = "export it so (docs/apps.md#an-nfs-export), or keep the volume";
+        return replaces && app.user === 0 && storage?.server !== undefined
+          ? appWarning(path, "shared", message, edit)
+          : [];
+      }
+      // Earlier releases have accepted the other cases.
+      const problem = (replaces || share !== undefined ? appProblem : appWarning)(
+        path,
+        "shared",
+        `expected a path without a database, got ${formatValue(mountPath)}; ${storage?.node === undefined ? "a database on NFS can be corrupted" : "only the backup of a volume has a consistent copy of it"}`,
+        "keep that path on a volume, and share only the directories with your files,",
+      );
+      // They also knew fewer images of databases.
+      return {
+        ...problem,
+        deployedAs: [[":App$", app.name, mountPath, /"claimName":"shared/]] as const,
+      };
+    }),
+    ...unconfirmable.map((one) =>
+      appWarning(
+        path,
+        "copiedToShare",
+        `expected the path of a ready-made volume that 'shared' replaces, got ${formatValue(one)}`,
+        "correct or remove the path",
+      ),
+    ),
+  ];
+}
+
+/** A share on a machine is not served to other nodes. */
+function nodeProblems({ path, app }: ResolvedApp, exports: Exports): readonly Problem[] {
+  const [node, other] = shareNodesOfApp(app, exports);
+  if (node === undefined || app.site !== "home") return [];
+  if (other !== undefined) {
+    const message = `expected shares of one machine, got shares of ${node} and ${other}`;
+    return [appProblem(path, "shared", message, "keep only the directories of one of them")];
+  }
+  if (app.node === node && app.gpu !== true) return [];
+  const [key, found] = app.gpu === true ? ["gpu", "a VM with a GPU"] : ["node", app.node];
+  const message = `expected ${node}, which has its share, got ${found}; other nodes cannot mount that share`;
+  const edit = `remove '${key}', or name directories of another share in 'shared', or none with 'shared: {}',`;
+  return [appProblem(path, key, message, edit)];
+}
+
+/** Checks the shares that applications name, and keeps databases off them. */
+export const appShares: Check = (settings) =>
+  completeAppsOf(settings).flatMap((app) => [
+    ...problemsOf(app, settings as Exports),
+    ...nodeProblems(app, settings as Exports),
+    ...risksOf(app),
+  ]);

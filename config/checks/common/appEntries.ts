@@ -1,0 +1,44 @@
+import type { ResolvedApp } from "../../model/apps/app";
+import { missingKeys } from "../../model/apps/resolve";
+import { knownAppsOf } from "../../model/apps/resolved";
+import { type AppEntry, resolveValidEntries, validEntries } from "../../model/apps/validEntries";
+import { editFix } from "../../problems/fix";
+import type { Problem } from "../../problems/problem";
+import type { PartialSettings } from "./check";
+
+/** The applications that have a valid name, each with its valid keys. */
+export const appsOf = (settings: PartialSettings): readonly AppEntry[] =>
+  knownAppsOf(settings)?.map(({ path, entry }) => ({ path, app: entry })) ?? validEntries(settings);
+
+/** The applications whose site is known, with their defaults. No check needs the image. */
+export const completeAppsOf = (settings: PartialSettings): readonly ResolvedApp[] =>
+  (knownAppsOf(settings) ?? resolveValidEntries(settings)).filter(
+    ({ entry }) => !missingKeys(entry).includes("site"),
+  );
+
+/** A problem of one key of an application, which an edit of its entry solves. */
+export const appProblem = (path: string, key: string, message: string, edit: string): Problem => ({
+  path: `${path}.${key}`,
+  message,
+  ...editFix(`${edit} at hybrid:${path}`),
+});
+
+/** As `appProblem`, for a setting that may be intended. */
+export const appWarning = (path: string, key: string, message: string, edit: string): Problem => ({
+  ...appProblem(path, key, message, edit),
+  isWarning: true,
+});
+
+/** The path of a container's key in its entry. */
+export const keyIn = (container: { readonly key: string }, key: string): string =>
+  container.key === "" ? key : `${container.key}.${key}`;
+
+/** Pairs each item with an earlier item of the same key, if there is one. */
+export const duplicates = <Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+): readonly (readonly [item: Item, earlier: Item])[] =>
+  items.flatMap((item, index) => {
+    const earlier = items.slice(0, index).find((other) => keyOf(other) === keyOf(item));
+    return earlier === undefined ? [] : [[item, earlier] as const];
+  });

@@ -1,0 +1,67 @@
+import { isUntainted, topologyOf } from "../../model/nodes/topology";
+import type { Problem } from "../../problems/problem";
+import type {
+  CoreSettings,
+  HomeNodeSettings,
+  NodeSettings,
+  Settings,
+  VpsNodeSettings,
+} from "../../sections/settings";
+import type { ValidParts } from "../../sections/values/validParts";
+
+/** The valid parts of the settings. A feature has its plan once its section and the core match the schema. */
+export type PartialSettings = ValidParts<CoreSettings> & Pick<Settings, "features">;
+
+/** Finds settings that contradict each other. It ignores invalid ones, which `schemaProblems` reports. */
+export type Check = (settings: PartialSettings) => readonly Problem[];
+
+/** A node with its path in the stack file. */
+export interface NodeAt<Node> {
+  readonly path: string;
+  readonly node: ValidParts<Node>;
+}
+
+export function nodesOf({ nodes = [] }: PartialSettings): NodeAt<NodeSettings>[] {
+  return nodes.flatMap((node, index) => (node ? [{ path: `nodes[${index}]`, node }] : []));
+}
+
+export function vpsNodesOf(settings: PartialSettings): NodeAt<VpsNodeSettings>[] {
+  return nodesOf(settings).flatMap(({ path, node }) =>
+    node.site === "vps" ? [{ path, node }] : [],
+  );
+}
+
+export function homeNodesOf(settings: PartialSettings): NodeAt<HomeNodeSettings>[] {
+  return nodesOf(settings).flatMap(({ path, node }) =>
+    node.site === "home" ? [{ path, node }] : [],
+  );
+}
+
+/** Whether site and role of every node are valid, so that nodes can be counted. */
+export function hasValidRoles({ nodes }: PartialSettings): boolean {
+  if (nodes === undefined || nodes.length === 0) return false;
+  return nodes.every((node) => node?.site !== undefined && node.role !== undefined);
+}
+
+/** False only if it is certain that no node at home runs workloads. */
+export const runsWorkloadsAtHome = (settings: PartialSettings): boolean =>
+  !hasValidRoles(settings) || homeNodesOf(settings).some(({ node }) => isUntainted(node));
+
+/** The nodes that run Galera and Vault; none if a setting that selects them is invalid. */
+export function quorumNodesOf(
+  settings: PartialSettings,
+): readonly { readonly name: string; readonly site: string; readonly localPathGiB: number }[] {
+  if (!hasValidRoles(settings)) return [];
+  const nodes = nodesOf(settings).flatMap(({ node }) => {
+    const { name, site, localPathGiB } = node;
+    if (name === undefined || site === undefined || localPathGiB === undefined) return [];
+    return [{ ...node, name, site, localPathGiB }];
+  });
+  const { cluster } = settings;
+  return nodes.length === settings.nodes?.length ? topologyOf({ cluster, nodes }).quorum : [];
+}
+
+/** Names of nodes for a message. */
+export function nodeNames(nodes: readonly NodeAt<NodeSettings>[]): string {
+  return nodes.map(({ path, node }) => node.name ?? path).join(", ");
+}

@@ -1,0 +1,33 @@
+import { settingFix } from "../../problems/fix";
+import type { Problem } from "../../problems/problem";
+import type { Check } from "../common/check";
+
+const heartbeatsPerElection = 10;
+/** etcd rejects longer election timeouts. */
+const maximumElectionMilliseconds = 50_000;
+
+/** Checks timeouts that depend on each other. */
+export const timeouts: Check = ({ cluster }) => {
+  const { heartbeatMilliseconds, electionMilliseconds } = cluster?.etcd ?? {};
+  const { timeoutSeconds, pollSeconds } = cluster?.gate ?? {};
+  const problems: Problem[] = [];
+
+  if (heartbeatMilliseconds !== undefined && electionMilliseconds !== undefined) {
+    const minimum = heartbeatMilliseconds * heartbeatsPerElection;
+    if (electionMilliseconds < minimum) {
+      const path = "cluster.etcd.electionMilliseconds";
+      const message = `expected at least ${minimum} (ten heartbeats of ${heartbeatMilliseconds}), got ${electionMilliseconds}`;
+      const fix =
+        minimum < maximumElectionMilliseconds
+          ? settingFix(path, minimum)
+          : settingFix("cluster.etcd.heartbeatMilliseconds", Math.floor(electionMilliseconds / 10));
+      problems.push({ path, message, ...fix });
+    }
+  }
+  if (timeoutSeconds !== undefined && pollSeconds !== undefined && pollSeconds >= timeoutSeconds) {
+    const message = `expected less than timeoutSeconds (${timeoutSeconds}), got ${pollSeconds}`;
+    const fix = settingFix("cluster.gate.timeoutSeconds", 600);
+    problems.push({ path: "cluster.gate.pollSeconds", message, ...fix });
+  }
+  return problems;
+};

@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { shellQuote } from "../../problems/fix";
+import { type Json, textAt, tryParseJson, valueAt } from "../../base/json";
+
+/* What `hybrid app copy` records on the workload of an application, from its start until the application runs again. */
+
+export const copyAnnotation = "hybrid.cluster/copy";
+
+/** The pod of 0.4.0 has this name. Later ones add the id of their command. */
+export const copyPodName = "hybrid-copy";
+
+const markSchema = z.object({
+  /** The id of the command that works on the copy. */
+  run: z.string().optional(),
+  /** That command raises it while it lives. */
+  beat: z.number().optional(),
+  /** The value of `--volume` whose files may be incomplete. Empty if it is unknown. */
+  incomplete: z.string().optional(),
+  /** The backup with its former files. */
+  undo: z.string().optional(),
+  /** The `--stack` of the copy. Without it, the way out would change the application of the selected stack. */
+  stack: z.string().optional(),
+});
+
+export type CopyMark = z.infer<typeof markSchema>;
+
+/** A copy of 0.4.0 has left only its pod beside a stopped workload, and may have moved files. */
+export function copyMarkOf(
+  workload: Json | undefined,
+  pods: readonly Json[],
+): CopyMark | undefined {
+  const text = textAt(workload, "metadata", "annotations", copyAnnotation);
+  if (text !== "") return markSchema.safeParse(tryParseJson(text)).data ?? { incomplete: "" };
+  const isStopped =
+    valueAt(workload, "spec", "replicas") === 0 || valueAt(workload, "spec", "suspend") === true;
+  const hasOldPod = pods.some((pod) => textAt(pod, "metadata", "name") === copyPodName);
+  return isStopped && hasOldPod ? { incomplete: "" } : undefined;
+}
+
+/** The claim in a value of `incomplete`. */
+export const claimOfCopy = (volume: string): string => volume.replace(/\/.*/s, "");
+
+export const undoCopyCommand = (app: string, volume: string, undo: string): string =>
+  `hybrid app restore ${app} --at ${shellQuote(undo)} --replace --volume ${shellQuote(claimOfCopy(volume))}`;
+
+/** Why an application is stopped, and the way out. Without a mark of a copy, a restore has stopped it. */
+export function unfinishedJob(app: string, mark?: CopyMark): { cause: string; next: string } {
+  const cause = `its ${mark ? "copy" : "restore"} is running or was interrupted`;
+  const damaged = `${cause}, so its files may be incomplete`;
+  if (mark === undefined) return { cause: damaged, next: `hybrid app restore ${app}` };
+  const { incomplete, undo, stack } = mark;
+  const ofStack = stack === undefined ? "" : ` --stack ${shellQuote(stack)}`;
+  if (incomplete === undefined)
+    return {
+      cause: `${cause}, and has changed no file`,
+      next: `hybrid app restart ${app}${ofStack}`,
+    };
+  const again = incomplete
+    ? `hybrid app copy ${app} <source> --volume ${shellQuote(incomplete)} --replace${ofStack}`
+    : `repeat 'hybrid app copy ${app}' with --replace`;
+  const back =
+    undo === undefined ? "" : `, or undo it: ${undoCopyCommand(app, incomplete, undo)}${ofStack}`;
+  return { cause: damaged, next: again + back };
+}
+
+export function unfinishedJobError(app: string, mark?: CopyMark): Error {
+  const { cause, next } = unfinishedJob(app, mark);
+  return new Error(`${app}: ${cause}. Fix: ${next}`);
+}

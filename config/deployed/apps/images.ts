@@ -1,0 +1,27 @@
+import { type Json, objectAt, objectsAt, textAt } from "../../base/json";
+import { knativeServiceName } from "../../model/apps/scaleToZero";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+
+/** By container. The main one has the name of the application. */
+export type Images = ReadonlyMap<string, string>;
+
+/** The images of each application. Its workload is a Deployment, a CronJob or a Knative Service. */
+export function imagesIn(
+  resources: readonly { readonly urn?: unknown; readonly inputs?: unknown }[],
+): ReadonlyMap<string, Images> {
+  const workloads = resources
+    .filter(({ urn }) => String(urn).includes(`${resourceType.app}$kubernetes:`))
+    .flatMap(({ inputs }) => {
+      const object = inputs as Json | undefined;
+      const app = textAt(object, "metadata", "namespace");
+      if (![app, knativeServiceName(app)].includes(textAt(object, "metadata", "name"))) return [];
+      const containers = [object, objectAt(object, "spec", "jobTemplate")]
+        .map((owner) => objectAt(owner, "spec", "template", "spec"))
+        .flatMap((pod) => [...objectsAt(pod, "containers"), ...objectsAt(pod, "initContainers")])
+        .map((container) => [textAt(container, "name"), textAt(container, "image")] as const)
+        // The engine's marks of unknown and secret values have no colon.
+        .filter(([, image]) => image.includes(":"));
+      return containers.length === 0 ? [] : [[app, new Map(containers)] as const];
+    });
+  return new Map(workloads);
+}

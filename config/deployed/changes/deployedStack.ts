@@ -1,0 +1,79 @@
+import * as pulumi from "@pulumi/pulumi";
+import { featureListOf } from "../../model/apps/inCode";
+import { backupWarnings } from "./backupChanges";
+import { exposedKeyWarnings } from "../state/exposedKey";
+import { ConfigError } from "../../problems/configError";
+import { switchedOffNotes } from "../state/features";
+import type { JsonObject } from "../../base/json";
+import { deployedStackOf } from "./deployedSettings";
+import {
+  type DeployedStack,
+  type FixedSettings,
+  fixedSettingsAfterReplacement,
+  fixedSettingsOf,
+  fixedSettingWarnings,
+  replacementProblems,
+} from "./fixedSettings";
+import { namespaceHandovers } from "./namespaceHandovers";
+import { protectedRemovals, removals } from "./removals";
+import { changeProblems, shapeWarnings } from "./shapeChanges";
+import type { Problem } from "../../problems/problem";
+import { ofRun } from "../../base/pulumi/run";
+import { warn } from "../../problems/wording";
+import { replacedNode } from "../../base/pulumi/replaceRun";
+import type { Settings } from "../../sections/settings";
+import { deployedResources, protectedUrns } from "../../base/pulumi/stackState";
+import { withReferences } from "../../problems/references";
+
+/** The settings and nodes in the state of this stack. */
+export const deployedStack: () => Promise<Required<DeployedStack>> = ofRun(() =>
+  deployedResources().then(deployedStackOf),
+);
+
+function refuse(problems: readonly Problem[]): void {
+  if (problems.length === 0) return;
+  const stack = pulumi.getStack();
+  const named = problems.map((one) => ({
+    ...one,
+    message: withReferences(one.message, "--stack <stack>", () => `--stack ${stack}`),
+  }));
+  throw new ConfigError(named, stack);
+}
+
+/**
+ * Compares the settings with the state, and returns the new value of the stack output `fixedSettings`.
+ *
+ * @param ofCluster the cluster's part of the state, and what that says; default: all of it
+ * @throws ConfigError with all changes that the running cluster cannot take
+ */
+export async function checkedFixedSettings(
+  settings: Settings,
+  ofCluster?: { readonly resources: JsonObject; readonly stack: Required<DeployedStack> },
+): Promise<FixedSettings> {
+  const resources = ofCluster?.resources ?? (await deployedResources());
+  const stack = ofCluster?.stack ?? (await deployedStack());
+  const replaced = replacedNode();
+  if (replaced !== undefined) {
+    refuse(replacementProblems(settings, stack, replaced));
+    return fixedSettingsAfterReplacement(settings, stack);
+  }
+  const removed = removals(settings, stack);
+  refuse([
+    ...changeProblems(settings, stack),
+    ...namespaceHandovers(settings, resources),
+    ...(removed.length === 0 ? [] : protectedRemovals(removed, protectedUrns())),
+  ]);
+  const warnings = [
+    ...fixedSettingWarnings(settings, stack),
+    ...shapeWarnings(settings, stack),
+    ...switchedOffNotes(settings, resources),
+    ...backupWarnings(settings, resources),
+    ...exposedKeyWarnings(resources),
+    ...(settings.features ?? []).flatMap(
+      ({ key, own }) =>
+        featureListOf(settings)[key]?.consequences?.(own, settings, resources) ?? [],
+    ),
+  ];
+  for (const warning of warnings) await warn(warning);
+  return fixedSettingsOf(settings);
+}

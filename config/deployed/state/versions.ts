@@ -1,0 +1,33 @@
+import { z } from "zod";
+import { resourcesSync } from "../../base/pulumi/cli";
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import { isRecord, valueAt } from "../../base/values";
+
+const versionsSchema = z.object({ talosVersion: z.string(), kubernetesVersion: z.string() });
+
+export type ClusterVersions = z.infer<typeof versionsSchema>;
+
+export const versionKeys = versionsSchema.keyof().options;
+
+/** The versions of the last deployment, from the resources of a state. */
+export function deployedVersions(resources: unknown): ClusterVersions | undefined {
+  const all: readonly unknown[] = Array.isArray(resources) ? resources : [];
+  const cluster = all.find((one) => valueAt(one, "type") === resourceType.hybridCluster);
+  return versionsSchema.safeParse(valueAt(cluster, "inputs", "cluster")).data;
+}
+
+/**
+ * Adds the deployed versions to a section `cluster` that lacks them, so that a new default changes no
+ * cluster. The engine returns the state only asynchronously, so this asks the CLI. If that fails, the
+ * defaults apply, and the version guard of the nodes rejects an upgrade.
+ *
+ * @param stack `<organization>/<project>/<stack>`
+ */
+export function withDeployedVersions(
+  cluster: unknown,
+  stack: string,
+  readState: () => unknown = () => resourcesSync({ stack }),
+): unknown {
+  if (!isRecord(cluster) || versionKeys.every((key) => key in cluster)) return cluster;
+  return { ...deployedVersions(readState()), ...cluster };
+}

@@ -1,0 +1,102 @@
+import { isMap } from "yaml";
+import { z } from "zod";
+import type { Features } from "../model/features/feature";
+import { stackSchemaOf } from "../sections/stackSchema";
+import { editFix } from "../problems/fix";
+import type { Problem } from "../problems/problem";
+import { type DecryptedConfig, decryptedConfigSync } from "../base/pulumi/cli";
+import { PulumiError } from "../base/pulumi/error";
+import { isEncrypted } from "../base/secrets/coreSecrets";
+import { fullKey } from "./stackKeys";
+import { parseSection, parseStackFile } from "./stackText";
+import { leafPaths } from "./changedValues";
+import type { ParsedStackFile } from "./parsedStackFile";
+import { valueAtPath } from "../base/values";
+import type { Path } from "./yamlText";
+import { noteDecrypted } from "../problems/decrypted";
+
+/** Paths of the settings that `pulumi config set --secret` has encrypted. */
+export const encryptedPaths = ({ sections, features }: ParsedStackFile): readonly Path[] =>
+  leafPaths(sections).filter(
+    (path) =>
+      String(path[0]) in stackSchemaOf(features).sections.shape &&
+      isEncrypted(valueAtPath(sections, path)),
+  );
+
+/** The program reads settings as plain values, so their encryption ends at the stack file. */
+export const encryptionWarnings = (file: ParsedStackFile): readonly Problem[] =>
+  encryptedPaths(file).map((path) => ({
+    path: z.core.toDotPath(path),
+    message:
+      "is encrypted only in the stack file; the state and saved plans can contain it in clear",
+    ...(path[0] === "apps"
+      ? editFix(
+          "remove a password and use the application's secrets (docs/apps.md); write another value in clear",
+        )
+      : editFix(
+          "write the value in clear; if it is confidential, keep it and restrict access to the state",
+        )),
+    isWarning: true,
+  }));
+
+/** Values that the program only passes on. They may be passwords, so only a deployment decrypts them. */
+export const isPassedOn = (path: Path): boolean =>
+  /^(helmValues|talosPatches|apps\[.*\.(env|files|args|command))[.[]/.test(z.core.toDotPath(path));
+
+/** Stands for an encrypted value in rendered files and offline runs. */
+export const dummySetting = "dummy";
+
+/** Keeps the encrypted settings of a file out of messages. @param read gives the decrypted text of a whole key */
+export function hideEncrypted(
+  file: ParsedStackFile,
+  read: (key: string) => string | undefined,
+): void {
+  for (const path of encryptedPaths(file)) {
+    const value = valueAtPath(parseSection(read(fullKey(String(path[0])))), path.slice(1));
+    if (typeof value === "string" && value !== dummySetting)
+      noteDecrypted(z.core.toDotPath(path), value);
+  }
+}
+
+/** The decrypted configuration; empty, after a warning, if the engine cannot decrypt it. */
+function decrypt(root: string, stack: string, text: string): DecryptedConfig {
+  try {
+    return decryptedConfigSync(text, { stack, cwd: root });
+  } catch (error) {
+    if (!(error instanceof PulumiError)) throw error;
+    const { reason } = error;
+    console.warn(`warning: the settings of Pulumi.${stack}.yaml were not decrypted: ${reason}`);
+    return {};
+  }
+}
+
+/**
+ * Replaces the encrypted settings in the text of a stack file by what the engine decrypts. Secrets stay
+ * encrypted, and all lines keep their numbers. Without such settings, the engine is not needed.
+ */
+export function decryptSettings(
+  root: string,
+  stack: string,
+  text: string,
+  features?: Features,
+): string {
+  const file = parseStackFile(text, features);
+  const paths = encryptedPaths(file);
+  const config = paths.every(isPassedOn) ? {} : decrypt(root, stack, text);
+  hideEncrypted(file, (key) => config[key]?.value);
+  const values = new Map(
+    paths.flatMap((path) => {
+      const [key, ...below] = path;
+      const section = parseSection(config[fullKey(String(key))]?.value);
+      const value = isPassedOn(path) ? dummySetting : valueAtPath(section, below);
+      const node = file.yaml.nodeAt(file.documentPath(path));
+      return value !== undefined && isMap(node) && node.range ? [[node.range, value] as const] : [];
+    }),
+  );
+  return [...values]
+    .sort(([[one]], [[other]]) => other - one)
+    .reduce((result, [[start, end], value]) => {
+      const lineEnds = result.slice(start, end).replaceAll(/[^\n]/g, "");
+      return result.slice(0, start) + JSON.stringify(value) + lineEnds + result.slice(end);
+    }, text);
+}

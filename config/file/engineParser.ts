@@ -1,0 +1,43 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { runPulumiSync } from "../base/pulumi/process";
+import { projectDirectory } from "../base/root";
+import { StackFileError } from "./stackFile";
+
+/**
+ * Lets the engine's own parser read the text of a stack file, for forms that `engineSyntaxErrors` does not
+ * know. Without an installed engine, only those forms are rejected.
+ *
+ * @throws StackFileError with the engine's reason
+ */
+export function checkWithEngine(stack: string, text: string): void {
+  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-syntax-"));
+  try {
+    // The engine reads a project file with the same parser, and needs no stack and no passphrase for it.
+    writeFileSync(path.join(directory, "Pulumi.yaml"), text);
+    const { stderr } = runPulumiSync(["stack", "ls"], {
+      cwd: directory,
+      env: {
+        PATH: [path.join(projectDirectory(), ".tools", "bin"), process.env["PATH"]].join(
+          path.delimiter,
+        ),
+        HOME: directory,
+        PULUMI_HOME: directory,
+        PULUMI_BACKEND_URL: `file://${directory}`,
+      },
+    });
+    const found = /invalid YAML file: yaml: (?:line (\d+): )?(.*)/.exec(stderr);
+    if (found === null) return;
+    const [, line, reason = ""] = found;
+    const place = line === undefined ? "" : `line ${line} or the next one: `;
+    const fix = reason.includes("aliasing")
+      ? "use fewer aliases"
+      : "put the texts there in quotes, and write one key in each line";
+    throw new StackFileError(
+      `Pulumi.${stack}.yaml: ${place}Pulumi cannot read the file: ${reason}. Fix: ${fix}`,
+    );
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,70 @@
+import { isUtf8 } from "node:buffer";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import path from "node:path";
+import type { Features } from "../model/features/feature";
+import { messageOf } from "../base/messageOf";
+import { stackNames } from "../base/pulumi/stackNames";
+import { parseStackFile } from "./stackText";
+import type { ParsedStackFile } from "./parsedStackFile";
+import { sizeError } from "./yamlLimits";
+import { decodeText, encodingErrors } from "./yamlText";
+
+/** A stack file that is missing or cannot be parsed. */
+export class StackFileError extends Error {
+  public readonly isInvalidInput = true;
+}
+
+export { stackNames };
+
+/**
+ * Reads and parses the stack file at a path.
+ *
+ * @throws StackFileError if the engine cannot read the file, or if it exceeds a limit
+ */
+export function readStackFileAt(file: string, features?: Features): ParsedStackFile {
+  const refusal = (reason: string): StackFileError =>
+    new StackFileError(reason.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `));
+  const tooLarge = sizeError(statSync(file).size);
+  if (tooLarge !== undefined) throw refusal(tooLarge);
+  const bytes = readFileSync(file);
+  const text = decodeText(bytes);
+  // The engine rejects another encoding even in a comment.
+  const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
+  if (encodingError !== undefined) throw refusal(encodingError);
+  try {
+    return parseStackFile(text, features);
+  } catch (error) {
+    throw refusal(messageOf(error));
+  }
+}
+
+/** The last text of `readStackFile`. A command reads its stack file many times, and parsing is slow. */
+let accepted: { readonly bytes: Buffer; readonly text: string } | undefined;
+
+/**
+ * Reads the text of a stack file.
+ *
+ * @throws StackFileError if the file does not exist or is not YAML
+ */
+export function readStackFile(root: string, stack: string): string {
+  const file = `Pulumi.${stack}.yaml`;
+  const names = stackNames(root);
+  if (!names.includes(stack)) {
+    const hasShortExtension = stack !== "" && existsSync(path.join(root, `Pulumi.${stack}.yml`));
+    const fix = hasShortExtension
+      ? `rename Pulumi.${stack}.yml to ${file}`
+      : `use one of the existing stacks: ${names.join(", ") || "none"}`;
+    if (stack === "lab") {
+      throw new StackFileError(
+        "stack: this command does not work on the lab. Fix: name the stack of which it is a copy, or run 'hybrid status --stack lab'",
+      );
+    }
+    throw new StackFileError(`stack: ${file} does not exist, got "${stack}". Fix: ${fix}`);
+  }
+  const at = path.join(root, file);
+  if (accepted?.bytes.length === statSync(at).size && accepted.bytes.equals(readFileSync(at)))
+    return accepted.text;
+  const { text } = readStackFileAt(at);
+  accepted = { bytes: Buffer.from(text), text };
+  return text;
+}

@@ -1,0 +1,43 @@
+import type { AppExtension } from "../features/plan";
+import type { Settings } from "../../sections/settings";
+
+/** What the enabled features add to an application of the stack file, each with the key of its feature. */
+export const extensionsOf = (
+  { features = [] }: Pick<Settings, "features">,
+  name: string,
+): readonly { readonly key: string; readonly extension: AppExtension }[] =>
+  features.flatMap(({ key, appExtensions }) => {
+    const extension = appExtensions?.find((one) => one.app === name)?.extension;
+    return extension === undefined ? [] : [{ key, extension }];
+  });
+
+/**
+ * All extensions of an application as one.
+ *
+ * @param ownVariables those of the stack file, which no feature overrides
+ */
+export function mergedExtension(
+  extensions: readonly AppExtension[],
+  ownVariables: readonly string[],
+): AppExtension {
+  const variables = <Value>(
+    pick: (one: AppExtension) => Readonly<Record<string, Value>> | undefined,
+  ): Record<string, Value> =>
+    Object.fromEntries(
+      extensions
+        .flatMap((one) => Object.entries(pick(one) ?? {}))
+        .filter(([name]) => !ownVariables.includes(name)),
+    );
+  const hosts = extensions.flatMap((one) => one.hosts ?? []);
+  const devices = extensions.flatMap((one) => one.devices ?? []);
+  const proxy = extensions.find((one) => one.proxy !== undefined)?.proxy;
+  return {
+    env: variables(({ env }) => env),
+    secrets: variables(({ secrets }) => secrets),
+    egress: extensions.flatMap(({ egress = [] }) => egress),
+    ...(hosts.length > 0 && { hosts }),
+    objects: extensions.flatMap(({ objects = [] }) => objects),
+    ...(devices.length > 0 && { devices }),
+    ...(proxy && { proxy }),
+  };
+}

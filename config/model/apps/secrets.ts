@@ -1,0 +1,56 @@
+import type { AppSettings } from "../../sections/app";
+import { vpnSecrets } from "./vpn";
+
+export type SecretSource = NonNullable<AppSettings["secrets"]>[string];
+
+/** A secret variable of one container. */
+export interface AppSecret {
+  /** Its path in the entry, such as `containers[0].secrets.TOKEN`. */
+  readonly path: string;
+  readonly variable: string;
+  readonly source: SecretSource;
+  /** Its key in the Secret of the program, or in that of Vault. */
+  readonly key: string;
+}
+
+/** Has the key of `{inference: client}`. The Secret of an application's own entry in Vault has no dot in its name. */
+export const modelKeySecret = { name: "inference.client", key: "key" } as const;
+
+/** Whether External Secrets creates the value. The program never sees it. */
+export const isFromVault = (source: SecretSource): boolean =>
+  "vault" in source || "inference" in source;
+
+/** Containers can give one name to different values, so only the keys of the main container are its variables. */
+export function secretKey(variable: string, source: SecretSource, isOfMain: boolean): string {
+  if ("vault" in source) return source.vault;
+  if ("inference" in source) return modelKeySecret.key;
+  if (isOfMain) return variable;
+  if ("generate" in source) return `generated.${variable}`;
+  if ("config" in source) return `config.${source.config}`;
+  return "bcrypt" in source ? `bcrypt.${source.bcrypt}` : `app.${source.app}.${source.secret}`;
+}
+
+type Holder = Pick<AppSettings, "secrets" | "containers" | "setup" | "vpn">;
+
+/** The variables with a generated value. */
+export const generatedVariables = (app: Holder): readonly string[] => [
+  ...new Set(secretsOf(app).flatMap((one) => ("generate" in one.source ? one.variable : []))),
+];
+
+/** The secrets of all containers of an application; first those of the main one. */
+export function secretsOf({ secrets, containers, setup, vpn }: Holder): readonly AppSecret[] {
+  const maps = [
+    ["", secrets] as const,
+    ...(containers ?? []).map((one, index) => [`containers[${index}].`, one.secrets] as const),
+    ...(setup ?? []).map((one, index) => [`setup[${index}].`, one.secrets] as const),
+    ["vpn.", vpn && vpnSecrets(vpn)] as const,
+  ];
+  return maps.flatMap(([prefix, map = {}]) =>
+    Object.entries(map).map(([variable, source]) => ({
+      path: `${prefix}secrets.${variable}`,
+      variable,
+      source,
+      key: secretKey(variable, source, prefix === ""),
+    })),
+  );
+}

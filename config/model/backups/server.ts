@@ -1,0 +1,66 @@
+import { appsIn } from "../apps/resolved";
+import type { BucketSettings } from "../../sections/bucket";
+import { daysPerMonth, nextDays } from "../../base/cron";
+import { runsWorkloads } from "../nodes/topology";
+import type { CoreSettings, Site } from "../../sections/settings";
+import type { ValidParts } from "../../sections/values/validParts";
+
+/** Has the key of the bucket, the servers, and all jobs that delete backups of volumes. */
+export const backupNamespace = "hybrid-backup";
+
+/** Deployment and Service of the backup server of a site. */
+export const serverName = (site: Site): string => `server-${site}`;
+export const serverPort = 8_000;
+
+/** The CronJob that verifies and expires backups. Commands use it as the template of their jobs. */
+export const maintenanceName = "maintenance";
+
+/** A repository as its client reaches it. */
+export const repositoryUrl = (name: string, site: Site): string =>
+  `rest:http://${serverName(site)}.${backupNamespace}.svc.cluster.local:${serverPort}/${name}/`;
+
+/**
+ * Has the repositories, below the prefix. The repositories of 0.2.0 and 0.3.0 are beside it, and no application can
+ * have its name.
+ */
+export const repositoriesFolder = "_repositories";
+
+/** Has a file for each repository, with the part of its data that was verified last. */
+export const verifiedFolder = "_verified";
+
+/** The path of a repository in the bucket. */
+export const repositoryPath = ({ prefix }: Pick<BucketSettings, "prefix">, name: string): string =>
+  `${prefix}/${repositoriesFolder}/${name}`;
+
+/** Four hours after the backups. A schedule with several hours has one maintenance on each of its days. */
+export function maintenanceCron(cron: string): string {
+  const [minute = "", hour = "", ...days] = cron.trim().split(/\s+/);
+  if (!/^\d+ \d+$/.test(`${minute} ${hour}`)) return [43, 7, ...days].join(" ");
+  const later = Number(hour) + 4;
+  return [minute, later % 24, ...(later < 24 ? days : nextDays(days))].join(" ");
+}
+
+/** By default, the verification downloads all data at most once a month. It runs on each day with a backup. */
+export const verifyRunsOf = ({
+  cron = "0 0 * * *",
+  verifyRuns,
+}: {
+  readonly cron?: string | undefined;
+  readonly verifyRuns?: number | undefined;
+}): number => verifyRuns ?? Math.ceil(daysPerMonth(cron));
+
+/** The sites that have a backup server, as far as the stack file tells. With `hybrid:backup`, any claim has backups. */
+export function backupSites(
+  settings: ValidParts<Pick<CoreSettings, "nodes" | "apps" | "appBackups" | "backup">>,
+): readonly Site[] {
+  if (settings.appBackups === undefined) return [];
+  const withData = [
+    ...appsIn(settings).filter(({ volumes, skipBackup = [] }) =>
+      Object.keys(volumes).some((path) => !skipBackup.includes(path)),
+    ),
+    ...(settings.backup === undefined ? [] : (settings.nodes ?? [])).filter(
+      (node) => node !== undefined && runsWorkloads(node),
+    ),
+  ];
+  return (["home", "vps"] as const).filter((site) => withData.some((one) => one?.site === site));
+}

@@ -1,0 +1,114 @@
+import { resourceType } from "../../base/pulumi/resourceTypes";
+import type { Billable } from "./billable";
+
+/** Label with the order date of a server. Its price depends on it, and a preview does not show it. */
+export const orderedOnLabel = "hybrid.cluster/ordered-on";
+
+/** A Hetzner resource of a Pulumi program or plan. */
+export interface HetznerResource {
+  readonly type: string;
+  readonly name: string;
+  /** Reads an input by its path. Returns undefined if the value is unknown during the preview. */
+  readonly read: (...path: readonly (string | number)[]) => { readonly value: unknown } | undefined;
+  /** Whether its IPv4 address is a separate resource with its own price. */
+  readonly hasManagedIpv4: boolean;
+}
+
+export interface CostItems {
+  readonly billables: readonly Billable[];
+  /** Descriptions of costs that are unknown during the preview. */
+  readonly unknown: readonly string[];
+}
+
+const noCost: CostItems = { billables: [], unknown: [] };
+const costOf = (...billables: readonly Billable[]): CostItems => ({ billables, unknown: [] });
+const unknownCost = (...unknown: readonly string[]): CostItems => ({ billables: [], unknown });
+
+type Read = HetznerResource["read"];
+
+/** Reads a string; "" if it is not set, undefined if it is unknown. */
+function readText(read: Read, ...path: readonly (string | number)[]): string | undefined {
+  const found = read(...path);
+  if (found === undefined) return undefined;
+  return typeof found.value === "string" ? found.value : "";
+}
+
+const isTrue = (read: Read, whenAbsent: boolean, ...path: readonly (string | number)[]): boolean =>
+  (read(...path)?.value ?? whenAbsent) === true;
+
+/** The primary IPv4 of a server, unless it is a separate resource. */
+function serverAddress({ name, read, hasManagedIpv4 }: HetznerResource): readonly Billable[] {
+  if (hasManagedIpv4 || !isTrue(read, true, "publicNets", 0, "ipv4Enabled")) return [];
+  return [{ kind: "primaryIpv4", name: `of ${name}` }];
+}
+
+function server(resource: HetznerResource): CostItems {
+  const { name, read } = resource;
+  const [serverType, location] = [readText(read, "serverType"), readText(read, "location")];
+  const orderedOn = readText(read, "labels", orderedOnLabel);
+  const hasBackups = isTrue(read, false, "backups");
+  const address = serverAddress(resource);
+  if (serverType === undefined || location === undefined || orderedOn === undefined) {
+    return { billables: address, unknown: [`type, location or order date of server ${name}`] };
+  }
+  const machine: Billable = {
+    kind: "server",
+    name,
+    serverType,
+    location: location === "" ? "the default location" : location,
+    ...(orderedOn !== "" && { orderedOn }),
+    hasBackups,
+  };
+  const unknown = read("backups") === undefined ? [`backups of server ${name}`] : [];
+  return { billables: [machine, ...address], unknown };
+}
+
+function volume({ name, read }: HetznerResource): CostItems {
+  const size = read("size");
+  if (size === undefined) return unknownCost(`size of volume ${name}`);
+  return costOf({ kind: "volume", name, sizeGb: Number(size.value) });
+}
+
+function address(kind: "primaryIpv4" | "floatingIpv4", resource: HetznerResource): CostItems {
+  const { name, read } = resource;
+  const type = readText(read, "type");
+  if (type === undefined) return unknownCost(`family of address ${name}`);
+  if (type === "ipv4") return costOf({ kind, name });
+  // Primary IPv6 networks are free. The table has no price for floating ones.
+  return kind === "primaryIpv4" ? noCost : unknownCost(`price of floating IPv6 ${name}`);
+}
+
+function loadBalancer({ name, read }: HetznerResource): CostItems {
+  const [type, location] = [readText(read, "loadBalancerType"), readText(read, "location")];
+  if (type === undefined || location === undefined) {
+    return unknownCost(`type or location of load balancer ${name}`);
+  }
+  return costOf({
+    kind: "loadBalancer",
+    name,
+    type,
+    location: location === "" ? "the default location" : location,
+  });
+}
+
+/** The items with a price in a resource; none for a free resource or another vendor. */
+export function hetznerBillables(resource: HetznerResource): CostItems {
+  switch (resource.type) {
+    case resourceType.server:
+      return server(resource);
+    case resourceType.volume:
+      return volume(resource);
+    case resourceType.primaryIp:
+      return address("primaryIpv4", resource);
+    case resourceType.floatingIp:
+      return address("floatingIpv4", resource);
+    case resourceType.loadBalancer:
+      return loadBalancer(resource);
+    case resourceType.snapshot:
+      return unknownCost(`size of snapshot ${resource.name}, unknown until it is created`);
+    case "hcloud:index/storageBox:StorageBox":
+      return unknownCost(`price of Storage Box ${resource.name}`);
+    default:
+      return noCost;
+  }
+}

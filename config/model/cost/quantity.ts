@@ -1,0 +1,19 @@
+import { binarySuffixes, parseQuantity } from "../../base/quantity";
+
+/** Minimum size of a Hetzner volume. */
+const minimumVolumeGb = 10;
+
+/** Converts a Kubernetes quantity to GiB; undefined if it is invalid. */
+export function claimedGib(size: unknown): number | undefined {
+  const bytes = parseQuantity(size);
+  return bytes === undefined ? undefined : bytes / binarySuffixes.Gi;
+}
+
+/**
+ * The billed GB of the Hetzner volume for a claim; undefined if its size is invalid. The CSI driver rounds
+ * up to whole GiB, and Hetzner bills each as one GB.
+ */
+export function volumeGb(size: unknown): number | undefined {
+  const gib = claimedGib(size);
+  return gib === undefined ? undefined : Math.max(minimumVolumeGb, Math.ceil(gib));
+}

@@ -1,0 +1,40 @@
+import { existsSync, readdirSync } from "node:fs";
+import path from "node:path";
+import { textFix } from "../../problems/fix";
+import type { Problem } from "../../problems/problem";
+import { codeDirectory } from "../../base/root";
+
+/** The names of the folders in `features/`, which are the keys of their sections. */
+function featureFolders(directory: string): readonly string[] {
+  if (!existsSync(directory)) return [];
+  return readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name);
+}
+
+const takeProgram = textFix(
+  "move your own resources to custom/index.ts, and take the index.ts of this release, which calls hybridStack() (docs/releases.md)",
+);
+
+/** The problem of a feature's section or secret in a program that has not passed the list of features. */
+export function unlistedFeature(
+  key: string,
+  directory: string = path.join(codeDirectory, "features"),
+): Problem | undefined {
+  const folder = featureFolders(directory).find(
+    (name) => key.startsWith(name) && /^([A-Z]|$)/.test(key.slice(name.length)),
+  );
+  if (folder === undefined) return undefined;
+  return {
+    path: key,
+    message: `belongs to the feature ${folder}, but the program does not load features`,
+    ...takeProgram,
+  };
+}
+
+/** A program without the list is older than `dns.provider`, and would create no records. */
+export const unlistedDnsProvider: Problem = {
+  path: "dns.provider",
+  message: "expected a program that creates ProviderDns, got the index.ts of an earlier release",
+  ...takeProgram,
+};

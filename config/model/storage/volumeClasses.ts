@@ -1,0 +1,70 @@
+import type { App } from "../apps/app";
+import type { Site } from "../../sections/settings";
+import { valueAt } from "../../base/values";
+import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "../nodes/topology";
+
+/** The StorageClass of Hetzner volumes. */
+export const hcloudStorageClass = "hcloud-volumes";
+/** The StorageClass of the volumes in Proxmox's `volumeDatastore`. */
+export const proxmoxStorageClass = "proxmox";
+
+/** The StorageClass of directories in the partition `volumes` of existing machines. */
+export const machineStorageClass = "machine-volumes";
+export const machineProvisioner = "hybrid.cluster/machine-volumes";
+
+/** Talos mounts the user volume below `/var/mnt`, and labels its partition with `u-`. */
+export const machineVolume = "volumes";
+export const machineVolumesDirectory = `/var/mnt/${machineVolume}`;
+
+type Cluster = Pick<TopologySettings, "nodes">;
+
+/** The size of a node's partition `volumes`; 0 without one. */
+export const volumesGiBOf = ({ machine }: TopologyNode): number =>
+  Number(valueAt(machine, "volumesGiB") ?? valueAt(machine, "dataDisk", "sizeGiB") ?? 0);
+
+/** The existing machines that have that partition. */
+export const machinesWithVolumes = <Node extends TopologyNode>({
+  nodes = [],
+}: Pick<TopologySettings<Node>, "nodes">): readonly Node[] =>
+  nodes.flatMap((node) => (node !== undefined && volumesGiBOf(node) > 0 ? [node] : []));
+
+/** The home nodes on which a pod can have a volume, in the order of the stack file. */
+export const volumeNodesAtHome = ({ nodes = [] }: Cluster): readonly TopologyNode[] =>
+  nodes.flatMap((node) =>
+    node !== undefined && isUntainted(node) && (isVm(node) || volumesGiBOf(node) > 0) ? [node] : [],
+  );
+
+/**
+ * The StorageClass of a pod's volumes. At home it is that of the pod's node. Without a node it is that of the first
+ * one, so that a further node changes no claim.
+ */
+export function volumeClassOf(cluster: Cluster, site: Site, nodeName?: string): string {
+  if (site === "vps") return hcloudStorageClass;
+  const named = cluster.nodes?.find((one) => nodeName !== undefined && one?.name === nodeName);
+  const node = named ?? volumeNodesAtHome(cluster)[0];
+  return node?.machine === undefined ? proxmoxStorageClass : machineStorageClass;
+}
+
+/** The site of a class whose volumes are disks of a vendor. Undefined for any other class. */
+export function siteOfClass(name: string): Site | undefined {
+  if (name === hcloudStorageClass) return "vps";
+  return name.split("-")[0] === proxmoxStorageClass ? "home" : undefined;
+}
+
+/** The existing machine that has the volumes of an application; undefined if they are elsewhere. */
+export function machineOfApp(
+  cluster: Cluster,
+  { site, node }: { readonly site: Site; readonly node?: string | undefined },
+): string | undefined {
+  if (volumeClassOf(cluster, site, node) !== machineStorageClass) return undefined;
+  return node ?? volumeNodesAtHome(cluster)[0]?.name;
+}
+
+/** The StorageClass of one volume of an application at home. */
+export const homeClassOfVolume = (
+  { volumesOn, datastores }: Pick<App, "volumesOn" | "datastores">,
+  path: string,
+): string =>
+  volumesOn
+    ? machineStorageClass
+    : [proxmoxStorageClass, datastores?.[path] ?? []].flat().join("-");

@@ -1,0 +1,65 @@
+import { type Remedy, remedyText } from "./fix";
+import { remedyIn } from "./untypedFix";
+import { withoutDecrypted } from "./decrypted";
+
+/** A resource in the state: a part of its URN, then whole strings in its plain inputs, or patterns for their JSON. */
+export type ResourcePattern = readonly [urnPart: string, ...values: (string | RegExp)[]];
+
+/** A problem in the stack file. */
+export interface Problem {
+  /** Path below the project's namespace, such as `nodes[2].serverType`. */
+  readonly path: string;
+  /** The expected value and the value found. */
+  readonly message: string;
+  /** The command or the edit that solves the problem. */
+  readonly fix: string;
+  /** The fix as a value. The functions of `fix.ts` return both. */
+  readonly remedy?: Remedy;
+  /** Set if the key is absent or unknown, and not its value wrong. */
+  readonly cause?: "missing" | "unknownKey";
+  /** The key as the message names it. Default: `hybrid:<path>`. */
+  readonly label?: string;
+  /** Set if only the text of the file shows the problem. */
+  readonly line?: number | undefined;
+  /** The path that a misspelt key probably means. */
+  readonly meantPath?: string;
+  /** Set if the fix renames a key. `at` is its path in the document, if `path` does not lead to it. */
+  readonly rename?: { readonly to: string; readonly at?: readonly string[] };
+  /** The engine has changed the value, so its other problems are not reported. */
+  readonly isMisread?: true;
+  /** The setting may be intended. It is reported, and does not stop a command. */
+  readonly isWarning?: true;
+  /**
+   * Set if an earlier release accepted the setting: the resources that a state has once the fault is deployed.
+   * The problem then stops only a deployment whose state lacks one of them: see `checks/tolerance.ts`.
+   */
+  readonly deployedAs?: readonly ResourcePattern[];
+}
+
+const maximumLength = 80;
+
+/** Formats a value for a message: JSON without encrypted settings and the credentials of URLs, truncated if it is long. */
+export function formatValue(value: unknown): string {
+  // JSON.stringify returns undefined for undefined, contrary to its type.
+  const json = (JSON.stringify(value) as string | undefined) ?? "nothing";
+  const text = withoutDecrypted(json)
+    .replaceAll(
+      /(?<=https?:\/\/)[^\s"/]+(?=@)|(?<=:\/\/)[^\s"/:]*:[^\s"/]+(?=@)/gi,
+      "<credentials>",
+    )
+    .replaceAll(/[\u00a0\u202f]/g, "<no-break space>")
+    .replaceAll(/\p{Cf}/gu, "<invisible character>");
+  return text.length > maximumLength ? `${text.slice(0, maximumLength)}…` : text;
+}
+
+/** The remedy of a problem. Owners' code may state or replace only the text of a fix. */
+export const remedyOf = (
+  { fix, remedy }: Pick<Problem, "fix" | "remedy">,
+  stack?: string,
+): Remedy => (remedy !== undefined && remedyText(remedy) === fix ? remedy : remedyIn(fix, stack));
+
+/** The keys and indices of a path such as `registryMirrors["docker.io"][0]`. */
+export const parsePath = (path: string): readonly (string | number)[] =>
+  [...path.matchAll(/\[(\d+|"(?:[^"\\]|\\.)*")\]|[^.[]+/g)].map(([key, inBrackets]) =>
+    inBrackets === undefined ? key : (JSON.parse(inBrackets) as string | number),
+  );

@@ -1,0 +1,82 @@
+import { parse } from "yaml";
+import type { z } from "zod";
+import { charts } from "../../catalog";
+import { appSchema } from "./app";
+import { type ChangeRule, changeRules } from "./changeRules";
+import { appsSchema, helmValuesSchema, settingsSchema } from "./settings";
+import { coreSecrets, type SecretSpec } from "../base/secrets/coreSecrets";
+import type { Feature, Features } from "../model/features/feature";
+
+type Sections = z.ZodObject<Readonly<Record<string, z.ZodType>>>;
+
+/** What a stack file can contain with a list of features. */
+export interface StackSchema {
+  /** The sections of the core, with the charts and the application keys of the features. */
+  readonly core: typeof settingsSchema;
+  /** The sections of the core and of the features. */
+  readonly sections: Sections;
+  /** All secrets, whether a stack needs them or not. */
+  readonly secrets: readonly SecretSpec[];
+  readonly secretKeys: readonly string[];
+  /** The keys of all sections and secrets. */
+  readonly ownKeys: readonly string[];
+  /** The rule of each key and secret for its change on a running cluster. */
+  readonly changeRules: Readonly<Record<string, ChangeRule>>;
+}
+
+/** @throws Error if two features, or a feature and the core, use the same key */
+function refuseDuplicates(what: string, keys: readonly string[]): void {
+  const key = keys.find((one, index) => keys.indexOf(one) !== index);
+  if (key === undefined) return;
+  throw new Error(
+    `features/index.ts: expected each ${what} once, got "${key}" twice. Fix: rename it in its feature`,
+  );
+}
+
+function compose(features: Features): StackSchema {
+  const list = Object.values(features);
+  const secrets = [...coreSecrets, ...list.flatMap((one) => one.secrets ?? [])];
+  const secretKeys = secrets.map(({ key }) => key);
+  const ownKeys = [...Object.keys(settingsSchema.shape), ...Object.keys(features), ...secretKeys];
+  const appKeys = list.flatMap((one) => Object.entries(one.appKeys ?? {}));
+  refuseDuplicates("key of the stack file", ownKeys);
+  refuseDuplicates("key of an application", [
+    ...Object.keys(appSchema.shape),
+    ...appKeys.map(([key]) => key),
+  ]);
+  const allCharts = [...Object.values(charts), ...list.flatMap((one) => one.charts)];
+  const core = settingsSchema.extend({
+    helmValues: helmValuesSchema([...new Set(allCharts.map(({ name }) => name))]),
+    // The type of an application has the keys of the core only.
+    apps: appsSchema(
+      appSchema.safeExtend(Object.fromEntries(appKeys)) as unknown as typeof appSchema,
+    ),
+  });
+  const own = Object.entries(features).map(
+    ([key, { schema }]) => [key, schema.optional()] as const,
+  );
+  const rules = list.flatMap((one) => Object.entries(one.changes ?? {}));
+  const sections = core.extend(Object.fromEntries(own));
+  return {
+    core,
+    sections,
+    secrets,
+    secretKeys,
+    ownKeys,
+    changeRules: { ...Object.fromEntries(rules), ...changeRules },
+  };
+}
+
+const noFeatures: Features = {};
+const composed = new WeakMap<Features, StackSchema>();
+
+/** The schema of the stack file. Without a list, that of the core. */
+export function stackSchemaOf(features: Features = noFeatures): StackSchema {
+  const schema = composed.get(features) ?? compose(features);
+  composed.set(features, schema);
+  return schema;
+}
+
+/** A section that enables a feature, in one line: its example, unless every key has a default. */
+export const smallestSection = ({ schema, example }: Feature): string =>
+  JSON.stringify(schema.safeParse({}).success ? {} : parse(example));

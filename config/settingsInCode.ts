@@ -1,0 +1,125 @@
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { toleranceOfRun } from "./checks/common/tolerance";
+import { ConfigError } from "./problems/configError";
+import { joinProblems } from "./joinProblems";
+import { withDeployedVersions } from "./deployed/state/versions";
+import { unlistedFeature } from "./model/features/unlisted";
+import { withFilesBeside } from "./file/filesBeside";
+import { textFix } from "./problems/fix";
+import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
+import type { Problem } from "./problems/problem";
+import { warn, wordForCode } from "./problems/wording";
+import type { Settings, settingsSchema } from "./sections/settings";
+import { exportedResources } from "./base/pulumi/stackState";
+import { validate } from "./validate";
+import { valueAt, valueAtPath } from "./base/values";
+import { copyProblems, rememberValid } from "./copiedSettings";
+
+type Written = z.input<typeof settingsSchema>;
+type Sites = NonNullable<Written["sites"]>;
+type Optional<Owner, Key extends keyof Owner> = Omit<Owner, Key> & Partial<Pick<Owner, Key>>;
+type Frozen<Value> = Value extends object
+  ? { readonly [Key in keyof Value]: Frozen<Value[Key]> }
+  : Value;
+
+/** The sections of a stack file, without the prefix `hybrid:`. docs/configuration.md has the keys and defaults. */
+export type ClusterSettings = Frozen<
+  Omit<Written, "sites" | "policy"> & {
+    sites?: { vps?: Sites["vps"]; home?: Optional<Sites["home"], "proxmox"> };
+  }
+>;
+
+/** An entry of `nodes`. */
+export type WrittenNode = ClusterSettings["nodes"][number];
+
+/** The Outputs and promises in a value that decides which resources exist. */
+export function lateValues(value: unknown, path: readonly PropertyKey[]): readonly Problem[] {
+  if (typeof value !== "object" || value === null) return [];
+  const isOutput = pulumi.Output.isInstance(value);
+  if (!isOutput && !("then" in value && typeof value.then === "function")) {
+    return Object.entries(value).flatMap(([key, below]) =>
+      lateValues(below, [...path, Array.isArray(value) ? Number(key) : key]),
+    );
+  }
+  return [
+    {
+      path: z.core.toDotPath(path),
+      label: z.core.toDotPath(path),
+      message: `expected a plain value, got ${isOutput ? "an Output" : "a Promise"}; it decides which resources exist`,
+      ...textFix(
+        "await it in 'export = async () => { … }', as in 'await reference.getOutputValue(name)' (docs/components.md#outputs-as-arguments)",
+      ),
+    },
+  ];
+}
+
+/** @throws ConfigError unless the list is empty */
+export function throwProblems(problems: readonly Problem[]): void {
+  if (problems.length === 0) return;
+  wordForCode();
+  throw new ConfigError(problems, pulumi.getStack());
+}
+
+/** Defaults from all over the schema. Only validated settings have them all. */
+const defaulted = [
+  "cluster.gate.pollSeconds",
+  "cluster.etcd.heartbeatMilliseconds",
+  "network.reservedCidrs",
+  "sites.vps.underlayMtuBytes",
+  "registryMirrors",
+  "dns.versions",
+  "vault.refresh",
+];
+
+export const isValidated = (settings: ClusterSettings | Settings): settings is Settings =>
+  defaulted.every((path) => valueAtPath(settings, path.split(".")) !== undefined) &&
+  settings.nodes.every(({ localPathGiB }) => localPathGiB !== undefined);
+
+/** The sections that only a stack file can have. */
+function misplaced(key: string): readonly Problem[] {
+  const problem = (message: string, fix: string): readonly Problem[] => [
+    { path: key, label: `settings.${key}`, message, ...textFix(fix) },
+  ];
+  if (key === "policy") {
+    return problem(
+      "has no effect, because the policy pack starts before the program",
+      "write it as hybrid:policy into the stack's configuration",
+    );
+  }
+  if (unlistedFeature(key) === undefined) return [];
+  return problem(
+    "belongs to a feature, which only hybridStack() creates",
+    "remove it, or use a stack file (docs/components.md#what-needs-a-stack-file)",
+  );
+}
+
+/**
+ * Completes and checks settings as those of a stack file. Validated ones stay as they are, and are checked again if changed.
+ *
+ * @throws ConfigError with all problems
+ */
+export function validatedSettings(given: ClusterSettings | Settings): Settings {
+  if (isValidated(given)) {
+    // Helm takes Outputs, and the plans of features are no settings.
+    throwProblems(lateValues({ ...given, helmValues: {}, features: [] }, ["settings"]));
+    throwProblems(copyProblems(given, true));
+    return rememberValid(given);
+  }
+  wordForCode();
+  throwProblems([...lateValues(given, ["settings"]), ...Object.keys(given).flatMap(misplaced)]);
+  const stack = pulumi.getStack();
+  // Without undefined values, as in a stack file.
+  const written = JSON.parse(JSON.stringify(given)) as Record<string, unknown>;
+  const { sections, locate } = withFilesBeside(".", written);
+  const name = valueAt(written, "cluster", "name");
+  sections["cluster"] = withDeployedVersions(sections["cluster"], stack, () =>
+    exportedResources()?.filter((one) => valueAt(one, "inputs", "cluster", "name") === name),
+  );
+  const tolerates = toleranceOfRun(exportedResources);
+  const { settings, problems, warnings } = validate(sections, undefined, undefined, tolerates);
+  const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);
+  const errors = joinProblems(found, { stack, file: undefined }, (text) => void warn(text));
+  if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack);
+  return rememberValid(settings);
+}
