@@ -9,8 +9,8 @@ export const hybridStack = (): StackOutputs => createProgram(features);
 
 export { features, type StackOutputs };
 export { App, type AppArgs } from "./components/app";
-export type { ClusterSecrets, HybridClusterInputs } from "./components/clusterDefaults";
-export type { CustomContext } from "./components/custom";
+export type { ClusterSecrets, HybridClusterInputs } from "./components/cluster/defaults";
+export type { CustomContext } from "./components/run/custom";
 export { EtcdSnapshots, type EtcdSnapshotsArgs } from "./components/etcdSnapshots";
 export { createFeatures, type FeaturesArgs } from "./components/features/createFeatures";
 export { GaleraDns, type GaleraDnsArgs } from "./components/galeraDns";
@@ -22,8 +22,8 @@ export {
 } from "./components/gpuInference";
 export { homeAccess } from "./components/homeAccess";
 export { HybridCluster, type HybridClusterArgs } from "./components/hybridCluster";
-export type { InCluster } from "./components/inCluster";
-export { type MockedResource, type MockedRun, setMocks } from "./components/mocks";
+export type { InCluster } from "./components/cluster/inCluster";
+export { type MockedResource, type MockedRun, setMocks } from "./components/run/mocks";
 export { PersistentAuth, type PersistentAuthArgs } from "./components/persistentAuth";
 export { CertManager, type CertManagerArgs } from "./components/platform/certManager";
 export { ClusterNetwork, type ClusterNetworkArgs } from "./components/platform/clusterNetwork";
@@ -32,7 +32,7 @@ export { sharedGateway, type SharedGatewayArgs } from "./components/platform/sha
 export { ProviderDns, type ProviderDnsArgs } from "./components/providerDns";
 export { TalosNode, type TalosNodeArgs, type WorkerArgs } from "./components/talosNode";
 export { Vault, type VaultArgs } from "./components/vault";
-export { vendorProviders } from "./components/vendorProviders";
+export { vendorProviders } from "./components/machines/vendorProviders";
 export type { WrittenApp } from "./config/sections/app";
 export { gatewayApiChart } from "./config/base/kubernetes/gatewayApiChart";
 export { loadConfig, type Secrets } from "./config/load";

@@ -1,7 +1,7 @@
 import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "./dependencies";
+import { type Dependencies, dependenciesOf } from "./run/dependencies";
 import type { Settings } from "../config/sections/settings";
 import type { DnsCredentials } from "./dns/credentials";
 import { externalDnsValues, pdnsWebhookValues, powerDnsOperatorValues } from "./dns/chartValues";
@@ -20,7 +20,7 @@ import {
   joinCluster,
   requireSetting,
   type WithInputs,
-} from "./inCluster";
+} from "./cluster/inCluster";
 import { installChart } from "./platform/charts";
 import { openDigest } from "./platform/storageSecrets";
 

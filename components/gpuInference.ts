@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "./dependencies";
+import { type Dependencies, dependenciesOf } from "./run/dependencies";
 import { coreLoginOf } from "../config/model/features/coreLogin";
 import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/sections/settings";
 import { clientSecretIn } from "./features/clientSecret";
 import type { SharedSecret } from "./features/context";
-import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./inCluster";
+import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./cluster/inCluster";
 import { createClientSecrets, createLoginSecret } from "./inference/clientSecrets";
 import { createGpuStack } from "./inference/gpuStack";
 import { deploymentSpec, pullSpec } from "./inference/modelServer";

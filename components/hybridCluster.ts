@@ -6,22 +6,22 @@ import { orRefuse } from "../config/problems/refusal";
 import type { Role, Settings, Site } from "../config/sections/settings";
 import { isValidated } from "../config/settingsInCode";
 import { namespace } from "../config/file/stackKeys";
-import { clusterAccess } from "./clusterAccess";
+import { clusterAccess } from "./cluster/access";
 import {
   type ClusterSecrets,
   completeCluster,
   type HybridClusterArgs,
   type HybridClusterInputs,
   secretsFrom,
-} from "./clusterDefaults";
-import { clusterMembers, type MembersWithWorkers } from "./clusterMembers";
+} from "./cluster/defaults";
+import { clusterMembers, type MembersWithWorkers } from "./cluster/members";
 import { planZones } from "../config/model/dns/plan";
 import { clusterMtu, type MtuChain } from "../config/model/network/mtuChain";
 import { placementOf } from "../config/model/nodes/placement";
 import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
-import { warnOfOldEngine } from "./oldEngine";
+import { warnOfOldEngine } from "./run/oldEngine";
 import { PersistentAuth } from "./persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
@@ -29,7 +29,7 @@ import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
-import { publishedPorts } from "./publishedPorts";
+import { publishedPorts } from "./cluster/publishedPorts";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may

@@ -21,7 +21,7 @@ import { registryCredentials } from "./apps/registry";
 import { prepareVolumeBackups } from "./apps/volumeBackups";
 import { claimBackups } from "./backup/claims/claimBackups";
 import { objectBackups } from "./backup/objects";
-import { type CustomContext, runCustom } from "./custom";
+import { type CustomContext, runCustom } from "./run/custom";
 import { EtcdSnapshots } from "./etcdSnapshots";
 import { createFeatures } from "./features/createFeatures";
 import { GaleraDns } from "./galeraDns";
@@ -37,7 +37,7 @@ import { markCluster } from "./platform/stackMark";
 import { ProviderDns } from "./providerDns";
 import { Vault } from "./vault";
 import { createLoginJob } from "./vault/loginJob";
-import { vendorProviders } from "./vendorProviders";
+import { vendorProviders } from "./machines/vendorProviders";
 
 /** The outputs of the stack, by name. */
 export type StackOutputs = Readonly<Record<string, unknown>>;

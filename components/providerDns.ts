@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../catalog";
 import type { Settings } from "../config/sections/settings";
-import { type Dependencies, dependenciesOf } from "./dependencies";
+import { type Dependencies, dependenciesOf } from "./run/dependencies";
 import { providerDnsValues, providerSecret } from "./dns/provider";
 import { guardSection } from "./gate/changeGuard";
 import { installChart } from "./platform/charts";

@@ -10,8 +10,8 @@ import type {
   Site,
   VpsNodeSettings,
 } from "../config/sections/settings";
-import { checkedWorkerArgs, type Worker, workerOptions } from "./addedWorker";
-import { rejectedRebootHook, talosWaitHooks } from "./configurationErrors";
+import { checkedWorkerArgs, type Worker, workerOptions } from "./cluster/addedWorker";
+import { rejectedRebootHook, talosWaitHooks } from "./talos/configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
 import { ownMachine, ownMachineHooks } from "./machines/own/ownMachine";

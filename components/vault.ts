@@ -1,7 +1,7 @@
 import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "./dependencies";
+import { type Dependencies, dependenciesOf } from "./run/dependencies";
 import { coreLoginOf } from "../config/model/features/coreLogin";
 import type { Settings } from "../config/sections/settings";
 import type { BackupSecretKey, VaultSecretKey } from "../config/base/secrets/coreSecrets";
@@ -9,7 +9,7 @@ import { requiredSecrets } from "../config/model/cluster/neededSecrets";
 import { rootsFor } from "../config/model/cluster/hostnames";
 import { placementOf } from "../config/model/nodes/placement";
 import { topologyOf } from "../config/model/nodes/topology";
-import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./inCluster";
+import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./cluster/inCluster";
 import type { PersistentAuth } from "./persistentAuth";
 import { bucketSecretKeys } from "./platform/bucketUpload";
 import { installChart } from "./platform/charts";

@@ -3,7 +3,7 @@ import type { AppInCode } from "../../config/model/apps/inCode";
 import { resolvedAppsOf, withResolvedApps } from "../../config/model/apps/resolved";
 import type { AppSettings } from "../../config/sections/app";
 import type { Settings } from "../../config/sections/settings";
-import { ofCluster } from "../ofCluster";
+import { ofCluster } from "../run/ofCluster";
 
 /** The pods behind a route. */
 export interface RoutePods {

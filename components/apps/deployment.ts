@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { textAt } from "../../config/base/json";
 import type { App } from "../../config/model/apps/apps";
 import { deployedResources } from "../../config/base/pulumi/stackState";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import {

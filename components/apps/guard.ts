@@ -25,7 +25,7 @@ import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
 import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
 import { movedShareWarnings } from "../platform/shareLinks";
-import { publishedPorts } from "../publishedPorts";
+import { publishedPorts } from "../cluster/publishedPorts";
 import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
 import { deployedApps, textsInState } from "./deployedApps";
 import { dollarWarnings } from "./expansion";

@@ -11,7 +11,7 @@ import {
   servingNamespace,
 } from "../../config/model/apps/scaleToZero";
 import { operatorObject } from "../platform/operatorObject";
-import { type PublicRouteArgs, publicRoute } from "../publicRoute";
+import { type PublicRouteArgs, publicRoute } from "./publicRoute";
 import type { AppConfiguration } from "./configuration";
 import { deploymentOptions, pullSeconds } from "./deployment";
 import { knativePodSpec } from "./knativePod";

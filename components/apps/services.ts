@@ -17,7 +17,7 @@ import {
 import { type App, frontPort } from "../../config/model/apps/apps";
 import { isHomeOnly } from "../../config/model/network/homeAccess";
 import { onHomeAddresses } from "../home/proxy";
-import { type PublicRouteArgs, publicRoute } from "../publicRoute";
+import { type PublicRouteArgs, publicRoute } from "./publicRoute";
 import { allDeclared } from "./declarations";
 import { homeOf } from "./home";
 import { routesService } from "./names";

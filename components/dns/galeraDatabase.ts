@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { installChart } from "../platform/charts";
 import { createRecipient } from "../platform/sealBackup";

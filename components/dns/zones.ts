@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Json, objectsAt, textAt } from "../../config/base/json";
 import { dnsNamespace } from "./names";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { configHashKey } from "../platform/storageSecrets";
 import { synchronizeZones, type ZoneSettings } from "./synchronize";

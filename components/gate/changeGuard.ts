@@ -17,7 +17,7 @@ import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { appsInState } from "../apps/deployedApps";
 import { repositoryKeyProblems } from "../backup/keyRotation";
-import { clusterCount, ofCluster } from "../ofCluster";
+import { clusterCount, ofCluster } from "../run/ofCluster";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
 import { rejectDuringRestore } from "./unfinishedRestore";

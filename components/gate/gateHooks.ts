@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { clientCertificate, type CertificateAuthority } from "../certificates/clientCertificate";
 import { validFor } from "../certificates/validity";
-import { errorHook, report, resourceHook } from "../hooks";
+import { errorHook, report, resourceHook } from "../run/hooks";
 import { probeApiServer } from "./apiServer";
 import { ChangeLock } from "./changeLock";
 import type { StatusClients } from "./clusterStatus";

@@ -11,7 +11,7 @@ import {
 } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
 import { parseQuantity } from "../../config/base/quantity";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "./clusterProvider";
 import type { Connection } from "./connection";
 import { ImagePulls } from "./imagePulls";

@@ -13,7 +13,7 @@ import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { HomeNodeSettings } from "../../config/sections/settings";
 import { deployedResources } from "../../config/base/pulumi/stackState";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { refreshCommand } from "./movedVms";
 
 /*

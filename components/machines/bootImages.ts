@@ -17,7 +17,7 @@ import {
   ownImage,
   type Schematic,
   snapshotSelector,
-} from "../schematic";
+} from "../talos/schematic";
 import type { HetznerMachineArgs } from "./hetznerMachine";
 import { awaitImageBuild } from "./imageBuild";
 import { snapshotCommands } from "./snapshotCommands";

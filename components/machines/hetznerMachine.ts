@@ -2,7 +2,7 @@ import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import type { VpsNodeSettings } from "../../config/sections/settings";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import type { Machine, MachineOptions } from "./machine";
 import { rejectUnsafeServerUpdate } from "./unsafeUpdates";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { errorHook, report } from "../hooks";
+import { errorHook, report } from "../run/hooks";
 
 /** Proxmox's errors for a URL that does not respond within 180 seconds. */
 const timedOut = /invalid server response: '(500 read timeout|504|524)/;

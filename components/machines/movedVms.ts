@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Json, numberAt, textAt } from "../../config/base/json";
 import { reportFact } from "../../config/base/pulumi/runFacts";
 import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 
 const connectMilliseconds = 3_000;
 

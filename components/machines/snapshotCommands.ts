@@ -1,5 +1,5 @@
 import type { Settings } from "../../config/sections/settings";
-import { diskImageUrl, nodeSchematic, snapshotSelector } from "../schematic";
+import { diskImageUrl, nodeSchematic, snapshotSelector } from "../talos/schematic";
 
 /** The two commands that register the schematic and create the snapshot from which new VPS boot, indented. */
 export function snapshotCommands(settings: Settings): string {

@@ -4,7 +4,7 @@ import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import type { ClientCredentials } from "../certificates/clientCertificate";
 import { hasEtcdData, listResources } from "../gate/machineState";
 import { callTalos } from "../gate/talosApi";
-import { report } from "../hooks";
+import { report } from "../run/hooks";
 import { waitCauseOf, waitPage } from "./waitCauses";
 
 /** A request of the Talos provider. */

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isList, type Json, numberAt, objectsAt, textAt, valueAt } from "../../config/base/json";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 
 /* These hooks do not run in a preview, which `hybrid recover` needs. */
 

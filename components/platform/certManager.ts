@@ -2,7 +2,7 @@ import { charts } from "../../catalog";
 import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "../dependencies";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import { certManagerValues } from "./certManagerValues";
 import { installChart } from "./charts";
 import { type ClusterIssuerArgs, clusterIssuerSpec } from "./clusterIssuer";

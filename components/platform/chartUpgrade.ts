@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { InstalledChart } from "../../catalog";
 import { parseVersion } from "../../config/base/versions";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
 import { applyDefinitions } from "./chartDefinitions";
 

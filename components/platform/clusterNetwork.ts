@@ -5,7 +5,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import { clusterwidePolicy } from "../../config/base/kubernetes/ciliumPolicy";
-import { type Dependencies, dependenciesOf } from "../dependencies";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";

@@ -10,7 +10,7 @@ import {
   machinesWithVolumes,
   proxmoxStorageClass,
 } from "../../config/model/storage/volumeClasses";
-import { type Dependencies, dependenciesOf } from "../dependencies";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import { hasOtherLocations } from "../../config/model/nodes/labels";
 import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";

@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { printedChange } from "../../config/problems/printedFix";
 import { formatValue } from "../../config/problems/problem";
 import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { keyName } from "../../config/problems/wording";
 
 /** Datastores by StorageClass, from the inputs of the Proxmox CSI driver's release. */

@@ -6,7 +6,7 @@ import { terminatesTls, tlsAtProxyKey } from "../../config/model/network/gateway
 import { type Json, textAt } from "../../config/base/json";
 import { annotationPrefix } from "../dns/chartValues";
 import { routeRecord, synchronizeZones, type ZoneSettings } from "../dns/synchronize";
-import { report, resourceHook } from "../hooks";
+import { report, resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import {
   gatewayName,

@@ -1,6 +1,6 @@
 import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
-import { extensionsOf, gvisorExtension } from "../schematic";
+import { extensionsOf, gvisorExtension } from "../talos/schematic";
 
 /** The RuntimeClass of gVisor; undefined if no node has its extension. */
 export function gvisorRuntime(settings: Settings) {

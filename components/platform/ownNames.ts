@@ -7,7 +7,7 @@ import { extendsCoreDns, ownNameAddresses } from "../../config/model/cluster/own
 import { warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
 import { allRoutes, type RouteSettings } from "../apps/routes";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { type Connection, isNotFound } from "../kubernetes/connection";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";

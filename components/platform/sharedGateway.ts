@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "../dependencies";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
 import { managedZones } from "../../config/model/dns/managedZones";
 import { listenerHostnames } from "../../config/model/apps/apps";

@@ -1,6 +1,6 @@
 import type { NodeSettings, Settings } from "../../config/sections/settings";
 import { runsWorkloads } from "../../config/model/nodes/topology";
-import { apiUrl } from "../kubeconfig";
+import { apiUrl } from "../certificates/kubeconfig";
 import { kubePrismPort } from "./machine";
 
 /** The fields below `cluster` of the v1alpha1 document that this program sets. */

@@ -4,7 +4,7 @@ import { printedChange } from "../../config/problems/printedFix";
 import { isList, isObject, type Json, templateText, textAt, valueAt } from "../../config/base/json";
 import { encryptionChange } from "../../config/model/storage/diskEncryption";
 import { formatValue } from "../../config/problems/problem";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { versionChange } from "./versions";
 import { keyName } from "../../config/problems/wording";
 

@@ -8,7 +8,7 @@ import {
   installerImage,
   nodeSchematic,
   type Platform,
-} from "../schematic";
+} from "./schematic";
 import {
   gpuLabelKey,
   gpuOperatorLabels,

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { textAt } from "../../config/base/json";
 import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
 import type { Settings } from "../../config/sections/settings";
-import { resourceHook } from "../hooks";
+import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { isNotFound } from "../kubernetes/connection";
 import { configHashKey } from "../platform/storageSecrets";

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { allDeclared, withAppsInCode } from "../../components/apps/declarations";
 import type { FeatureComponent } from "../../components/features/context";
 import { configHashKey, openDigest } from "../../components/platform/storageSecrets";
-import { publishedPorts } from "../../components/publishedPorts";
+import { publishedPorts } from "../../components/cluster/publishedPorts";
 import { publicKeyOf } from "./keys";
 import { namespace, type RemoteAccess, serverName } from "./schema";
 import { ports, serverFiles } from "./serverFiles";

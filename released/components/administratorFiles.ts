@@ -1,1 +1,1 @@
-export * from "../../components/administratorFiles";
+export * from "../../components/certificates/administratorFiles";

@@ -1,1 +1,1 @@
-export * from "../../components/clusterAccess";
+export * from "../../components/cluster/access";

@@ -1,1 +1,1 @@
-export * from "../../components/clusterMembers";
+export * from "../../components/cluster/members";

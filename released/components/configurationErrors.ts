@@ -1,1 +1,1 @@
-export * from "../../components/configurationErrors";
+export * from "../../components/talos/configurationErrors";

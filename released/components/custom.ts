@@ -1,1 +1,1 @@
-export * from "../../components/custom";
+export * from "../../components/run/custom";

@@ -1,1 +1,1 @@
-export * from "../../components/dependencies";
+export * from "../../components/run/dependencies";

@@ -1,1 +1,1 @@
-export * from "../../components/firewallRules";
+export * from "../../components/cluster/firewallRules";

@@ -1,1 +1,1 @@
-export * from "../../components/kubeconfig";
+export * from "../../components/certificates/kubeconfig";

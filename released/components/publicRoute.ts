@@ -1,1 +1,1 @@
-export * from "../../components/publicRoute";
+export * from "../../components/apps/publicRoute";

@@ -1,1 +1,1 @@
-export * from "../../components/publishedPorts";
+export * from "../../components/cluster/publishedPorts";

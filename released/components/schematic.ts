@@ -1,1 +1,1 @@
-export * from "../../components/schematic";
+export * from "../../components/talos/schematic";

@@ -1,1 +1,1 @@
-export * from "../../components/talosconfig";
+export * from "../../components/certificates/talosconfig";

@@ -1,1 +1,1 @@
-export * from "../../components/vendorProviders";
+export * from "../../components/machines/vendorProviders";

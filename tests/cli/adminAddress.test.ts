@@ -18,7 +18,7 @@ import {
   type ClientCredentials,
 } from "../../components/certificates/clientCertificate";
 import { validFor } from "../../components/certificates/validity";
-import { vpsFirewallRules } from "../../components/firewallRules";
+import { vpsFirewallRules } from "../../components/cluster/firewallRules";
 import { probeApiServer } from "../../components/gate/apiServer";
 import { takeFailedConnections } from "../../components/gate/failedConnections";
 import { callTalos } from "../../components/gate/talosApi";

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
-import { kubeconfigOf } from "../../components/kubeconfig";
+import { kubeconfigOf } from "../../components/certificates/kubeconfig";
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
 import { clusterMarkPath } from "../../config/base/kubernetes/clusterMark";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";

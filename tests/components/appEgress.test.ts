@@ -3,7 +3,7 @@ import { App } from "../../components/app";
 import { guardApps } from "../../components/apps/guard";
 import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import { inferenceLabels, inferenceNamespace, proxyPort } from "../../components/inference/names";
-import { publicRoute } from "../../components/publicRoute";
+import { publicRoute } from "../../components/apps/publicRoute";
 import type { AppInput } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import type { Settings } from "../../config/sections/settings";

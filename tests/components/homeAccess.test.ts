@@ -7,7 +7,7 @@ import { declareApp } from "../../components/apps/fromTypeScript";
 import { appsInState } from "../../components/apps/deployedApps";
 import { guardApps } from "../../components/apps/guard";
 import { homeAccess } from "../../components/homeAccess";
-import { setMocks } from "../../components/mocks";
+import { setMocks } from "../../components/run/mocks";
 import type { AppInput } from "../../config/sections/app";
 import { type Json, objectsAt, valueAt } from "../../config/base/json";
 import { accessWarnings } from "../../config/deployed/apps/changes";

@@ -10,7 +10,7 @@ import {
   TalosNode,
   Vault,
 } from "../../api";
-import { publicRoute } from "../../components/publicRoute";
+import { publicRoute } from "../../components/apps/publicRoute";
 import { removalFix, secretFix, settingFix } from "../../config/problems/fix";
 import { worded, wordForCode } from "../../config/problems/wording";
 import { allSecretKeys } from "../../config/base/secrets/coreSecrets";

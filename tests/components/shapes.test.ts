@@ -1,6 +1,6 @@
 import { parse, parseAllDocuments } from "yaml";
 import { renderedFiles } from "../../cli/deploy/render/renderedFiles";
-import { vendorProviders } from "../../components/vendorProviders";
+import { vendorProviders } from "../../components/machines/vendorProviders";
 import { isList, isObject, type Json, valueAt } from "../../config/base/json";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { validate } from "../../config/validate";

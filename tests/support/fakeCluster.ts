@@ -8,7 +8,7 @@ import path from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { stringify } from "yaml";
 import { administratorCredentials } from "../../components/certificates/credentials";
-import { kubeconfig } from "../../components/kubeconfig";
+import { kubeconfig } from "../../components/certificates/kubeconfig";
 import { ApiError, type Call } from "../../components/kubernetes/connection";
 import { clusterMarkPath } from "../../config/base/kubernetes/clusterMark";
 import { type Json, type JsonObject, mergeJson, textAt, valueAt } from "../../config/base/json";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { setMocks } from "../../components/mocks";
+import { setMocks } from "../../components/run/mocks";
 import { isObject, type Json } from "../../config/base/json";
 
 // The SDK records the stack trace of each resource for the engine, and Jest maps every frame to its source.

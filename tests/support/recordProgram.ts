@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { setMocks } from "../../components/mocks";
+import { setMocks } from "../../components/run/mocks";
 import type { Features } from "../../config/model/features/feature";
 import type { Properties } from "../../simulation/plugins/values";
 import type { Simulation } from "./record";

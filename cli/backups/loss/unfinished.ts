@@ -1,4 +1,4 @@
-import { apiUrl } from "../../../components/kubeconfig";
+import { apiUrl } from "../../../components/certificates/kubeconfig";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { unfinishedRestore } from "../../../config/base/pulumi/restoreRun";
 import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";

@@ -1,4 +1,4 @@
-import { schematic, snapshotLabels } from "../../../components/schematic";
+import { schematic, snapshotLabels } from "../../../components/talos/schematic";
 import { settingsSchema } from "../../../config/sections/settings";
 import { parseStackFile } from "../../../config/file/stackText";
 import { validParts } from "../../../config/sections/values/validParts";

@@ -1,4 +1,4 @@
-import { imageKind } from "../../../components/schematic";
+import { imageKind } from "../../../components/talos/schematic";
 import { configuredInstaller, nodeInstaller } from "../../../components/talos/installer";
 import { deployedVersions, versionKeys } from "../../../config/deployed/state/versions";
 import { schematicIdOf, shortSchematic } from "../../../config/model/nodes/schematicId";

@@ -19,7 +19,7 @@ import {
   unfitHardware,
   volumesLabel,
 } from "../../../components/machines/own/installation";
-import { diskImageUrl, schematic } from "../../../components/schematic";
+import { diskImageUrl, schematic } from "../../../components/talos/schematic";
 import { shareKey } from "../../../config/model/storage/machineShares";
 import { networkOf } from "../../../config/base/cidr";
 import { ipv4 } from "../../../config/sections/values/formats";

@@ -1,4 +1,4 @@
-import { imageKind } from "../../../components/schematic";
+import { imageKind } from "../../../components/talos/schematic";
 import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { imageSuffix } from "../../../config/model/nodes/proxmoxHosts";
 import { isOwnMachine, isVm, vendorOf } from "../../../config/model/nodes/topology";

@@ -12,7 +12,7 @@ import { mariaDbSpec } from "../../../components/dns/mariaDb";
 import { configurationFiles } from "../../../components/dns/nameServerConfiguration";
 import { networkPolicies } from "../../../components/dns/networkPolicies";
 import { providerDnsValues } from "../../../components/dns/provider";
-import { vpsFirewallRules } from "../../../components/firewallRules";
+import { vpsFirewallRules } from "../../../components/cluster/firewallRules";
 import { homeObjects } from "../../../components/homeAccess";
 import {
   devicePluginValues,
@@ -32,8 +32,8 @@ import {
 } from "../../../components/platform/localPathValues";
 import { metadataDeny } from "../../../components/platform/metadataPolicy";
 import { proxmoxCsiValuesOf } from "../../../components/platform/proxmoxCsiValues";
-import { publishedPorts } from "../../../components/publishedPorts";
-import { imageKind, nodeSchematic } from "../../../components/schematic";
+import { publishedPorts } from "../../../components/cluster/publishedPorts";
+import { imageKind, nodeSchematic } from "../../../components/talos/schematic";
 import {
   externalSecretsValues,
   reloaderValues,

@@ -6,7 +6,7 @@ import {
   nodeSchematic,
   type Schematic,
   snapshotSelector,
-} from "../../../components/schematic";
+} from "../../../components/talos/schematic";
 import { type Json, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { hasSite } from "../../../config/model/nodes/topology";

@@ -2,7 +2,7 @@ import { z } from "zod";
 import {
   type AdministratorFiles,
   administratorFiles,
-} from "../../../components/administratorFiles";
+} from "../../../components/certificates/administratorFiles";
 import type { ClientAuthorities } from "../../../components/certificates/credentials";
 import {
   type ExportedState,

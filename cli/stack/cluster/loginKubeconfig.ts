@@ -1,5 +1,5 @@
-import { apiEndpointNodes } from "../../../components/administratorFiles";
-import { kubeconfigOf } from "../../../components/kubeconfig";
+import { apiEndpointNodes } from "../../../components/certificates/administratorFiles";
+import { kubeconfigOf } from "../../../components/certificates/kubeconfig";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
 import { kubeconfigUser } from "../../../features/login/kubernetes";

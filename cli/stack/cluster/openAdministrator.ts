@@ -1,14 +1,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { apiEndpointNodes } from "../../../components/administratorFiles";
+import { apiEndpointNodes } from "../../../components/certificates/administratorFiles";
 import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
 import { probeApiServer } from "../../../components/gate/apiServer";
 import type { StatusClients } from "../../../components/gate/clusterStatus";
 import { listEtcdMembers } from "../../../components/gate/etcdMembers";
-import { kubeconfig } from "../../../components/kubeconfig";
+import { kubeconfig } from "../../../components/certificates/kubeconfig";
 import { accessOfText } from "../../../components/kubernetes/clusterAccess";
-import { talosconfig } from "../../../components/talosconfig";
+import { talosconfig } from "../../../components/certificates/talosconfig";
 import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
 import type { Settings } from "../../../config/sections/settings";
 import type { Route } from "./apiServers";

@@ -4,7 +4,7 @@ import { administratorCredentials, decoded } from "../../../components/certifica
 import { listDirectory } from "../../../components/gate/machineState";
 import type { Hardware } from "../../../components/machines/own/hardware";
 import { resetLabels } from "../../../components/machines/own/installation";
-import { talosconfig } from "../../../components/talosconfig";
+import { talosconfig } from "../../../components/certificates/talosconfig";
 import { objectAt, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import type { MachineKeys } from "../../../config/deployed/state/nodes";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Json, numberAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { report } from "../../hooks";
+import { report } from "../../run/hooks";
 import type { Connection } from "../../kubernetes/connection";
 import { containerStatuses, ImagePulls } from "../../kubernetes/imagePulls";
 import { isReady } from "../../kubernetes/readiness";

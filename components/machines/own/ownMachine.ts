@@ -10,7 +10,7 @@ import type { ClientCredentials } from "../../certificates/clientCertificate";
 import { decoded } from "../../certificates/credentials";
 import { valueOf } from "../../gate/gateHooks";
 import { listResources, machineStage } from "../../gate/machineState";
-import { report, resourceHook } from "../../hooks";
+import { report, resourceHook } from "../../run/hooks";
 import type { Machine, MachineOptions } from "../machine";
 import { readHardware, wipe } from "./hardware";
 import { linkRefusals, planInstallation, refusalText } from "./installation";

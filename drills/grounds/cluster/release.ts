@@ -3,7 +3,7 @@ import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
 import { plugins } from "../../../catalog/plugins";
 import { bridgeWithPartialTimeouts, talosBridgeSetting } from "../../../simulation/plugins/bridge";
-import { schematic, snapshotLabels } from "../../../components/schematic";
+import { schematic, snapshotLabels } from "../../../components/talos/schematic";
 import { guestAgent } from "../../../config/model/nodes/talosExtensions";
 import { isOlder } from "../../../config/base/versions";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";

@@ -1,6 +1,6 @@
 import type { ClusterSettings, HybridClusterInputs } from "../../../api";
 import { defaultVersions } from "../../../catalog/images";
-import { schematic, snapshotLabels } from "../../../components/schematic";
+import { schematic, snapshotLabels } from "../../../components/talos/schematic";
 import { type Json, valueAt } from "../../../config/base/json";
 import { guestAgent } from "../../../config/model/nodes/talosExtensions";
 import type { HeldVersions } from "../../../config/deployed/state/upgradeRun";

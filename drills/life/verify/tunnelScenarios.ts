@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { talosconfig } from "../../../components/talosconfig";
+import { talosconfig } from "../../../components/certificates/talosconfig";
 import { defaultVersions } from "../../../catalog/images";
 import type { JsonObject } from "../../../config/base/json";
 import { parseSettings } from "../../../config/stackSettings";

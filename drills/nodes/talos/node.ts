@@ -12,9 +12,9 @@ import {
   type ClientAuthorities,
 } from "../../../components/certificates/credentials";
 import { validFor } from "../../../components/certificates/validity";
-import { apiUrl } from "../../../components/kubeconfig";
+import { apiUrl } from "../../../components/certificates/kubeconfig";
 import { serializeDocument } from "../../../components/talos/document";
-import { talosconfig } from "../../../components/talosconfig";
+import { talosconfig } from "../../../components/certificates/talosconfig";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
 import type { HomeNodeSettings, Settings } from "../../../config/sections/settings";

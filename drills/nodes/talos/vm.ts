@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
-import type { Platform } from "../../../components/schematic";
+import type { Platform } from "../../../components/talos/schematic";
 import { systemDiskGiB } from "../../../config/model/storage/systemDisk";
 import type { HomeNodeSettings } from "../../../config/sections/settings";
 import { run, until } from "../../grounds/daemons/command";

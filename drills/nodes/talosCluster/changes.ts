@@ -1,5 +1,5 @@
 import { probeApiServer } from "../../../components/gate/apiServer";
-import { apiUrl } from "../../../components/kubeconfig";
+import { apiUrl } from "../../../components/certificates/kubeconfig";
 import { seconds } from "../../grounds/daemons/command";
 import { stack } from "../../harness/owner";
 import { clientsOf, type Context, eventually, expectWholeCluster } from "./checks";

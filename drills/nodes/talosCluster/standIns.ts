@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { administratorCredentials } from "../../../components/certificates/credentials";
-import { kubeconfig } from "../../../components/kubeconfig";
+import { kubeconfig } from "../../../components/certificates/kubeconfig";
 import { vaultNamespace } from "../../../components/vault/names";
 import { textAt } from "../../../config/base/json";
 import { proxmoxMachines } from "../../../simulation/proxmox/machines";

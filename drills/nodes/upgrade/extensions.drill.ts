@@ -1,4 +1,4 @@
-import { nodeSchematic } from "../../../components/schematic";
+import { nodeSchematic } from "../../../components/talos/schematic";
 import { textAt } from "../../../config/base/json";
 import { schematicAnnotation } from "../../../config/model/nodes/schematicId";
 import { parseSettings } from "../../../config/stackSettings";

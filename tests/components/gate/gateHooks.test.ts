@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { GateHooks, type GateHooksArgs } from "../../../components/gate/gateHooks";
 import { ChangeLock } from "../../../components/gate/changeLock";
-import { setMocks } from "../../../components/mocks";
+import { setMocks } from "../../../components/run/mocks";
 import {
   type Authorities,
   certificateAuthority,

@@ -1,5 +1,5 @@
 import { Connection } from "../../../components/kubernetes/connection";
-import { nodeSchematic } from "../../../components/schematic";
+import { nodeSchematic } from "../../../components/talos/schematic";
 import { serializeDocument } from "../../../components/talos/document";
 import { machinePatch } from "../../../components/talos/machine";
 import { pendingSchematics } from "../../../components/talos/pendingSchematics";

@@ -1,4 +1,4 @@
-import type { FirewallRule } from "../../../../components/firewallRules";
+import type { FirewallRule } from "../../../../components/cluster/firewallRules";
 import { inside, run, waitFor } from "../command";
 import { programOf } from "../prerequisites";
 import { Daemon, type Host } from "../segment";

@@ -4,7 +4,7 @@ import { configHashKey } from "../../../../components/platform/storageSecrets";
 import type { Json, JsonObject } from "../../../../config/base/json";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));
-jest.mock("../../../../components/hooks", () => ({ report: () => undefined }));
+jest.mock("../../../../components/run/hooks", () => ({ report: () => undefined }));
 
 const ready = { conditions: [{ type: "Ready", status: "True" }] };
 const waiting = (reason: string) => ({ waiting: { reason } });

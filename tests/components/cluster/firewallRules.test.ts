@@ -1,6 +1,6 @@
-import { firewallRules, vpsFirewallRules } from "../../components/firewallRules";
-import { publishedPorts } from "../../components/publishedPorts";
-import { settings } from "../support/settings";
+import { firewallRules, vpsFirewallRules } from "../../../components/cluster/firewallRules";
+import { publishedPorts } from "../../../components/cluster/publishedPorts";
+import { settings } from "../../support/settings";
 
 const anyAddress = ["0.0.0.0/0", "::/0"];
 const openTo = (sources: readonly string[]) =>

@@ -1,42 +1,42 @@
 // @lazyImports
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { textFix } from "../config/problems/fix";
-import { gatewayApiChart } from "../config/base/kubernetes/gatewayApiChart";
-import { generatorContract } from "../config/model/nodes/talosLibrary";
-import { hasAccountAt, hasSite } from "../config/model/nodes/topology";
-import { parsePath } from "../config/problems/problem";
-import { guarded, guardRun } from "../config/problems/refusal";
-import { hasEngine, isInline, ofRun } from "../config/base/pulumi/run";
-import { keyName, warn } from "../config/problems/wording";
-import type { Settings } from "../config/sections/settings";
+import { textFix } from "../../config/problems/fix";
+import { gatewayApiChart } from "../../config/base/kubernetes/gatewayApiChart";
+import { generatorContract } from "../../config/model/nodes/talosLibrary";
+import { hasAccountAt, hasSite } from "../../config/model/nodes/topology";
+import { parsePath } from "../../config/problems/problem";
+import { guarded, guardRun } from "../../config/problems/refusal";
+import { hasEngine, isInline, ofRun } from "../../config/base/pulumi/run";
+import { keyName, warn } from "../../config/problems/wording";
+import type { Settings } from "../../config/sections/settings";
 import type {
   BackupSecretKey,
   SecretKey,
   VaultSecretKey,
-} from "../config/base/secrets/coreSecrets";
+} from "../../config/base/secrets/coreSecrets";
 import {
   type ClusterSettings,
   isValidated,
   throwProblems,
   validatedSettings,
-} from "../config/settingsInCode";
-import { namespace } from "../config/file/stackKeys";
+} from "../../config/settingsInCode";
+import { namespace } from "../../config/file/stackKeys";
 import {
   type HeldVersions,
   parseHeldVersions,
   upgradeVariable,
-} from "../config/deployed/state/upgradeRun";
-import { valueAtPath } from "../config/base/values";
-import { declarationsOf } from "./apps/declarations";
-import { guardAppData } from "./apps/guard";
-import { authUrnOf } from "./deletions/findings";
-import { guardCluster, guardedComponents } from "./gate/changeGuard";
-import { mapInput } from "./kubernetes/inputs";
-import { annotateObjects } from "./kubernetes/transformations";
-import { PersistentAuth } from "./persistentAuth";
-import { withHelmValues } from "./platform/charts";
-import { providerAt } from "./vendorProviders";
+} from "../../config/deployed/state/upgradeRun";
+import { valueAtPath } from "../../config/base/values";
+import { declarationsOf } from "../apps/declarations";
+import { guardAppData } from "../apps/guard";
+import { authUrnOf } from "../deletions/findings";
+import { guardCluster, guardedComponents } from "../gate/changeGuard";
+import { mapInput } from "../kubernetes/inputs";
+import { annotateObjects } from "../kubernetes/transformations";
+import { PersistentAuth } from "../persistentAuth";
+import { withHelmValues } from "../platform/charts";
+import { providerAt } from "../machines/vendorProviders";
 
 type Key = SecretKey | BackupSecretKey | VaultSecretKey;
 

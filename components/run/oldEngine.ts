@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { messageOf } from "../config/base/messageOf";
-import { engineAdvisory, oldestSafeEngine } from "../config/base/pulumi/engineVersion";
+import { messageOf } from "../../config/base/messageOf";
+import { engineAdvisory, oldestSafeEngine } from "../../config/base/pulumi/engineVersion";
 
 /** The engine does not tell its version, but it compares it with a range. */
 export function warnOfOldEngine(): void {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { stringify } from "yaml";
-import type { HomeNodeSettings, NodeSettings, Settings } from "../config/sections/settings";
-import { guestAgent } from "../config/model/nodes/talosExtensions";
+import type { HomeNodeSettings, NodeSettings, Settings } from "../../config/sections/settings";
+import { guestAgent } from "../../config/model/nodes/talosExtensions";
 
 /** The Image Factory's description of a Talos image with system extensions. */
 export interface Schematic {

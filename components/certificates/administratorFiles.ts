@@ -1,6 +1,6 @@
-import type { Settings, Role, Site } from "../config/sections/settings";
-import { topologyOf } from "../config/model/nodes/topology";
-import { administratorCredentials, type ClientAuthorities } from "./certificates/credentials";
+import type { Settings, Role, Site } from "../../config/sections/settings";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { administratorCredentials, type ClientAuthorities } from "./credentials";
 import { kubeconfig } from "./kubeconfig";
 import { talosconfig } from "./talosconfig";
 

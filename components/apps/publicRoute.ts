@@ -1,12 +1,12 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { cleanArguments } from "../config/sections/values/cleanForm";
-import { dnsName } from "../config/sections/values/formats";
-import { listenersFor } from "../config/model/apps/apps";
-import type { Settings } from "../config/sections/settings";
-import { type RoutePods, declarationsOf } from "./apps/declarations";
-import { type PathBackend, routeSpec } from "./apps/network";
-import { operatorObject } from "./platform/operatorObject";
+import { cleanArguments } from "../../config/sections/values/cleanForm";
+import { dnsName } from "../../config/sections/values/formats";
+import { listenersFor } from "../../config/model/apps/apps";
+import type { Settings } from "../../config/sections/settings";
+import { type RoutePods, declarationsOf } from "./declarations";
+import { type PathBackend, routeSpec } from "./network";
+import { operatorObject } from "../platform/operatorObject";
 
 export interface PublicRouteArgs {
   readonly settings: Pick<Settings, "dns" | "gateway">;

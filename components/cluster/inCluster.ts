@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
-import { editFix } from "../config/problems/fix";
-import { orRefuse } from "../config/problems/refusal";
-import type { Settings } from "../config/sections/settings";
-import { type BackupSecretKey, backupSecretKeys } from "../config/base/secrets/coreSecrets";
-import { lateValues, throwProblems } from "../config/settingsInCode";
-import { isPlainObject } from "../config/base/values";
-import { componentOptions } from "./clusterDefaults";
-import { type Dependencies, dependenciesOf } from "./dependencies";
-import { guardSection } from "./gate/changeGuard";
-import type { HybridCluster } from "./hybridCluster";
-import { copyProblems } from "../config/copiedSettings";
+import { editFix } from "../../config/problems/fix";
+import { orRefuse } from "../../config/problems/refusal";
+import type { Settings } from "../../config/sections/settings";
+import { type BackupSecretKey, backupSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { lateValues, throwProblems } from "../../config/settingsInCode";
+import { isPlainObject } from "../../config/base/values";
+import { componentOptions } from "./defaults";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import { guardSection } from "../gate/changeGuard";
+import type { HybridCluster } from "../hybridCluster";
+import { copyProblems } from "../../config/copiedSettings";
 
 /** The arguments of a component that takes everything from its cluster. */
 export interface InCluster extends Dependencies {

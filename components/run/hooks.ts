@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
-import { worded, wordedError } from "../config/problems/wording";
+import { worded, wordedError } from "../../config/problems/wording";
 
 /* The SDK calls the hooks of an inline program outside of its run, where they would find no stack and no state. */
 

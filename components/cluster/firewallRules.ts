@@ -1,6 +1,6 @@
-import { maximumRules } from "../config/checks/network/publishedPorts";
-import { rangeText } from "../config/model/apps/ports";
-import type { Settings } from "../config/sections/settings";
+import { maximumRules } from "../../config/checks/network/publishedPorts";
+import { rangeText } from "../../config/model/apps/ports";
+import type { Settings } from "../../config/sections/settings";
 
 /** One inbound rule of a Hetzner firewall. */
 export interface FirewallRule {

@@ -4,9 +4,9 @@ import {
   foreignMachineHook,
   rejectedRebootHook,
   talosWaitHooks,
-} from "../../components/configurationErrors";
-import type { NodeSettings } from "../../config/sections/settings";
-import { record } from "../support/record";
+} from "../../../components/talos/configurationErrors";
+import type { NodeSettings } from "../../../config/sections/settings";
+import { record } from "../../support/record";
 
 describe("the error hooks of a machine configuration", () => {
   const printed: string[] = [];

@@ -1,12 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Settings } from "../config/sections/settings";
-import { topologyOf } from "../config/model/nodes/topology";
-import { programCredentials } from "./certificates/credentials";
-import { administratorFiles, apiEndpointNodes } from "./administratorFiles";
-import type { ClusterMembers } from "./clusterMembers";
-import { apiUrl, kubeconfig } from "./kubeconfig";
-import type { PersistentAuth } from "./persistentAuth";
-import type { TalosNode } from "./talosNode";
+import type { Settings } from "../../config/sections/settings";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { programCredentials } from "../certificates/credentials";
+import { administratorFiles, apiEndpointNodes } from "../certificates/administratorFiles";
+import type { ClusterMembers } from "./members";
+import { apiUrl, kubeconfig } from "../certificates/kubeconfig";
+import type { PersistentAuth } from "../persistentAuth";
+import type { TalosNode } from "../talosNode";
 
 export interface ClusterAccessArgs {
   readonly settings: Settings;

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { ofRun } from "../config/base/pulumi/run";
-import { RunError } from "../config/base/pulumi/runError";
-import type { Settings } from "../config/sections/settings";
+import { ofRun } from "../../config/base/pulumi/run";
+import { RunError } from "../../config/base/pulumi/runError";
+import type { Settings } from "../../config/sections/settings";
 
 /** The sections by which a run knows a cluster. */
 type Known = Partial<Pick<Settings, "cluster" | "gateway" | "nodes">>;

@@ -1,11 +1,11 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { vendorOf } from "../config/model/nodes/topology";
-import type { NodeSettings } from "../config/sections/settings";
-import { decoded, type EncodedCredentials } from "./certificates/credentials";
-import { errorHook, report, resourceHook } from "./hooks";
-import { reportWait, type TalosRequest } from "./machines/talosWait";
-import { closedApi, foreignMachine, waitCauseOf, waitPage } from "./machines/waitCauses";
+import { vendorOf } from "../../config/model/nodes/topology";
+import type { NodeSettings } from "../../config/sections/settings";
+import { decoded, type EncodedCredentials } from "../certificates/credentials";
+import { errorHook, report, resourceHook } from "../run/hooks";
+import { reportWait, type TalosRequest } from "../machines/talosWait";
+import { closedApi, foreignMachine, waitCauseOf, waitPage } from "../machines/waitCauses";
 
 /** Prints a fix if the provider's error contains `errorText`. The error remains and nothing is retried. */
 const printFix = (

@@ -1,24 +1,24 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checks } from "../config/checks";
-import { toleranceOfRun, withTolerance } from "../config/checks/common/tolerance";
-import { cleanArguments } from "../config/sections/values/cleanForm";
-import { formatProblem } from "../config/problems/configError";
-import { textFix } from "../config/problems/fix";
-import { nodeSchema } from "../config/sections/node";
-import { belowNode, deployedNodes } from "../config/deployed/state/nodes";
-import { nodeChanges } from "../config/deployed/changes/nodeChanges";
-import { hasVendor, vendorOf } from "../config/model/nodes/topology";
-import { fixInCode } from "../config/problems/printedFix";
-import { type Problem, remedyOf } from "../config/problems/problem";
-import { guardRun } from "../config/problems/refusal";
-import { keyName, warn } from "../config/problems/wording";
-import { replacedNode } from "../config/base/pulumi/replaceRun";
-import { resourceType } from "../config/base/pulumi/resourceTypes";
-import type { NodeSettings, Settings } from "../config/sections/settings";
-import { schemaProblems } from "../config/checks/input/schemaProblems";
-import { lateValues, throwProblems, type WrittenNode } from "../config/settingsInCode";
-import { deployedResources, exportedResources } from "../config/base/pulumi/stackState";
-import { claimNames } from "./clusterDefaults";
+import { checks } from "../../config/checks";
+import { toleranceOfRun, withTolerance } from "../../config/checks/common/tolerance";
+import { cleanArguments } from "../../config/sections/values/cleanForm";
+import { formatProblem } from "../../config/problems/configError";
+import { textFix } from "../../config/problems/fix";
+import { nodeSchema } from "../../config/sections/node";
+import { belowNode, deployedNodes } from "../../config/deployed/state/nodes";
+import { nodeChanges } from "../../config/deployed/changes/nodeChanges";
+import { hasVendor, vendorOf } from "../../config/model/nodes/topology";
+import { fixInCode } from "../../config/problems/printedFix";
+import { type Problem, remedyOf } from "../../config/problems/problem";
+import { guardRun } from "../../config/problems/refusal";
+import { keyName, warn } from "../../config/problems/wording";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import type { NodeSettings, Settings } from "../../config/sections/settings";
+import { schemaProblems } from "../../config/checks/input/schemaProblems";
+import { lateValues, throwProblems, type WrittenNode } from "../../config/settingsInCode";
+import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
+import { claimNames } from "./defaults";
 
 /** A worker that is not in the settings of its cluster. */
 export interface Worker<Args> {

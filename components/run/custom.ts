@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { WrittenApp } from "../config/sections/app";
-import type { Settings } from "../config/sections/settings";
-import type { App } from "./app";
-import type { HybridCluster } from "./hybridCluster";
+import type { WrittenApp } from "../../config/sections/app";
+import type { Settings } from "../../config/sections/settings";
+import type { App } from "../app";
+import type { HybridCluster } from "../hybridCluster";
 
 /** The argument of the function in `custom/index.ts`. Releases only add properties to it. */
 export interface CustomContext {

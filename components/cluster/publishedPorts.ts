@@ -1,5 +1,5 @@
-import { featurePortsOf, portText, publicPortsOf } from "../config/model/apps/ports";
-import type { Settings } from "../config/sections/settings";
+import { featurePortsOf, portText, publicPortsOf } from "../../config/model/apps/ports";
+import type { Settings } from "../../config/sections/settings";
 
 type PublishedPort = Settings["network"]["publishedPorts"][number];
 

@@ -1,8 +1,8 @@
 // @lazyImports
 import { webcrypto } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
-import * as x509 from "../config/base/secrets/x509";
-import { resourceType } from "../config/base/pulumi/resourceTypes";
+import * as x509 from "../../config/base/secrets/x509";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 
 /** A resource that a program has registered. */
 export interface MockedResource {

@@ -2,11 +2,11 @@
 import * as proxmox from "@bpg/pulumi-proxmoxve";
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
-import { withAbsentKey } from "../config/sections/absentKeys";
-import { editFix } from "../config/problems/fix";
-import { hasAccountAt, hasSite } from "../config/model/nodes/topology";
-import { guarded } from "../config/problems/refusal";
-import type { Settings, Site } from "../config/sections/settings";
+import { withAbsentKey } from "../../config/sections/absentKeys";
+import { editFix } from "../../config/problems/fix";
+import { hasAccountAt, hasSite } from "../../config/model/nodes/topology";
+import { guarded } from "../../config/problems/refusal";
+import type { Settings, Site } from "../../config/sections/settings";
 
 export type VendorProviders = Readonly<Record<"hetzner" | "home", pulumi.ProviderResource>>;
 

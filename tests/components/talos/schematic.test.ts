@@ -6,8 +6,8 @@ import {
   schematic,
   snapshotLabels,
   snapshotSelector,
-} from "../../components/schematic";
-import { prodNodes, settings } from "../support/settings";
+} from "../../../components/talos/schematic";
+import { prodNodes, settings } from "../../support/settings";
 
 const plainId = "376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba";
 const agentId = "ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { warnOfOldEngine } from "../../components/oldEngine";
+import { warnOfOldEngine } from "../../../components/run/oldEngine";
 
 jest.mock("@pulumi/pulumi", () => ({ requirePulumiVersion: jest.fn(), log: { warn: jest.fn() } }));
 

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import type { EncodedCredentials } from "./certificates/credentials";
+import type { EncodedCredentials } from "./credentials";
 
 export interface TalosconfigArgs {
   readonly clusterName: string;
