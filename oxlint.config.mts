@@ -1,4 +1,5 @@
-import { readdirSync } from "node:fs";
+import { globSync, readdirSync } from "node:fs";
+import path from "node:path";
 import { defineConfig, type OxlintOverride } from "oxlint";
 
 const core = ["catalog", "config"];
@@ -33,6 +34,7 @@ interface Pattern {
   regex?: string;
   group?: string[];
   importNames?: string[];
+  allowTypeImports?: boolean;
   message: string;
 }
 
@@ -45,7 +47,7 @@ interface RestrictedModule {
 const childProcess = (...allowImportNames: string[]): RestrictedModule[] =>
   ["node:child_process", "child_process"].map((name) => ({
     name,
-    message: "Use config/processes, or config/pulumi for Pulumi.",
+    message: "Use config/base/processes, or config/base/pulumi for Pulumi.",
     ...(allowImportNames.length > 0 && { allowImportNames }),
   }));
 
@@ -54,18 +56,18 @@ const onlySpawn = childProcess("spawn", "ChildProcess");
 
 const notInProduct: Pattern[] = [
   {
-    regex: "/pulumiCommand$|^@pulumi/pulumi/automation",
-    message: "Use PulumiCli of config/pulumi/cli.",
+    regex: "^@pulumi/pulumi/automation",
+    message: "Use PulumiCli of config/base/pulumi/cli.",
   },
   {
     regex: "/pulumi/process$",
     importNames: ["pulumiArguments"],
-    message: "Only config/pulumi starts Pulumi. Use PulumiCli or runPulumi.",
+    message: "Only config/base/pulumi starts Pulumi. Use PulumiCli or runPulumi.",
   },
   {
-    regex: "/(problem|printedFix|untypedFix)$",
+    regex: "/untypedFix$",
     importNames: ["setCommand", "removeCommand", "changesOf", "withStack"],
-    message: "Only owners' code states a fix as text. Use config/fix.",
+    message: "Only owners' code states a fix as text. Use config/problems/fix.",
   },
 ];
 
@@ -91,7 +93,7 @@ const fastCheck = {
   message: "Use tests/support/properties: its cases are repeatable.",
 };
 
-/** @param depth the number of folders above the file. It tells `features` from `config/features` */
+/** @param depth the number of folders above the file. It tells `features` from `config/model/features` */
 function otherFolders(subject: string, depth: number, allowed: readonly string[]): Pattern {
   const forbidden = folders.filter((one) => one !== subject && !allowed.includes(one));
   return {
@@ -124,6 +126,42 @@ const layerRules = Object.entries(layers).flatMap(([layer, allowed]) =>
     ),
   ),
 );
+
+/** The stages of `config/`, with their folders. Each folder may import the code of those before it, and all types. */
+const stages = {
+  base: ". secrets kubernetes pulumi",
+  problems: ".",
+  sections: "values .",
+  file: ".",
+  model: "nodes storage dns network images cost apps features backups cluster .",
+  checks: "common input nodes network storage applications dns platform sizing .",
+  deployed: "state apps changes",
+};
+const configOrder = Object.entries(stages).flatMap(([stage, parts]) =>
+  parts.split(" ").map((part) => path.join("config", stage, part)),
+);
+const configFolders = [
+  ...new Set(
+    globSync("config/**/*.ts", { cwd: import.meta.dirname }).map((file) => path.dirname(file)),
+  ),
+];
+
+const configRules = configFolders
+  .filter((folder) => folder !== "config")
+  .map((folder) => {
+    const allowed = [folder, ...configOrder.slice(0, configOrder.indexOf(folder) + 1)];
+    const later = configFolders
+      .filter((other) => !allowed.includes(other))
+      .map((other) => path.relative(folder, other).replaceAll(".", "\\."));
+    return forbidImports(`${folder}/*`, [
+      otherFolders("config", folder.split("/").length, ["catalog"]),
+      {
+        regex: `^(\\./)?(${later.join("|")})(/\\w+)?$`,
+        allowTypeImports: true,
+        message: `'${folder}' may import only the folders before it in 'stages' of oxlint.config.mts.`,
+      },
+    ]);
+  });
 
 /** The layers of `cli/`. Each may import those before it. The other folders start the commands. */
 const cliLayers = ["base", "stack", "backups", "health", "deploy", "commands"];
@@ -276,14 +314,9 @@ export default defineConfig({
     },
     { files: ["**/*.js"], rules: { "typescript/unbound-method": "off" } },
     ...layerRules,
+    ...configRules,
     ...cliRules,
     ...featureRules,
-    // They export the released names for owners' code.
-    forbidImports(
-      "config/{problem,printedFix,pulumiCommand}.ts",
-      [otherFolders("config", 1, ["catalog"])],
-      childProcess(),
-    ),
     forbidImports("./{index,api}.ts", [
       {
         regex: "^\\./(cli|simulation|lab|drills|tests)(/|$)",

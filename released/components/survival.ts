@@ -1,4 +1,4 @@
 export {
-  /** @deprecated Use `failureImpactSummary` of `config/planning/failureImpact`. */
+  /** @deprecated Use `failureImpactSummary` of `hybrid/config/planning/failureImpact`. */
   failureImpactSummary as survivalSummary,
 } from "../../config/model/cluster/failureImpact";
