@@ -63,3 +63,5 @@ export const parsePath = (path: string): readonly (string | number)[] =>
   [...path.matchAll(/\[(\d+|"(?:[^"\\]|\\.)*")\]|[^.[]+/g)].map(([key, inBrackets]) =>
     inBrackets === undefined ? key : (JSON.parse(inBrackets) as string | number),
   );
+
+export const isError = ({ isWarning }: Problem): boolean => !isWarning;

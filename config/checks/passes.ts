@@ -1,0 +1,80 @@
+import {
+  type EnabledFeature,
+  missingNeeds,
+  ownProblems,
+  withRequestedSections,
+} from "../model/features/enabled";
+import type { Features } from "../model/features/feature";
+import { isError, type Problem } from "../problems/problem";
+import type { Check, PartialSettings } from "./common/check";
+import { type Tolerance, withTolerance } from "./common/tolerance";
+import { schemaProblems } from "./input/schemaProblems";
+import { unreadMetrics } from "./input/unreadKeys";
+import { vendorKeys } from "./nodes/machines";
+import { featureHelmValues } from "./platform/helmValues";
+import { modelProviderProblems } from "./platform/inference";
+import { unknownServerTypes } from "./sizing/serverLocations";
+
+/* The checks run in two passes, because a feature gets a plan only if its section has passed the first. */
+
+export interface Rules {
+  readonly features: Features | undefined;
+  readonly checks: readonly Check[];
+  readonly tolerates: Tolerance | undefined;
+}
+
+interface CheckedSections {
+  readonly ofSchema: readonly Problem[];
+  readonly ofFeatures: readonly Problem[];
+  /** The features without an error of their own checks. */
+  readonly accepted: readonly EnabledFeature[];
+}
+
+/** Checks each section against its schema, and runs the check of each feature. */
+export function checkSections(
+  input: Readonly<Record<string, unknown>>,
+  valid: PartialSettings,
+  enabled: readonly EnabledFeature[],
+  { features, tolerates }: Rules,
+): CheckedSections {
+  const ofVendors = vendorKeys(input);
+  const ofTypes = unknownServerTypes(valid, input);
+  const ofSchema = schemaProblems(withRequestedSections(input, features), features)
+    .filter(({ path }) => !ofVendors.some((one) => one.path === path))
+    .concat(ofVendors)
+    .map((one) => ofTypes.find(({ path }) => path === one.path) ?? one);
+  const own = enabled.map((one) => withTolerance(ownProblems(one, valid, enabled), tolerates));
+  return {
+    ofSchema,
+    ofFeatures: [...missingNeeds(enabled, features), ...own.flat()],
+    accepted: enabled.filter((_, index) => !own[index]?.some(isError)),
+  };
+}
+
+/** Checks the settings as a whole. @returns the problems of both passes, and the warnings of the plans */
+export function checkSettings(
+  settings: PartialSettings,
+  { ofSchema, ofFeatures }: CheckedSections,
+  enabled: readonly EnabledFeature[],
+  { features, checks, tolerates }: Rules,
+): readonly Problem[] {
+  const isOfInvalidGpu = ({ path }: Problem): boolean =>
+    path === "inference.hostname" && ofSchema.some((one) => /^nodes\[\d+]\.gpu$/.test(one.path));
+  const found = [
+    ...ofSchema,
+    ...checks.flatMap((check) => check(settings)).filter((one) => !isOfInvalidGpu(one)),
+    ...featureHelmValues(settings, enabled, features),
+    ...(enabled.some(({ feature }) => feature.scrapesApps) ? [] : unreadMetrics(settings)),
+    // An invalid value is not missing.
+    ...modelProviderProblems(
+      settings,
+      enabled.some(({ key }) => key === "login"),
+    ).filter(({ path }) => !ofSchema.some((one) => one.path === path)),
+    ...ofFeatures,
+  ];
+  const ofPlans = settings.features?.flatMap(({ plan }) => plan.warnings ?? []) ?? [];
+  return [
+    ...withTolerance(found, tolerates),
+    ...ofPlans.map((one): Problem => ({ ...one, isWarning: true })),
+  ];
+}
