@@ -31,7 +31,7 @@ export interface Problem {
   readonly isWarning?: true;
   /**
    * Set if an earlier release accepted the setting: the resources that a state has once the fault is deployed.
-   * The problem then stops only a deployment whose state lacks one of them: see `checks/tolerance.ts`.
+   * The problem then stops only a deployment whose state lacks one of them: see `checks/common/tolerance.ts`.
    */
   readonly deployedAs?: readonly ResourcePattern[];
 }
