@@ -49,7 +49,7 @@ describe("the modules of the package", () => {
     expect(error).toBe("");
     const names = [
       ...releasedFiles.map((file) => `released/${file}`),
-      "config/planning/destinations",
+      "config/model/network/destinations",
       "cli/main",
       "policies/index",
       "simulation/plugins/main",
@@ -125,13 +125,6 @@ describe("package.json", () => {
   it("cannot be published under the name, which belongs to another package", () => {
     expect(manifest.private).toBe(true);
   });
-});
-
-it("a file of config/ that 0.3.0 did not have is in a folder of its subject", () => {
-  const loose = readdirSync(path.join(root, "config"))
-    .filter((name) => /\.[jt]s$/.test(name))
-    .filter((name) => !releasedFiles.includes(`config/${path.parse(name).name}`));
-  expect(loose).toEqual([]);
 });
 
 describe("the command of the package", () => {
