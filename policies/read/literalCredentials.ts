@@ -16,8 +16,9 @@ const credentialLine = new RegExp(
 /** In a file of code, only quoted text is a literal. */
 const codeLine = new RegExp(`\\b[\\w-]*${lineWord}["']?[ \\t]*[=:][ \\t]*["'\`][^"'\`$]`, "i");
 const codeFile = /\.js$/i;
-/** A string of Python, or a name that is assigned outside of strings. */
-const pythonName = /("""[^]*?"""|'''[^]*?'''|".*?"|'.*?')|[=:][ \t]*[a-z_]\w*\b(?!["'])/gi;
+/** A string of Python, or a name that is assigned outside of strings and starts no lookup with a literal default. */
+const pythonName =
+  /("""[^]*?"""|'''[^]*?'''|".*?"|'.*?')|[=:][ \t]*(?![\w.]*\bget(?:env)?\([^(),]*,\s*(?:default=)?["'][^"'])[a-z_]\w*\b(?!["'])/gi;
 const privateKey = /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----|AGE-SECRET-KEY-1/;
 
 /** Annotations, which may contain the hash of a Secret. */

@@ -3,6 +3,9 @@ import { holdsCredential } from "../../policies/read/literalCredentials";
 it.each([
   ['call("POST", url, {"password": password})', false],
   ['first_password = os.environ["PASSWORD"]', false],
+  ['password = os.getenv("PASSWORD", "")', false],
+  ['password = os.getenv("PASSWORD", "hunter2")', true],
+  ['token = os.environ.get("TOKEN", default="hunter2")', true],
   ['password = "hunter2"', true],
   ["password = b'hunter2'", true],
   ['password: str = "hunter2"', true],
