@@ -53,6 +53,7 @@ function parentSteps(app: App): Container[] {
  */
 export function ownerSteps(app: App): Container[] {
   if (app.user !== 0) return app.migrates ? parentSteps(app) : [];
+  if (app.setsOwners) return [];
   const claims = Object.keys(app.volumes).map(volumeName);
   const mounts = helpersOf(app)
     .flatMap(({ user = 0, ...container }) =>
