@@ -37,6 +37,10 @@ const movedExports = readFileSync(path.join(root, "tests/compatibility/moved-exp
   .map((line) => line.split("\t"))
   .map(([, file = "", names = ""]) => [file, [...new Set(names.match(/\w+(?=,|$)/g))]] as const);
 
+const ownRequests = `import type { Plan } from "./config/features/plan";
+  declare module "./config/features/plan" { interface Requests { own: number } }
+  export const asks: Plan["asks"] = { own: [1], postgres: [] };`;
+
 /** Checks the types of files in a checkout, as `hybrid preview` does. @returns the compiler's errors */
 async function typeErrors(files: Readonly<Record<string, string>>): Promise<string> {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-types-"));
@@ -73,6 +77,7 @@ it("compiles the public API, the index.ts and the exports of earlier releases, a
     (release) => [`index-${release}.ts`, recordedText(release, "index.ts.txt")] as const,
   );
   const files = {
+    "ownRequests.ts": ownRequests,
     ...Object.fromEntries(programs),
     ...documentedCustomFolder(),
     "publicApi.ts": `import * as api from "hybrid";\n${publicApi.join("\n")}`,
