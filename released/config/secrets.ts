@@ -1,4 +1,16 @@
-export * from "../../config/base/secrets/coreSecrets";
+export {
+  type SecretSpec,
+  coreSecrets,
+  type SecretKey,
+  secretKeys,
+  type BackupSecretKey,
+  backupSecretKeys,
+  type VaultSecretKey,
+  vaultSecretKeys,
+  allSecretKeys,
+  isEncrypted,
+  holdsAppSecrets,
+} from "../../config/base/secrets/coreSecrets";
 export { requiredSecrets, neededCoreSecrets } from "../../config/model/cluster/neededSecrets";
 export {
   setSecretFix,

@@ -1,1 +1,1 @@
-export * from "../../../config/sections/stackSchema";
+export { type StackSchema, stackSchemaOf } from "../../../config/sections/stackSchema";
