@@ -55,6 +55,7 @@ const childProcess = (...allowImportNames: string[]): RestrictedModule[] =>
 const onlySpawn = childProcess("spawn", "ChildProcess");
 
 const notInProduct: Pattern[] = [
+  { regex: "^hybrid(/|$)", message: "Import the source by its relative path." },
   {
     regex: "^@pulumi/pulumi/automation",
     message: "Use PulumiCli of config/base/pulumi/cli.",
@@ -156,7 +157,11 @@ const configRules = configFolders
     return forbidImports(`${folder}/*`, [
       otherFolders("config", folder.split("/").length, ["catalog"]),
       {
-        regex: `^(\\./)?(${later.join("|")})(/\\w+)?$`,
+        regex: `^(\\.\\./)+(${folder.split("/", 2).join("|")})(/|$)`,
+        message: "Use the shortest path.",
+      },
+      {
+        regex: `^(\\./)?(${later.join("|")})(/(\\w[^/]*)?)?$`,
         allowTypeImports: true,
         message: `'${folder}' may import only the folders before it in 'stages' of oxlint.config.mts.`,
       },

@@ -23,6 +23,13 @@ it("no new folder has the path of a released module", () => {
   expect(folders).toEqual(["catalog/apps", "components/vault"]);
 });
 
+it.each([
+  ["config", 10],
+  ["components", 11],
+])("the top of %s/ has at most %i sources: a helper belongs in a folder", (folder, limit) => {
+  expect(globSync("*.ts", { cwd: path.join(root, folder) }).length).toBeLessThanOrEqual(limit);
+});
+
 describe.each(["../../", "hybrid/"])("in a clone, %s… has each released value", (prefix) => {
   const { values } = JSON.parse(
     String(gunzipSync(read("tests/compatibility/fe4f3618/types.json.gz"))),
