@@ -36,7 +36,7 @@ export const bucketPaths = [
   "appBackups",
 ] as const;
 
-/** The section `hybrid:backup`. `destination.ts` derives the settings of each kind of backup from it. */
+/** The section `hybrid:backup`. `model/backups/destination.ts` derives the settings of each kind of backup from it. */
 export const backupSchema = z.strictObject({
   ...bucketKeys,
   prefix: dnsLabel

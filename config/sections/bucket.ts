@@ -11,7 +11,7 @@ const endpoint = z.url({ protocol: /^https?$/, error: expectedUrl, abort: true }
   return url?.protocol === "https:" || isPrivateHost(url?.hostname ?? "");
 }, expectedUrl);
 
-/** The keys that every setting of a bucket has. `secrets.ts` has the credentials. */
+/** The keys that every setting of a bucket has. `coreSecrets.ts` has the credentials. */
 export const bucketKeys = {
   bucket: z
     .string()

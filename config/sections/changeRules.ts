@@ -100,7 +100,7 @@ const otherEntries = {
 const oldBackupsStay = { ...inPlace, note: "Existing backups stay in the old place." };
 const restartsModels = { ...inPlace, note: "Restarts the model server." };
 
-/** The keys of `bucketSchema.ts` below a path. */
+/** The keys of `bucket.ts` below a path. */
 const bucket = (path: string): Readonly<Record<string, ChangeRule>> => ({
   [`${path}.bucket`]: oldBackupsStay,
   [`${path}.endpoint`]: oldBackupsStay,

@@ -13,7 +13,7 @@ export const dnsLabel = z
     "1 to 63 lower-case letters, digits and '-', a letter first",
   );
 
-/** A host name of at least two labels, or a wildcard. `checks/gatewayHostnames.ts` limits wildcards. */
+/** A host name of at least two labels, or a wildcard. `checks/dns/gatewayHostnames.ts` limits wildcards. */
 export const hostname = spelt(
   z
     .string()
@@ -51,7 +51,7 @@ export const dnsName = spelt(
 
 export const ipv4 = z.ipv4("an IPv4 address");
 
-/** `checks/networks.ts` rejects host bits, because its message contains the correct network. */
+/** `checks/network/networks.ts` rejects host bits, because its message contains the correct network. */
 export const ipv4Cidr = z.cidrv4("an IPv4 network in CIDR notation");
 
 export const anyCidr = z.union(
