@@ -1,6 +1,6 @@
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { readStackFile } from "../../config/file/stackFile";
-import { parseStackFile } from "../../config/file/stackText";
+import { sharedParse } from "../../config/file/sharedParse";
 import { valueAt } from "../../config/base/values";
 import type { StackContext } from "./context";
 
@@ -11,7 +11,7 @@ type Entries = readonly (readonly [key: string, value: string | undefined])[];
  * reads or explains: another secrets provider, an environment of ESC, a secret within a section, a wrong passphrase.
  */
 function byPassphrase(text: string): Entries | undefined {
-  const { config, yaml } = parseStackFile(text);
+  const { config, yaml } = sharedParse(text);
   const salt = yaml.document.get("encryptionsalt");
   const passphrase = process.env["PULUMI_CONFIG_PASSPHRASE"];
   if (typeof salt !== "string" || passphrase === undefined) return undefined;

@@ -4,7 +4,7 @@ import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { projectDirectory } from "../../config/base/root";
 import { readStackFile } from "../../config/file/stackFile";
 import { stackNames } from "../../config/base/pulumi/stackNames";
-import { parseYaml } from "../../config/file/yamlText";
+import { sharedParse } from "../../config/file/sharedParse";
 import type { Needs } from "../base/command/definition";
 import type { StackContext } from "./context";
 import { readText } from "./texts";
@@ -48,7 +48,7 @@ export function useStoredPassphrase(stack: string, directory = projectDirectory(
 
 /** `encryptionsalt` of a stack file; undefined with another secrets provider. */
 export function saltOfStackFile(directory: string, stack: string): string | undefined {
-  const salt = parseYaml(readStackFile(directory, stack)).document.get("encryptionsalt");
+  const salt = sharedParse(readStackFile(directory, stack)).yaml.document.get("encryptionsalt");
   return typeof salt === "string" ? salt : undefined;
 }
 

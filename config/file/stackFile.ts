@@ -4,6 +4,7 @@ import path from "node:path";
 import type { Features } from "../model/features/feature";
 import { messageOf } from "../base/messageOf";
 import { stackNames } from "../base/pulumi/stackNames";
+import { sharedParse } from "./sharedParse";
 import { parseStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
 import { sizeError } from "./yamlLimits";
@@ -32,14 +33,11 @@ export function readStackFileAt(file: string, features?: Features): ParsedStackF
   const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
   if (encodingError !== undefined) throw refusal(encodingError);
   try {
-    return parseStackFile(text, features);
+    return features ? parseStackFile(text, features) : sharedParse(text);
   } catch (error) {
     throw refusal(messageOf(error));
   }
 }
-
-/** The last text of `readStackFile`. A command reads its stack file many times, and parsing is slow. */
-let accepted: { readonly bytes: Buffer; readonly text: string } | undefined;
 
 /**
  * Reads the text of a stack file.
@@ -61,10 +59,5 @@ export function readStackFile(root: string, stack: string): string {
     }
     throw new StackFileError(`stack: ${file} does not exist, got "${stack}". Fix: ${fix}`);
   }
-  const at = path.join(root, file);
-  if (accepted?.bytes.length === statSync(at).size && accepted.bytes.equals(readFileSync(at)))
-    return accepted.text;
-  const { text } = readStackFileAt(at);
-  accepted = { bytes: Buffer.from(text), text };
-  return text;
+  return readStackFileAt(path.join(root, file)).text;
 }

@@ -7,7 +7,7 @@ import { withFilesBeside } from "../../../config/file/filesBeside";
 import { readStackFile, readStackFileAt } from "../../../config/file/stackFile";
 import { fullKey } from "../../../config/file/stackKeys";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
-import { parseStackFile } from "../../../config/file/stackText";
+import { sharedParse } from "../../../config/file/sharedParse";
 import { valueAt } from "../../../config/base/values";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { KeyedFolder } from "../../stack/bucket/bucket";
@@ -72,7 +72,7 @@ async function secretsOf({ directory, stack, secrets }: BucketSource) {
       `hybrid:backup: the key of the bucket needs the passphrase of the stack '${stack}', got none or another one. Fix: set PULUMI_CONFIG_PASSPHRASE`,
     );
   }
-  const { config } = parseStackFile(text);
+  const { config } = sharedParse(text);
   return (key: string) => {
     const secure = valueAt(config[fullKey(key)], "secure");
     return typeof secure === "string" ? cipher.decrypt(secure) : undefined;

@@ -4,7 +4,8 @@ import { type Json, objectAt, textAt } from "../../../config/base/json";
 import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readStackFile } from "../../../config/file/stackFile";
-import { parseSection, parseStackFile } from "../../../config/file/stackText";
+import { sharedParse } from "../../../config/file/sharedParse";
+import { parseSection } from "../../../config/file/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
 import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
@@ -49,7 +50,7 @@ export function reportOf(
   { directory, stack, settings, progress }: UpContext,
   events: PreviewEvents,
 ): string {
-  const { config } = parseStackFile(readStackFile(directory, stack));
+  const { config } = sharedParse(readStackFile(directory, stack));
   const policy = objectAt(parseSection(config[policyKey]) as Json | undefined);
   return previewReport(stack, events, policy, settings.features, settings, progress.isVerbose);
 }
