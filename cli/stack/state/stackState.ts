@@ -5,6 +5,7 @@ import {
   stateReader,
 } from "../../../config/base/pulumi/cli";
 import { type ExportedState, outputsIn, withoutSecrets } from "../../../config/base/pulumi/state";
+import { decryptedState } from "./decryptedState";
 
 interface Remembered {
   encrypted?: Promise<ExportedState>;
@@ -37,7 +38,7 @@ export class StackState {
 
   /** `unwrapSecrets` returns the values of its secrets. This export then also serves `overview` and `outputs`. */
   public decrypted(): Promise<ExportedState> {
-    return (this.#remembered.decrypted ??= this.pulumi().decryptedState());
+    return (this.#remembered.decrypted ??= decryptedState(this.pulumi()));
   }
 
   /** The resources and the pending operations, without secrets. It needs no passphrase, and cannot be imported. */
