@@ -58,3 +58,13 @@ it.each([
     ),
   }).toEqual({ features: [], parts: [], vendors: [sdk] });
 });
+
+it("the steps of hybrid up import no SDK of Pulumi", () => {
+  const script = `
+    require("./tools/typescript.js");
+    require("./cli/deploy/up/run");
+    console.log(Object.keys(require.cache).filter((file) => /@pulumi.*js$/.test(file)).length);`;
+  expect(
+    execFileSync(process.execPath, ["-e", script], { cwd: root, env: {}, encoding: "utf8" }),
+  ).toBe("0\n");
+});

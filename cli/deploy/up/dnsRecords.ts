@@ -1,3 +1,4 @@
+// @lazyImports
 import {
   hasFailed,
   recordsPath,

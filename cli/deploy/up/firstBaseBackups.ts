@@ -1,3 +1,4 @@
+// @lazyImports
 import { messageOf } from "../../../config/base/messageOf";
 import { valueAt } from "../../../config/base/values";
 import { failedOf, forEachHolder, type Task } from "../../backups/data/each";

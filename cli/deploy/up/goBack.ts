@@ -1,3 +1,4 @@
+// @lazyImports
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import type { Settings } from "../../../config/sections/settings";
 import type { VersionChange } from "../preview/versionChanges";

@@ -1,3 +1,4 @@
+// @lazyImports
 import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";

@@ -1,3 +1,4 @@
+// @lazyImports
 import { appsIn } from "../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
 import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/model/backups/databaseServers";
