@@ -17,12 +17,7 @@ export class StackFileError extends Error {
 
 export { stackNames };
 
-/**
- * Reads and parses the stack file at a path.
- *
- * @throws StackFileError if the engine cannot read the file, or if it exceeds a limit
- */
-export function readStackFileAt(file: string, features?: Features): ParsedStackFile {
+function readWith(file: string, parse: (text: string) => ParsedStackFile): ParsedStackFile {
   const refusal = (reason: string): StackFileError =>
     new StackFileError(reason.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `));
   const tooLarge = sizeError(statSync(file).size);
@@ -33,11 +28,23 @@ export function readStackFileAt(file: string, features?: Features): ParsedStackF
   const [encodingError] = isUtf8(bytes) && !text.includes("\0") ? [] : encodingErrors(text);
   if (encodingError !== undefined) throw refusal(encodingError);
   try {
-    return features ? parseStackFile(text, features) : sharedParse(text);
+    return parse(text);
   } catch (error) {
     throw refusal(messageOf(error));
   }
 }
+
+/**
+ * Reads and parses the stack file at a path.
+ *
+ * @throws StackFileError if the engine cannot read the file, or if it exceeds a limit
+ */
+export function readStackFileAt(file: string, features?: Features): ParsedStackFile {
+  return readWith(file, (text) => parseStackFile(text, features));
+}
+
+/** `readStackFileAt` for callers that only read the result. */
+export const sharedStackFileAt = (file: string): ParsedStackFile => readWith(file, sharedParse);
 
 /**
  * Reads the text of a stack file.
@@ -59,5 +66,5 @@ export function readStackFile(root: string, stack: string): string {
     }
     throw new StackFileError(`stack: ${file} does not exist, got "${stack}". Fix: ${fix}`);
   }
-  return readStackFileAt(path.join(root, file)).text;
+  return sharedStackFileAt(path.join(root, file)).text;
 }

@@ -1,1 +1,6 @@
-export * from "../../config/file/stackFile";
+export {
+  StackFileError,
+  stackNames,
+  readStackFileAt,
+  readStackFile,
+} from "../../config/file/stackFile";

@@ -5,7 +5,7 @@ import { withFilesBeside } from "../../../config/file/filesBeside";
 import { messageOf } from "../../../config/base/messageOf";
 import type { StackInfo } from "../../../config/base/pulumi/cli";
 import { isEmpty, parseState, pendingOperations } from "../../../config/base/pulumi/state";
-import { readStackFileAt } from "../../../config/file/stackFile";
+import { sharedStackFileAt } from "../../../config/file/stackFile";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { projectFile, projectName, stackFileOf } from "../../stack/project/pulumiFiles";
@@ -47,7 +47,7 @@ export interface BackupOutcome {
 /** The files that the stack file names. A fault of one must not prevent the backup of the state. */
 function filesBeside(file: string, log: (line: string) => void): Readonly<Record<string, string>> {
   try {
-    const { texts, locate } = withFilesBeside(path.dirname(file), readStackFileAt(file).sections);
+    const { texts, locate } = withFilesBeside(path.dirname(file), sharedStackFileAt(file).sections);
     const unread = locate([]).filter(({ label }) => label === undefined);
     for (const { path: key, message } of unread)
       log(`not in the backup: hybrid:${key}: ${message}`);

@@ -4,7 +4,7 @@ import { backupFolder } from "../../../config/model/backups/destination";
 import { backupSchema } from "../../../config/sections/backup";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { withFilesBeside } from "../../../config/file/filesBeside";
-import { readStackFile, readStackFileAt } from "../../../config/file/stackFile";
+import { readStackFile, sharedStackFileAt } from "../../../config/file/stackFile";
 import { fullKey } from "../../../config/file/stackKeys";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { sharedParse } from "../../../config/file/sharedParse";
@@ -28,7 +28,7 @@ export function hasBucket(
   unread?: (error: unknown) => void,
 ): boolean {
   try {
-    return (readStackFileAt(fileOf(directory, stack)).sections["backup"] ?? null) !== null;
+    return (sharedStackFileAt(fileOf(directory, stack)).sections["backup"] ?? null) !== null;
   } catch (error) {
     unread?.(error);
     return false;
@@ -45,7 +45,7 @@ const plainSections = z.object({ backup: backupSchema, cluster: z.object({ name:
 
 /** A fault in another section must not prevent the backup of the state. */
 async function folderOf(directory: string, stack: string): Promise<BucketSettings | undefined> {
-  const { backup, cluster } = readStackFileAt(fileOf(directory, stack)).sections;
+  const { backup, cluster } = sharedStackFileAt(fileOf(directory, stack)).sections;
   const { sections, locate } = withFilesBeside(directory, { backup, cluster });
   const plain = locate([]).length === 0 ? plainSections.safeParse(sections).data : undefined;
   return backupFolder(

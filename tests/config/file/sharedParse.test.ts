@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { readStackFileAt } from "../../../config/file/stackFile";
+import { readStackFileAt, sharedStackFileAt } from "../../../config/file/stackFile";
 import { closeFakes, fakeProject } from "../../support/fakeCluster";
 
 afterEach(closeFakes);
@@ -10,7 +10,11 @@ it("parses a stack file once, and again after an edit", () => {
     fakeProject({ "Pulumi.main.yaml": "config: { a:b: 1 }" }),
     "Pulumi.main.yaml",
   );
-  expect(readStackFileAt(file)).toBe(readStackFileAt(file));
+  expect(sharedStackFileAt(file)).toBe(sharedStackFileAt(file));
+  // An owner's code can edit what the released function returns.
+  readStackFileAt(file).yaml.document.delete("config");
+  for (const read of [readStackFileAt, sharedStackFileAt])
+    expect(read(file).yaml.document.has("config")).toBe(true);
   writeFileSync(file, "config: { a:b: 2 }");
-  expect(readStackFileAt(file).config).toEqual({ "a:b": 2 });
+  expect(sharedStackFileAt(file).config).toEqual({ "a:b": 2 });
 });
