@@ -12,7 +12,7 @@ it("an application that sets its owners gets no step for them", () => {
     volumes: { "/data": 1 },
     containers: [{ name: "worker", image: "worker:1.0.0", user: 1000 }],
   });
-  const { app } = resolveApp(written, settings);
+  const { app } = resolveApp(written, settings());
   expect(ownerSteps(app)).toMatchObject([{ args: ["1000:/mnt/0"] }]);
   expect(ownerSteps({ ...app, setsOwners: true })).toEqual([]);
 });
