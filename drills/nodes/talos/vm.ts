@@ -63,12 +63,15 @@ export class Vm extends Qemu {
     this.start(`-accel tcg -cpu Westmere ${devices}`, [...boot, ...append]);
   }
 
-  /** Runs a scenario, and then powers off. Prints the end of the console after an error. */
+  /** Runs a scenario, and then powers off. After an error, prints the last state of each service and the end of the console. */
   public async during(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
-      console.log(this.console().split("\n").slice(-40).join("\n"));
+      const lines = this.console().split("\n");
+      const states = new Map(lines.map((line) => [/service\[(.+?)\]/.exec(line)?.[1], line]));
+      states.delete(undefined);
+      console.log([...states.values(), "", ...lines.slice(-40)].join("\n"));
       throw error;
     } finally {
       await this.powerOff();
