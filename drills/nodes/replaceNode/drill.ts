@@ -194,11 +194,13 @@ async function run(context: DrillContext): Promise<void> {
       "is refused:\n  Pulumi.main.yaml removes App lab-app-wiki,",
     );
     lab.configure(edited(withApp, addControlPlanes));
+    // Pulumi ends at the first resource that depends on an addition, so the named type varies.
     checkEnd(
       context,
       await runReplaceNode(stage, worker, ["--lost"]),
       fails,
-      "Pulumi.main.yaml adds ConfigurationApply lab-",
+      "cannot be replaced now:\n  Pulumi.main.yaml adds ",
+      " lab-vps-cp-2",
     );
     lab.configure(edited(withApp, addExtension));
     checkEnd(
