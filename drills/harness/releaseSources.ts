@@ -9,10 +9,11 @@ export const releaseCommits = {
   "0.4.0": "2984b9e6",
   "0.5.0": "b0135dea",
   "0.6.0": "fe4f3618",
+  "0.7.0": "50898b88",
 } as const;
 
 /** The last release. */
-export const releaseCommit: string = releaseCommits["0.6.0"];
+export const releaseCommit: string = releaseCommits["0.7.0"];
 
 /** Unpacks the sources of a release. They run with the packages and tools of this checkout. */
 export function checkOutRelease(root: string, directory: string, commit: string): void {

@@ -235,6 +235,12 @@ export const releases: readonly Declaration[] = [
     run: updateCompleteExample(releaseCommit, "home"),
   },
   {
+    name: "release-0-6",
+    description: "a cluster of 0.6.0 is updated in the same way",
+    tools: ownerTools,
+    run: updateCompleteExample(releaseCommits["0.6.0"], "hybrid"),
+  },
+  {
     name: "release-0-5",
     description: "a cluster of 0.5.0 is updated in the same way",
     tools: ownerTools,
