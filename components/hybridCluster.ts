@@ -21,6 +21,7 @@ import { placementOf } from "../config/model/nodes/placement";
 import { guardDeletions } from "./deletions/guard";
 import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
+import { requireCheckpoints } from "./run/checkpoints";
 import { warnOfOldEngine } from "./run/oldEngine";
 import { PersistentAuth } from "./persistentAuth";
 import { CertManager } from "./platform/certManager";
@@ -86,6 +87,7 @@ export class HybridCluster extends pulumi.ComponentResource {
     inputs: HybridClusterInputs,
     options?: pulumi.ComponentResourceOptions,
   ) {
+    orRefuse(requireCheckpoints);
     // An inline program of the Automation API imports this file before its stack exists.
     transformKubernetesResources();
     guardDeletions();

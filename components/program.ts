@@ -38,6 +38,7 @@ import { ProviderDns } from "./providerDns";
 import { Vault } from "./vault";
 import { createLoginJob } from "./vault/loginJob";
 import { vendorProviders } from "./machines/vendorProviders";
+import { requireCheckpoints } from "./run/checkpoints";
 
 /** The outputs of the stack, by name. */
 export type StackOutputs = Readonly<Record<string, unknown>>;
@@ -47,6 +48,7 @@ export const createProgram = (features: Features): StackOutputs =>
   orRefuse(() => createResources(features));
 
 function createResources(features: Features): StackOutputs {
+  requireCheckpoints();
   const { settings, secrets, upgrade } = loadConfig(reportVolumeProblems, features);
   const { cluster } = settings;
   // Before the first resource, which waits for it.

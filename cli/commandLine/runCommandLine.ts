@@ -1,3 +1,4 @@
+import { unsetSkipCheckpoints } from "../../config/base/pulumi/checkpoints";
 import { version } from "../../package.json";
 import { exitCodes } from "../base/command/exitCodes";
 import { parseCommandLine } from "../base/command/parser";
@@ -10,6 +11,8 @@ export async function runCommandLine(
   own: Process,
   table = commands,
 ): Promise<number> {
+  // The owner may have exported it for a plain preview. `runPulumi` sets it for each preview of ours.
+  unsetSkipCheckpoints();
   const { streams } = own.machine;
   const parsed = parseCommandLine(table, words, {
     version,

@@ -83,6 +83,7 @@ async function up(
     if (args[0] === "config") return { stdout: JSON.stringify(secrets) };
     if (args[0] === "whoami") return { stdout: '{"url": "https://api.pulumi.com"}' };
     if (args[1] === "ls") return { stdout: "[]" };
+    if (args[0] === "up") return { code: 255, stderr: "error: the update has started" };
     if (args[0] !== "preview") return { stdout: stateText(resources) };
     preview(args, options, engine);
     if (engine.changesState) resources = [...deployed, ...deployed];
@@ -105,6 +106,13 @@ it("asks with the price of the pack, whatever the words of its report", async ()
   expect(result.stderr).toContain("not confirmed: nothing was deployed");
   expect(result.code).toBe(1);
   expect(started(result, "up")).toEqual([]);
+});
+
+// `runHybrid` exports PULUMI_SKIP_CHECKPOINTS, and its machine starts only a preview with it.
+it("deploys with checkpoints after a preview without them", async () => {
+  const result = await up({ answer: "yes" });
+  expect(started(result, "preview")).toHaveLength(1);
+  expect(result.output).toContain("error: the update has started");
 });
 
 it("exports the state once before its question, also for an application that depends on it", async () => {

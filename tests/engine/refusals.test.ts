@@ -98,6 +98,22 @@ it.each<[string, OwnProgram, RegExp]>([
   expect([code === 0, await differences()]).toEqual([false, []]);
 });
 
+it("refuses an update without checkpoints, also if the program catches that", async () => {
+  deploy("prod");
+  const differences = await watch("prod");
+  const { code, stdout } = await project.pulumi(
+    ["up", "--yes", "--skip-preview", "--stack", "prod"],
+    {
+      ...passphrase,
+      PULUMI_SKIP_CHECKPOINTS: "1",
+      TEST_PROGRAM: JSON.stringify({ settings, catches: true }),
+    },
+  );
+  expect(stdout).toMatch(/got "1" in an update\..* Fix: unset PULUMI_SKIP_CHECKPOINTS\n/);
+  expect(stdout).not.toMatch(/\n\s+at /);
+  expect([code === 0, await differences()]).toEqual([false, []]);
+});
+
 it.each<[string, OwnProgram]>([
   [
     "helmValues",

@@ -6,6 +6,7 @@ import { pluginNames, plugins } from "../../catalog/plugins";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { run } from "../../config/base/processes";
+import { withCheckpointsFor } from "../../config/base/pulumi/checkpoints";
 import { PulumiCli } from "../../config/base/pulumi/cli";
 import { program } from "../../config/base/root";
 import { dummySecrets, encryptionSaltOf, stackFileYaml } from "../../simulation/engine/dummyStack";
@@ -207,7 +208,7 @@ export class EngineProject {
 
   /** Runs `pulumi` in the program's directory, with additional environment variables. */
   public pulumi(args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Finished> {
-    const env = { ...this.#env, ...variables };
+    const env = { ...withCheckpointsFor(args, this.#env), ...variables };
     return finished("pulumi", ["--non-interactive", ...args], { cwd: this.#programDirectory, env });
   }
 

@@ -8,6 +8,7 @@ import { openContext } from "../../cli/stack/openContext";
 import { Hetzner } from "../../cli/stack/vendors/hetzner";
 import type { Hardware } from "../../components/machines/own/hardware";
 import { messageOf } from "../../config/base/messageOf";
+import { skipCheckpointsVariable, skipsCheckpoints } from "../../config/base/pulumi/checkpoints";
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import {
   MissingProgramError,
@@ -81,6 +82,13 @@ const keyMaker: KeyMaker = {
   sealingBits: 2_048,
 };
 
+/** Holds in each test of a command: its previews skip checkpoints, and no other program inherits that. */
+function expectCheckpoints(call: string, { env = process.env }: RunOptions): void {
+  const isPreview = /^pulumi (preview|.* --preview-only)( |$)/.test(call);
+  if (skipsCheckpoints(env) === isPreview) return;
+  throw new Error(`${call}: ${skipCheckpointsVariable} is ${env[skipCheckpointsVariable]}`);
+}
+
 export function fakeMachine(given: MachineInput = {}): FakeMachine {
   const { programs = {}, input = "", answers, onPause, pauseSeconds = 0 } = given;
   const { isTerminal: isTTY = answers !== undefined } = given;
@@ -126,7 +134,9 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
       if (names.length > 0) interruption.throwIfAborted();
     },
     run: async (program, args, options = {}) => {
-      calls.push([program, ...args].join(" "));
+      const call = [program, ...args].join(" ");
+      calls.push(call);
+      expectCheckpoints(call, options);
       const fake = programs[program];
       if (fake === undefined) throw new MissingProgramError(program);
       if (fake === "real") return run(program, args, options);
@@ -182,6 +192,8 @@ export async function runHybrid(
   Object.assign(
     process.env,
     { KUBECONFIG: "", HYBRID_PUBLIC_ADDRESS_URL: "http://127.0.0.1:1/" },
+    // As in the shell of an owner who has exported it. No command may pass it on.
+    { [skipCheckpointsVariable]: "true" },
     env,
   );
   process.chdir(directory);

@@ -9,6 +9,7 @@ import {
   type SyncOptions,
   type SyncResult,
 } from "../processes";
+import { withCheckpointsFor } from "./checkpoints";
 
 interface OnStack {
   /** Omit it for a command without the option `--stack`. */
@@ -64,7 +65,8 @@ export const runPulumi = (
 ): Promise<RunResult> => {
   const start = (own: NodeJS.ProcessEnv): Promise<RunResult> =>
     runner("pulumi", pulumiArguments(args, stack), { ...options, env: own });
-  return isQuery ? start(pulumiEnvironment(env)) : withPrivateTmpdir(pulumiEnvironment(env), start);
+  const ofCommand = withCheckpointsFor(args, pulumiEnvironment(env));
+  return isQuery ? start(ofCommand) : withPrivateTmpdir(ofCommand, start);
 };
 
 /** The same for code that cannot wait. */
@@ -72,4 +74,7 @@ export const runPulumiSync = (
   args: readonly string[],
   { stack, env, cwd }: OnStack & SyncOptions = {},
 ): SyncResult =>
-  runSync("pulumi", pulumiArguments(args, stack), { cwd, env: pulumiEnvironment(env) });
+  runSync("pulumi", pulumiArguments(args, stack), {
+    cwd,
+    env: withCheckpointsFor(args, pulumiEnvironment(env)),
+  });

@@ -122,3 +122,30 @@ it("runs Pulumi without prompts and without its update check", async () => {
     rmSync(PATH, { recursive: true });
   }
 });
+
+it.each([
+  ["preview --json", undefined, "true"],
+  ["preview", "false", "true"],
+  ["import --preview-only --json", undefined, "true"],
+  ["up --yes", "true", "unset"],
+  ["up --message --preview-only", "1", "unset"],
+  ["up --stack preview", "true", "unset"],
+  ["refresh --yes", "true", "unset"],
+  ["destroy --yes", "true", "unset"],
+  ["import --yes", "true", "unset"],
+  ["state delete preview", "true", "unset"],
+])(
+  "'pulumi %s' with PULUMI_SKIP_CHECKPOINTS=%s in the environment gets: %s",
+  async (line, PULUMI_SKIP_CHECKPOINTS, stdout) => {
+    const PATH = mkdtempSync(path.join(tmpdir(), "hybrid-test-"));
+    const env = Object.freeze({ PATH, PULUMI_SKIP_CHECKPOINTS });
+    try {
+      const script = '#!/bin/sh\nprintf %s "${PULUMI_SKIP_CHECKPOINTS-unset}"';
+      writeFileSync(path.join(PATH, "pulumi"), script, { mode: 0o700 });
+      expect(await runPulumi(line.split(" "), { env })).toMatchObject({ stdout });
+      expect(runPulumiSync(line.split(" "), { env })).toMatchObject({ stdout });
+    } finally {
+      rmSync(PATH, { recursive: true });
+    }
+  },
+);
