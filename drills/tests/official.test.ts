@@ -50,7 +50,12 @@ it.each([
   async (device, reason) => {
     writeFiles(directory, { kvm: "", cpuinfo: "flags : fpu hypervisor svm_lock\n" });
     const missing = () =>
-      missingForOfficial(path.join(directory, device), path.join(directory, "cpuinfo"));
+      missingForOfficial({
+        kvm: path.join(directory, device),
+        processors: path.join(directory, "cpuinfo"),
+        memoryGiB: 16,
+        env: {},
+      });
     const error = await prepareTools({ ...official, tools: ["no-rule"], missing }, signal).catch(
       (one: unknown) => one,
     );
@@ -58,6 +63,19 @@ it.each([
     expect(String(error)).toContain(`KVM: not usable, got ${reason}`);
   },
 );
+
+it.each([
+  [7.75, "", "memory: expected at least 11 GiB for the VM and Pulumi, got 7.7 GiB. Fix: "],
+  [14.99, "gitea", "memory: expected at least 15 GiB for the VM and Pulumi, got 14.9 GiB. Fix: "],
+  [11.6, "home-assistant", "KVM: "],
+  [15.6, "gitea", "KVM: "],
+])("with %s GiB and APPS=%s, is not run because of '%s'", async (memoryGiB, APPS, reason) => {
+  const missing = () =>
+    missingForOfficial({ kvm: path.join(directory, "absent"), memoryGiB, env: { APPS } });
+  const preparation = prepareTools({ ...official, tools: ["no-rule"], missing }, signal);
+  await expect(preparation).rejects.toThrow(CannotRunError);
+  await expect(preparation).rejects.toThrow(reason);
+});
 
 describe("the variables", () => {
   it("reach the stack file", () => {

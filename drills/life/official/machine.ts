@@ -4,6 +4,7 @@ import { availableParallelism } from "node:os";
 import { run } from "../../grounds/daemons/command";
 import { createDisk, Qemu } from "../../grounds/qemu/qemu";
 import { lease, openRouter, routerAddress, tapDevice } from "../../grounds/qemu/router";
+import type { Choices } from "./choices";
 
 export const firmware = {
   code: "/usr/share/OVMF/OVMF_CODE_4M.fd",
@@ -12,6 +13,9 @@ export const firmware = {
 
 export const isoName = "talos.iso";
 export const diskSerial = "SYSTEM";
+
+export const machineMemoryGiB = ({ apps }: Pick<Choices, "apps">): number =>
+  apps.length === 0 ? 8 : 12;
 
 /** Sparse, and large enough for the volumes of further applications. */
 const diskGiB = 500;

@@ -1,8 +1,9 @@
 import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
-import { userInfo } from "node:os";
+import { totalmem, userInfo } from "node:os";
 import { runSync } from "../../../config/base/processes";
 import { searchPath } from "../../grounds/daemons/prerequisites";
-import { firmware } from "./machine";
+import { choicesIn } from "./choices";
+import { firmware, machineMemoryGiB } from "./machine";
 
 /**
  * The options of RootlessKit: namespaces without root, whose route out is a user's process. Ubuntu allows user
@@ -13,11 +14,26 @@ export const namespaces: readonly string[] =
 
 const programs = "qemu-system-x86_64 rootlesskit slirp4netns dnsmasq nft ip script".split(" ");
 
-/** What this machine lacks, with its fix. Without KVM, it looks no further. */
-export function missingForOfficial(
+/** For what runs beside the VM: Pulumi, its plugins, the program and the policy pack. */
+const workstationMemoryGiB = 3;
+
+/** That of this machine, or the limit of the drill's cgroup. Without a limit, Node reports 0 or a huge number. */
+const usableMemoryGiB = (): number =>
+  Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 30;
+
+/** What this machine lacks, with its fix. Without the memory or KVM, it looks no further. */
+export function missingForOfficial({
   kvm = "/dev/kvm",
   processors = "/proc/cpuinfo",
-): readonly string[] {
+  memoryGiB = usableMemoryGiB(),
+  env: variables = process.env,
+} = {}): readonly string[] {
+  const neededGiB = machineMemoryGiB(choicesIn(variables)) + workstationMemoryGiB;
+  if (memoryGiB < neededGiB) {
+    return [
+      `memory: expected at least ${neededGiB} GiB for the VM and Pulumi, got ${Math.floor(memoryGiB * 10) / 10} GiB. Fix: use a machine with 16 GB, such as GitHub's runner for public repositories`,
+    ];
+  }
   try {
     closeSync(openSync(kvm, "r+"));
   } catch (error) {

@@ -22,7 +22,7 @@ import { checkEnd, requireEnd } from "../../harness/hybrid";
 import { stack } from "../../harness/owner";
 import { type Choices, withChoices } from "./choices";
 import { isoUrl } from "./iso";
-import { diskSerial, type Machine } from "./machine";
+import { diskSerial, type Machine, machineMemoryGiB } from "./machine";
 import type { Workstation } from "./workstation";
 
 export interface Home extends Interruptible, Choices {
@@ -63,8 +63,8 @@ const eventually = (
   context.eventually(what, expected, () => seconds(10).then(look), readyTimeoutSeconds);
 
 async function boot(context: Context): Promise<void> {
-  const { machine, apps } = context.stage;
-  await machine.powerOn(apps.length === 0 ? 8 : 12);
+  const { machine } = context.stage;
+  await machine.powerOn(machineMemoryGiB(context.stage));
   const versionOf = async (): Promise<string> => {
     const found = await readHardware(lease.address);
     if ("cause" in found) return found.cause;
