@@ -1,5 +1,5 @@
 import { RegistryClient, RegistryError, registryUrl } from "../../cli/base/http/registryClient";
-import { manifestTypes } from "../../cli/base/http/registryImage";
+import { acceptedTypes, manifestTypes } from "../../cli/base/http/registryImage";
 import { messageOf } from "../../config/base/messageOf";
 import { imageNameOf } from "../../config/model/images/imageName";
 
@@ -34,10 +34,10 @@ async function requireRegistry(registry: string, signal: AbortSignal): Promise<v
 /** Docker Hub counts a GET of a manifest as a pull, but no HEAD. */
 async function requireImage(image: string, signal: AbortSignal): Promise<void> {
   const { registry, repository, version } = imageNameOf(image);
-  const client = new RegistryClient(registry, { accept: manifestTypes });
-  const { headers } = await client.get(`${repository}/manifests/${version}`, signal, "HEAD");
+  const client = new RegistryClient({ registry, repository }, { accept: acceptedTypes });
+  const { headers } = await client.get(`manifests/${version}`, signal, "HEAD");
   const [type = ""] = (headers.get("content-type") ?? "").split(";");
-  if (!manifestTypes.split(", ").includes(type)) throw new Error("its answer is no manifest");
+  if (!manifestTypes.includes(type.trim())) throw new Error("its answer is no manifest");
 }
 
 /** Asks for one image at a time. A rate limit or a failed connection ends the requests. */

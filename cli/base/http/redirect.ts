@@ -1,5 +1,5 @@
-/** The most redirects that one download follows. */
-export const redirectLimit = 5;
+/** The most redirects that one download follows. containerd stops after as many requests. */
+export const redirectLimit = 10;
 
 /**
  * The target of a redirect. A server that the user has named with `http:` may redirect within itself.

@@ -1,5 +1,7 @@
 import { z } from "zod";
+import type { ImageName } from "../../../config/model/images/imageName";
 import { bytesUpTo } from "../files/bytesUpTo";
+import { type Challenge, challengesIn } from "./challenge";
 import { redirectLimit, redirectTarget } from "./redirect";
 
 /* Requests of the OCI distribution API. */
@@ -19,7 +21,7 @@ export class RegistryError extends Error {
   }
 }
 
-const tokenSchema = z.object({ token: z.string().optional(), access_token: z.string().optional() });
+const tokenSchema = z.object({ token: z.string().nullish(), access_token: z.string().nullish() });
 
 const isThisMachine = (host: string): boolean => /^(localhost|127(\.\d+){3})(:|$)/.test(host);
 
@@ -29,16 +31,18 @@ export const registryUrl = (registry: string): URL =>
     `${isThisMachine(registry) ? "http" : "https"}://${registry === "docker.io" ? "registry-1.docker.io" : registry}/v2/`,
   );
 
-/** As `fetch`, which would also follow a redirect to `http:`. Only the first host gets the headers. */
-async function request(first: URL, init: RequestInit, headers: Headers): Promise<Response> {
-  for (let [url, count] = [first, 0]; ; count += 1) {
-    const own = url.origin === first.origin && { headers };
-    const response = await fetch(url, { ...own, ...init, redirect: "manual" });
+const redirectStatuses = [301, 302, 303, 307, 308];
+
+/** Follows redirects, but none to `http:` at another host. @param send makes one request, with the headers for its URL */
+async function follow(first: URL, send: (url: URL) => Promise<Response>): Promise<Response> {
+  for (let [url, count] = [first, 0]; count <= redirectLimit; count += 1) {
+    const response = await send(url);
     const location = response.headers.get("location");
-    if (response.ok || location === null || count === redirectLimit) return response;
+    if (!redirectStatuses.includes(response.status) || location === null) return response;
     await response.body?.cancel();
     url = redirectTarget(url, location);
   }
+  throw new Error(`it redirects more than ${redirectLimit} times`);
 }
 
 /** Registries accept manifests of up to 4 MiB. */
@@ -53,22 +57,67 @@ async function registryText({ body }: Response): Promise<string> {
 
 export type RegistryAnswer = Pick<Response, "url" | "headers"> & { readonly text: string };
 
-/** Reads one repository of a registry: a token is valid for only one. */
+/** Where a challenge sends a client for its token. @param defaultScope for a challenge that names none */
+function tokenUrl({ parameters }: Challenge, defaultScope: string): URL {
+  const url = URL.parse(parameters.get("realm") ?? "");
+  if (url === null) throw new Error("it names no token service");
+  const service = parameters.get("service");
+  if (service) url.searchParams.append("service", service);
+  for (const scope of parameters.get("scope")?.match(/\S+/g) ?? [defaultScope])
+    url.searchParams.append("scope", scope);
+  return url;
+}
+
+/** The token in the response of a token service. @param subject the host that has named the service */
+async function tokenIn(response: Response, subject: string): Promise<string> {
+  const { ok, status } = response;
+  if (!ok) {
+    await response.body?.cancel();
+    const reason = [401, 403].includes(status) ? "needs a login" : `returned the status ${status}`;
+    throw new RegistryError(`${subject} ${reason}`, status);
+  }
+  const text = await registryText(response);
+  try {
+    const answer = tokenSchema.parse(JSON.parse(text));
+    return z
+      .string()
+      .regex(/^[ -~]+$/)
+      .parse([answer.access_token, answer.token].find(Boolean));
+  } catch {
+    // The messages of the parser and of `fetch` would quote the token.
+    throw new Error("its token service returned no token");
+  }
+}
+
+/**
+ * Reads one repository of a registry, as containerd does. Each host on the way has its own authorization. The login
+ * goes only to the registry, and to the token service that the registry itself names.
+ */
 export class RegistryClient {
   readonly #base: URL;
-  readonly #headers: Headers;
+  readonly #scope: string;
+  readonly #accept: string;
   readonly #basic: string | undefined;
+  /** The header `Authorization`, by the origin that has asked for it. */
+  readonly #authorizations = new Map<string, string>();
+  /** The registry, and the targets of its redirects. */
+  readonly #origins: Set<string>;
 
-  public constructor(registry: string, options: { accept?: string; login?: RegistryLogin } = {}) {
+  public constructor(
+    { registry, repository }: Pick<ImageName, "registry" | "repository">,
+    options: { accept?: string; login?: RegistryLogin | undefined } = {},
+  ) {
     const { accept = "application/json", login } = options;
-    this.#base = registryUrl(registry);
-    this.#headers = new Headers({ accept });
+    this.#base = new URL(`${repository}/`, registryUrl(registry));
+    this.#scope = `repository:${repository}:pull`;
+    this.#accept = accept;
     this.#basic =
       login && `Basic ${Buffer.from(`${login.username}:${login.password}`).toString("base64")}`;
+    this.#origins = new Set([this.#base.origin]);
   }
 
   /**
-   * @param resource a path below `/v2/`, or a URL of this registry
+   * @param resource a path below the repository, or a URL that the registry has linked
    * @throws RegistryError unless the response is a success
    */
   public async get(
@@ -76,45 +125,60 @@ export class RegistryClient {
     signal: AbortSignal,
     method: "GET" | "HEAD" = "GET",
   ): Promise<RegistryAnswer> {
-    const url = new URL(resource, this.#base);
-    if (url.origin !== this.#base.origin) throw new Error(`it links to another host, ${url.host}`);
-    let response = await request(url, { signal, method }, this.#headers);
-    const challenge = response.headers.get("www-authenticate");
-    // Also if a token has expired.
-    if (response.status === 401 && challenge !== null) {
-      await response.body?.cancel();
-      this.#headers.set("authorization", await this.#authorization(challenge, signal));
-      response = await request(url, { signal, method }, this.#headers);
-    }
-    if (response.ok)
-      return { url: response.url, headers: response.headers, text: await registryText(response) };
+    const first = new URL(resource, this.#base);
+    if (!this.#origins.has(first.origin))
+      throw new Error(`it links to another host, ${first.host}`);
+    const response = await follow(first, (url) => this.#sendAuthorized(url, method, signal));
+    const { ok, status, url, headers } = response;
+    if (ok) return { url, headers, text: await registryText(response) };
     await response.body?.cancel();
-    throw new RegistryError(`it returned the status ${response.status}`, response.status);
+    // Some registries have no HEAD.
+    if (method === "HEAD" && status === 405) return this.get(resource, signal);
+    throw new RegistryError(`${this.#subject(new URL(url))} returned the status ${status}`, status);
   }
 
-  async #authorization(challenge: string, signal: AbortSignal): Promise<string> {
-    if (!/^bearer /i.test(challenge)) {
-      if (this.#basic === undefined) throw new RegistryError("it needs a login", 401);
-      return this.#basic;
+  /** Who has answered, at the start of a reason. */
+  #subject({ origin, host }: URL): string {
+    return origin === this.#base.origin ? "it" : `it redirects to ${host}, which`;
+  }
+
+  /** Answers a challenge once, also that for an expired token. */
+  async #sendAuthorized(url: URL, method: string, signal: AbortSignal): Promise<Response> {
+    const send = (): Promise<Response> => {
+      const authorization = this.#authorizations.get(url.origin);
+      const headers = { accept: this.#accept, ...(authorization && { authorization }) };
+      return fetch(url, { method, headers, signal, redirect: "manual" });
+    };
+    this.#origins.add(url.origin);
+    const response = await send();
+    const challenges = challengesIn(response.headers);
+    if (response.status !== 401 || challenges.length === 0) return response;
+    await response.body?.cancel();
+    this.#authorizations.set(url.origin, await this.#authorization(url, challenges, signal));
+    return send();
+  }
+
+  async #authorization(
+    challenger: URL,
+    challenges: readonly Challenge[],
+    signal: AbortSignal,
+  ): Promise<string> {
+    const basic = challenger.origin === this.#base.origin ? this.#basic : undefined;
+    const subject = this.#subject(challenger);
+    const bearer = challenges.find(({ scheme }) => scheme === "bearer");
+    if (bearer === undefined) {
+      if (basic !== undefined) return basic;
+      throw new RegistryError(`${subject} needs a login`, 401);
     }
-    const fields = new Map([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, a, b]) => [a, b]));
-    const url = new URL(fields.get("realm") ?? "");
-    for (const key of ["service", "scope"]) url.searchParams.set(key, fields.get(key) ?? "");
-    const isLocal = isThisMachine(this.#base.host) && isThisMachine(url.host);
-    if (this.#basic !== undefined && url.protocol !== "https:" && !isLocal) {
-      throw new Error(`it asks for the password without TLS, at ${url.host}`);
+    const service = tokenUrl(bearer, this.#scope);
+    const isLocal = isThisMachine(this.#base.host) && isThisMachine(service.host);
+    if (basic !== undefined && service.protocol !== "https:" && !isLocal) {
+      throw new Error(`it asks for the password without TLS, at ${service.host}`);
     }
-    const headers = new Headers(this.#basic === undefined ? {} : { authorization: this.#basic });
-    const response = await request(url, { signal }, headers);
-    if (!response.ok) {
-      const { status } = response;
-      const isDenied = [401, 403].includes(status);
-      throw new RegistryError(
-        isDenied ? "it needs a login" : `it returned the status ${status}`,
-        status,
-      );
-    }
-    const answer = tokenSchema.parse(JSON.parse(await registryText(response)));
-    return `Bearer ${answer.token ?? answer.access_token ?? ""}`;
+    const response = await follow(service, (url) => {
+      const headers = basic && url.origin === service.origin ? { authorization: basic } : {};
+      return fetch(url, { headers, signal, redirect: "manual" });
+    });
+    return `Bearer ${await tokenIn(response, subject)}`;
   }
 }

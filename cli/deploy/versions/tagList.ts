@@ -50,9 +50,9 @@ export async function listTags(
   login: RegistryLogin | undefined,
   interruption: AbortSignal,
 ): Promise<readonly string[]> {
-  const client = new RegistryClient(registry, { ...(login && { login }) });
+  const client = new RegistryClient({ registry, repository }, { login });
   const pages: string[][] = [];
-  let next: string | URL | undefined = `${repository}/tags/list?n=${pageSize}`;
+  let next: string | URL | undefined = `tags/list?n=${pageSize}`;
   while (next !== undefined) {
     if (pages.length === maximumPages) throw new Error(`it has over ${maximumPages} pages of tags`);
     const response = await client.get(next, within(pageSeconds, interruption));

@@ -6,8 +6,10 @@ export interface ImageName {
 }
 
 export function imageNameOf(image: string): ImageName {
-  const [, registry = "docker.io", name = image, tag = "latest", digest] =
+  const [, host = "docker.io", name = image, tag = "latest", digest] =
     /^(?:([^/]*[.:][^/]*|localhost)\/)?([^:@]+)(?::([^@]*))?(?:@(.*))?$/.exec(image) ?? [];
+  // containerd reads this old name as Docker Hub's.
+  const registry = host === "index.docker.io" ? "docker.io" : host;
   const isOfficial = registry === "docker.io" && !name.includes("/");
   return { registry, repository: isOfficial ? `library/${name}` : name, version: digest ?? tag };
 }
