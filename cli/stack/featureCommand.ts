@@ -1,5 +1,6 @@
 import type { Invocation, Run } from "./command";
 import { extended } from "./context";
+import { refuseLab } from "./refuseLab";
 
 /** The argument of a function in a feature's `command.ts`. `own` is the validated section of the feature. */
 export type FeatureInvocation<Own = unknown, Values = object> = Invocation<Values> & {
@@ -23,5 +24,8 @@ export const withSection = <Own, Values>(
   key: string,
   run: (invocation: FeatureInvocation<Own, Values>) => ReturnType<Run<Values>>,
 ): { readonly run: Run<Values> } => ({
-  run: (invocation) => run(extended(invocation, { own: sectionOf(invocation, key) as Own })),
+  run: (invocation) => {
+    refuseLab(invocation.stack);
+    return run(extended(invocation, { own: sectionOf(invocation, key) as Own }));
+  },
 });

@@ -17,6 +17,7 @@ import { openAdministrator } from "./cluster/openAdministrator";
 import type { StackContext } from "./context";
 import { decryptedSecrets } from "./decryptedSecrets";
 import { preparePassphrase } from "./passphrase";
+import { refuseLab } from "./refuseLab";
 import { readSettings } from "./settings";
 import { StackState } from "./state/stackState";
 import { Hetzner } from "./vendors/hetzner";
@@ -127,6 +128,9 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     wait: new Wait(machine.clock, interruption, progress.say),
     run,
     prepare: async ({ tools, passphrase }) => {
+      const asksBackend =
+        tools.includes("pulumi") && (passphrase === "required" || passphrase === "optional");
+      if (asksBackend) refuseLab(stack);
       // A clean-up after Ctrl-C still gets the tools that the command has used.
       if (!interruption.aborted || !tools.every((tool) => installed.has(tool)))
         await machine.ensureTools(tools, interruption);

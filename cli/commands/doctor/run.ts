@@ -6,6 +6,7 @@ import { formatJson, formatText } from "../../health/checks/report";
 import { exitCodeOfResults, runChecks } from "../../health/checks/runChecks";
 import { checksFor, coreChecks } from "../../health/doctor";
 import type { Invocation } from "../../stack/command";
+import { refuseLab } from "../../stack/refuseLab";
 
 interface Options {
   readonly json: boolean;
@@ -35,6 +36,7 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
 export async function run(context: Invocation<Options>): Promise<number> {
   const { stack, state, terminal } = context;
   const { json, only } = context.options;
+  refuseLab(stack);
   // One export serves the settings and all checks. Each check that needs it reports its failure.
   if (only.length === 0) await Promise.allSettled([state.decrypted(), state.overview()]);
   const selected = selectChecks(checksFor(context.settings), only);

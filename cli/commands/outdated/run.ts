@@ -2,10 +2,12 @@ import { exitCodes } from "../../base/command/exitCodes";
 import { findVersions } from "../../deploy/versions/findVersions";
 import { OfflineError } from "../../deploy/versions/lookUp";
 import type { Invocation } from "../../stack/command";
+import { refuseLab } from "../../stack/refuseLab";
 import { outdatedReport } from "./report";
 
 export async function run(invocation: Invocation<{ readonly json: boolean }>): Promise<number> {
   const { args, options, terminal } = invocation;
+  refuseLab(invocation.stack);
   try {
     const results = (await findVersions(invocation, args)).map(({ result }) => result);
     if (options.json) terminal.json(results);

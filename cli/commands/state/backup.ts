@@ -5,11 +5,13 @@ import { exitCodes } from "../../base/command/exitCodes";
 import { UnavailableError } from "../../base/unavailableError";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { Invocation } from "../../stack/command";
+import { refuseLab } from "../../stack/refuseLab";
 
 export async function run(
   invocation: Invocation<{ readonly remote: string | undefined; readonly supersede: boolean }>,
 ): Promise<number> {
   const { directory, stack, options, pulumi, terminal, open } = invocation;
+  refuseLab(stack);
   const hasBucket = stacksWithBucket(directory).some((name) => [name, ""].includes(stack));
   const settings = await loadBackupSettings(
     directory,
