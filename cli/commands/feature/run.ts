@@ -5,10 +5,16 @@ import { isCommand, parseCommandLine } from "../../base/command/parser";
 import type { Command, Invocation } from "../../stack/command";
 import { extended } from "../../stack/context";
 import { sectionOf } from "../../stack/featureCommand";
+import { runFeatureCommand } from "./defaultExport";
 import { featureCommands } from "./shortNames";
 
-/** The command of an enabled feature that its words name. @throws Error if there is none */
-function commandOf(invocation: Invocation): Command {
+/**
+ * The command of an enabled feature that its words name.
+ *
+ * @returns undefined if no command of the feature has a definition
+ * @throws Error if the words name none
+ */
+function commandOf(invocation: Invocation): Command | undefined {
   const { stack, settings } = invocation;
   const [key = "", ...words] = invocation.args;
   if (!Object.hasOwn(features, key)) {
@@ -20,7 +26,7 @@ function commandOf(invocation: Invocation): Command {
   sectionOf(invocation, key);
   const group = key === "remoteAccess" ? "device" : key;
   const own = featureCommands.filter(isCommand).filter(({ name }) => name.startsWith(`${group} `));
-  if (own.length === 0) throw new Error(`feature: ${key} has no command`);
+  if (own.length === 0) return undefined;
   const found = own.find(({ name }) => name === `${group} ${words[0] ?? ""}`);
   if (found !== undefined) return found;
   throw new UsageError(
@@ -31,6 +37,11 @@ function commandOf(invocation: Invocation): Command {
 /** `hybrid feature postgres restore latest from=old` is `hybrid postgres restore latest --from old`. */
 export async function run(invocation: Invocation): Promise<number> {
   const command = commandOf(invocation);
+  if (command === undefined) {
+    const { directory, stack, settings, interruption } = invocation;
+    const [key = "", ...args] = invocation.args;
+    return runFeatureCommand(key, { directory, stack, settings, interruption, args });
+  }
   const isOption = (word: string): boolean =>
     Object.keys(command.options ?? {}).some((name) => word.startsWith(`${name}=`));
   const words = invocation.args.slice(2).map((word) => (isOption(word) ? `--${word}` : word));
