@@ -45,18 +45,21 @@ const equivalents: Readonly<Record<string, string>> = {
 const command =
   /(?<=\bhybrid )(up|upgrade|replace-node|secret|recover|restore|destroy|credentials|doctor|status|render|backup|node|app|state)\b/g;
 
-/** With settings in code, adds a line on the keys and commands that a text names. */
-export function worded(text: string): string {
-  if (!isInCode() || text.includes(noteStart)) return text;
+/** Adds a line on the keys and commands that a text names, for a program with settings in code. */
+export function forCode(text: string): string {
+  if (text.includes(noteStart)) return text;
   const keys = text.match(/(?<=(?:^|[\s(])hybrid:)\w+\b(?!:\w)/g) ?? [];
   const notes = new Set([
-    ...keys.filter((key) => !staysInConfig(key)).map((key) => `hybrid:${key} is ${keyName(key)}`),
+    ...keys.filter((key) => !staysInConfig(key)).map((key) => `hybrid:${key} is settings.${key}`),
     ...(text.match(command) ?? []).map(
       (name) => `for 'hybrid ${name}', ${equivalents[name] ?? `see ${page}#without-the-command`}`,
     ),
   ]);
   return notes.size === 0 ? text : text + noteStart + [...notes].join("; ");
 }
+
+/** Adds that line only if this run has its settings in code. */
+export const worded = (text: string): string => (isInCode() ? forCode(text) : text);
 
 /** Adds that line to an error in place, so that it keeps its class. */
 export function wordedError(error: unknown): unknown {

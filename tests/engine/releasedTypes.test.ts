@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { finished, root } from "../support/engine";
 import { recordedFile, releasesWith } from "../support/recordedState";
@@ -39,10 +40,31 @@ const accepted: readonly (readonly [release: string, differences: readonly RegEx
   ["2984b9e6", [/: TalosDocument\.cluster: /]],
 ];
 
-const recorded = (release: string): TypeGraph =>
-  JSON.parse(
-    gunzipSync(readFileSync(recordedFile(release, "types.json.gz"))).toString(),
-  ) as TypeGraph;
+/** The same for the modules that a guide names. */
+const acceptedInGuides: typeof accepted = [
+  // Its result has only the keys of the two features.
+  ["f328bef9", [/: monitored\(\)\[]: is removed/]],
+  [
+    "2984b9e6",
+    [
+      // A context reaches the cluster only through `cluster`, and `run` takes its variables among its options.
+      /^cli\/.*\.(kubeconfig|run\(3\)\[]): is removed/,
+      // The third argument also names the bucket.
+      /: FeatureLoss\.buckets\.holders\(3\): /,
+      // No guide names these members of the lab.
+      /\.stage\.lab\.(deploy\(\)\[]\.outputs|deployChanges): is removed/,
+    ],
+  ],
+  // It listed our own drills.
+  ["b0135dea", [/: serviceDrills: is removed/]],
+];
+
+/** Our commands and drills build a context, and a feature only reads it. So it may gain members. */
+const memberOfContext =
+  /^(cli|lab|drills)\/\S+ (\w*(Context|Invocation|Stage)\b|\S*\().*: is now required/;
+
+const recorded = (release: string, file = "types.json.gz"): TypeGraph =>
+  JSON.parse(gunzipSync(readFileSync(recordedFile(release, file))).toString()) as TypeGraph;
 
 let current: TypeGraph;
 
@@ -56,20 +78,27 @@ beforeAll(async () => {
   current = JSON.parse(stdout) as TypeGraph;
 });
 
-it.each(releasesWith("types.json.gz"))("the exports of %s keep their types", (release) => {
-  const first = accepted.findIndex(([last]) => last === release);
-  const patterns = first < 0 ? [] : accepted.slice(first).flatMap(([, some]) => some);
-  const breaks = typeBreaks(recorded(release), current);
-  expect(breaks.filter((line) => !patterns.some((pattern) => pattern.test(line)))).toEqual([]);
+describe.each([
+  ["exports", "types.json.gz", accepted],
+  ["modules in the guide", "guide.json.gz", acceptedInGuides],
+])("the %s", (_what, file, differences) => {
+  it.each(releasesWith(file))("of %s keep their types", (release) => {
+    const first = differences.findIndex(([last]) => last === release);
+    const ofRelease = first < 0 ? [] : differences.slice(first).flatMap(([, some]) => some);
+    const patterns = [memberOfContext, ...ofRelease];
+    const breaks = typeBreaks(recorded(release, file), current);
+    expect(breaks.filter((line) => !patterns.some((pattern) => pattern.test(line)))).toEqual([]);
+  });
 });
 
 // With `export *`, an alias publishes each new export of its source. Fix: list the released names in that alias.
 it("the aliases in released/ export no new name", () => {
   const namesIn = ({ values, types, classes }: TypeGraph): readonly string[] =>
     Object.keys({ ...values, ...types, ...classes }).filter((name) =>
-      /^(catalog|components|config)\//.test(name),
+      existsSync(path.join(root, "released", name.replace(/: .*/, ""))),
     );
-  const released = new Set(namesIn(recorded("fe4f3618")));
+  const guides = releasesWith("guide.json.gz").map((release) => recorded(release, "guide.json.gz"));
+  const released = new Set([recorded("fe4f3618"), ...guides].flatMap(namesIn));
   expect(namesIn(current).filter((name) => !released.has(name))).toEqual([]);
 });
 

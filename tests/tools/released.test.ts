@@ -13,9 +13,49 @@ const modules = globSync("**/*.*", { cwd: path.join(root, "released") })
   .map((file) => file.replace(/\.ts$/, ""))
   .sort();
 
-it("released/ has the recorded modules, and no new one", () => {
-  const recorded = String(read("tests/compatibility/fe4f3618/exports.txt"));
-  expect(modules).toEqual(recorded.match(/^.+(?=\.ts:)/gm)?.sort());
+const hasSource = (name: string): boolean =>
+  ["", ".ts", "/index.ts"].some((end) => stat(name + end)?.isFile());
+
+const graphs = globSync("tests/compatibility/{*/guide,fe4f3618/types}.json.gz", { cwd: root }).map(
+  (file) => JSON.parse(String(gunzipSync(read(file)))) as TypeGraph,
+);
+
+/** Each recorded export of the kinds, as its module and its name. */
+const recordedExports = (...kinds: readonly ("values" | "types")[]): readonly string[][] =>
+  [...new Set(graphs.flatMap((graph) => kinds.flatMap((kind) => Object.keys(graph[kind]))))].map(
+    (line) => line.split(".ts: "),
+  );
+
+it("released/ has the modules of the package, and each module of a guide that has moved", () => {
+  const ofPackage = String(read("tests/compatibility/fe4f3618/exports.txt")).match(
+    /^.+(?=\.ts:)/gm,
+  );
+  const moved = recordedExports("values", "types")
+    .map(([file = ""]) => file)
+    .filter((file) => !hasSource(file));
+  expect(modules).toEqual([...new Set([...(ofPackage ?? []), ...moved])].sort());
+});
+
+describe("tests/compatibility/guide.txt", () => {
+  const listed: readonly string[] =
+    String(read("tests/compatibility/guide.txt")).match(/^\w.*/gm) ?? [];
+
+  it("lists only sources", () => {
+    expect(listed.filter((file) => !hasSource(file))).toEqual([]);
+  });
+
+  it("lists each module that 'Add a feature' links, and the files of its folder of builders", () => {
+    const [section = ""] =
+      /^## Add a feature\n[^]*?^## /m.exec(String(read("CONTRIBUTING.md"))) ?? [];
+    const linked = section.match(/(?<=]\()[\w/]+\.ts(?=\))/g) ?? [];
+    const folders = section.match(/(?<=`)config\/[\w/]+\/(?=`)/g) ?? [];
+    const named = [
+      ...linked,
+      ...folders.flatMap((folder) => globSync(`${folder}*.ts`, { cwd: root })),
+    ];
+    expect(named).toContain("config/base/kubernetes/object.ts");
+    expect(named.filter((file) => !listed.includes(file) && !stat(`released/${file}`))).toEqual([]);
+  });
 });
 
 it("no new folder has the path of a released module", () => {
@@ -31,12 +71,11 @@ it.each([
 });
 
 describe.each(["../../", "hybrid/"])("in a clone, %s… has each released value", (prefix) => {
-  const { values } = JSON.parse(
-    String(gunzipSync(read("tests/compatibility/fe4f3618/types.json.gz"))),
-  ) as TypeGraph;
-  const recorded = Object.keys(values)
-    .map((line) => line.split(".ts: "))
-    .filter(([file = ""]) => modules.includes(file))
+  const isReached = (file: string): boolean =>
+    prefix === "../../" || /^(catalog|components|config)\//.test(file);
+  const recorded = recordedExports("values")
+    // It listed our own drills.
+    .filter(([file = "", name]) => isReached(file) && name !== "serviceDrills")
     .map(([file = "", name = ""]) => [prefix + file.replace(/\/index$/, ""), name] as const);
 
   it("with the loader of the program", () => {
@@ -66,9 +105,7 @@ it("our code imports sources, and no alias", () => {
     exclude: ["**/node_modules", "{bin,custom,dist,examples,lib}"],
   });
   const isAlias = (target: string): boolean =>
-    target.startsWith("released/") ||
-    (/^(catalog|components|config)\//.test(target) &&
-      !["", ".ts", "/index.ts"].some((end) => stat(target + end)?.isFile()));
+    target.startsWith("released/") || (hasSource(`released/${target}`) && !hasSource(target));
   const found = files.flatMap((file) =>
     preProcessFile(String(read(file)), true, true)
       .importedFiles.map(({ fileName }) => fileName)

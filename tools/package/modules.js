@@ -15,13 +15,16 @@ const filesIn = (folder) =>
 
 const talosSdk = "sdks/talos";
 
+/** The other aliases are for features, which only a clone can have. */
+const isExported = (alias) => /^released\/(catalog|components|config)\//.test(alias);
+
 /** The modules that an owner can import. They and their imports get type declarations. */
 const publicModules = () =>
   Object.values(manifest.exports)
     .map((target) => target.require ?? target.default ?? target)
     .filter((file) => /^\.\/lib\/(?!released\/)/.test(file))
     .map((file) => file.replace(/^\.\/lib\/(.+)\.js$/, "$1.ts"))
-    .concat(filesIn("released"));
+    .concat(filesIn("released").filter(isExported));
 
 /** No import names these. */
 const entryPoints = () => [

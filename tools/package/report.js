@@ -3,25 +3,29 @@
  * Prints what a release must keep, for tests/compatibility:
  *   node tools/package/report.js api       the entry points, the exports of api.ts and their properties
  *   node tools/package/report.js exports   the exports of the files of released/
- *   node tools/package/report.js types     the types of all these exports, as JSON
+ *   node tools/package/report.js types     the types of all these exports, and of the modules of guide.txt, as JSON
+ *   node tools/package/report.js types <file>…   the types of these modules only
  * It reads the clone in the working directory.
  */
-const { readFileSync, readdirSync } = require("node:fs");
+const { existsSync, readFileSync, readdirSync } = require("node:fs");
 const path = require("node:path");
 const ts = require("typescript");
 const { typeGraph } = require("./typeGraph.js");
 
 const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
 const isFile = (entry) => /^\.\/(catalog|components|config)\//.test(entry);
-const publicFiles = readdirSync("released", { recursive: true, encoding: "utf8" })
-  .filter((file) => file.endsWith(".ts"))
-  .sort();
+const aliases = () =>
+  readdirSync("released", { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".ts"))
+    .sort();
+const guideModules = () =>
+  readFileSync("tests/compatibility/guide.txt", "utf8").match(/^\w.*/gm) ?? [];
 
 const resolved = (checker, symbol) =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
 function exportsOf(names) {
-  const files = names.map((name) => (publicFiles.includes(name) ? `released/${name}` : name));
+  const files = names.map((name) => (existsSync(`released/${name}`) ? `released/${name}` : name));
   const { compilerOptions } = JSON.parse(readFileSync("tsconfig.json", "utf8"));
   const { options } = ts.convertCompilerOptionsFromJson(compilerOptions, process.cwd());
   // `node_modules` can be a link to that of another clone.
@@ -63,6 +67,7 @@ function api() {
 }
 
 function exportsByFile() {
+  const publicFiles = aliases();
   return exportsOf(publicFiles).symbols.flatMap((symbols, index) =>
     symbols.length === 0
       ? []
@@ -70,13 +75,18 @@ function exportsByFile() {
   );
 }
 
-function types() {
+function keptModules() {
   const modules = {
     ".": "api.ts",
     "./features": "features/index.ts",
     "./talos": "sdks/talos/index.ts",
   };
-  const files = [...publicFiles, ...entries.flatMap((entry) => modules[entry] ?? [])];
+  return [...aliases(), ...guideModules(), ...entries.flatMap((entry) => modules[entry] ?? [])];
+}
+
+function types() {
+  const given = process.argv.slice(3);
+  const files = given.length > 0 ? given : keptModules();
   const { checker, symbols } = exportsOf(files);
   const exported = symbols.flatMap((ofFile, index) =>
     ofFile.map((symbol) => [`${files[index]}: ${symbol.name}`, resolved(checker, symbol)]),
@@ -86,7 +96,7 @@ function types() {
 
 const report = { api, exports: exportsByFile, types }[process.argv[2]];
 if (report === undefined) {
-  process.stderr.write("Usage: node tools/package/report.js api|exports|types\n");
+  process.stderr.write("Usage: node tools/package/report.js api|exports|types [file…]\n");
   process.exitCode = 2;
 } else {
   process.stdout.write(`${report().join("\n")}\n`);

@@ -1,0 +1,5 @@
+export {
+  type CommandContext,
+  type FeatureCommand,
+  runFeatureCommand,
+} from "../../../cli/commands/feature/defaultExport";

@@ -1,0 +1,5 @@
+export type {
+  Leftover,
+  LeftoverSearch,
+  PurgeContext,
+} from "../../../cli/backups/leftovers/leftover";

@@ -1,0 +1,1 @@
+export type { FeatureLoss, ProgramObject, Store } from "../../../../cli/backups/loss/store";

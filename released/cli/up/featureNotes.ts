@@ -1,0 +1,1 @@
+export { featureNotes, type UpNotes } from "../../../cli/deploy/up/featureNotes";

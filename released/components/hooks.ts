@@ -1,0 +1,1 @@
+export { errorHook, report, resourceHook } from "../../components/run/hooks";

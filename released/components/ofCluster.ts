@@ -1,0 +1,1 @@
+export { clusterCount, ofCluster } from "../../components/run/ofCluster";

@@ -1,0 +1,15 @@
+export {
+  diskVolumeName,
+  isOnMachine,
+  type MachineShare,
+  onAnyDisk,
+  placeIn,
+  shareDirectory,
+  shareHostPaths,
+  shareKey,
+  shareLink,
+  shareLinks,
+  shareMarks,
+  shareMountPoint,
+  shareName,
+} from "../../../config/model/storage/machineShares";

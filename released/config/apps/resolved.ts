@@ -1,0 +1,6 @@
+export {
+  appsIn,
+  knownAppsOf,
+  resolvedAppsOf,
+  withResolvedApps,
+} from "../../../config/model/apps/resolved";

@@ -1,0 +1,1 @@
+export { savedByServer } from "../../../config/model/backups/savedByServer";

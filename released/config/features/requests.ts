@@ -1,0 +1,1 @@
+export { contentsOf, type Received, receivedBy } from "../../../config/model/features/requests";

@@ -1,0 +1,6 @@
+export {
+  ciliumPolicy,
+  clusterwidePolicy,
+  type EgressRule,
+  type IngressRule,
+} from "../../../config/base/kubernetes/ciliumPolicy";

@@ -1,0 +1,6 @@
+export {
+  authorityConfigMap,
+  clusterMark,
+  clusterMarkPath,
+  originOf,
+} from "../../../config/base/kubernetes/clusterMark";

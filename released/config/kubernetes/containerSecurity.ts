@@ -1,0 +1,5 @@
+export {
+  containerSecurity,
+  nonRootPod,
+  strictContainer,
+} from "../../../config/base/kubernetes/containerSecurity";

@@ -1,0 +1,1 @@
+export { withoutEmptyValues } from "../../../config/base/kubernetes/emptyValues";

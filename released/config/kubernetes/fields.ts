@@ -1,0 +1,1 @@
+export type { Part, ValidFields } from "../../../config/base/kubernetes/fields";

@@ -1,0 +1,1 @@
+export { podsOfPlan, steadyLimitMiB } from "../../../config/model/cluster/pods";

@@ -1,0 +1,1 @@
+export { boundRole, rbacGroup } from "../../../config/base/kubernetes/roles";

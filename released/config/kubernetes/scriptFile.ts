@@ -1,0 +1,1 @@
+export { scriptFile } from "../../../config/base/kubernetes/scriptFile";

@@ -1,0 +1,1 @@
+export { secretVariable } from "../../../config/base/kubernetes/secretVariable";

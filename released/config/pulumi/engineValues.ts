@@ -1,0 +1,1 @@
+export { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";

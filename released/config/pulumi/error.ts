@@ -1,0 +1,1 @@
+export { PulumiError, withFix } from "../../../config/base/pulumi/error";

@@ -1,0 +1,8 @@
+export {
+  pulumiArguments,
+  pulumiEnvironment,
+  type PulumiOptions,
+  runPulumi,
+  runPulumiSync,
+  withPrivateTmpdir,
+} from "../../../config/base/pulumi/process";

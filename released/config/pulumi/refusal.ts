@@ -1,0 +1,1 @@
+export { guarded, guardRun, orRefuse, refuse } from "../../../config/problems/refusal";

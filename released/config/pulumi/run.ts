@@ -1,0 +1,1 @@
+export { hasEngine, isInline, ofRun } from "../../../config/base/pulumi/run";

@@ -1,0 +1,1 @@
+export { RunError } from "../../../config/base/pulumi/runError";

@@ -1,0 +1,6 @@
+export {
+  factsVariable,
+  parseFacts,
+  reportFact,
+  type RunFact,
+} from "../../../config/base/pulumi/runFacts";

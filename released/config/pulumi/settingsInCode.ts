@@ -1,0 +1,8 @@
+export {
+  type ClusterSettings,
+  isValidated,
+  lateValues,
+  throwProblems,
+  validatedSettings,
+  type WrittenNode,
+} from "../../../config/settingsInCode";

@@ -1,0 +1,8 @@
+export {
+  forCode,
+  isInCode,
+  warn,
+  worded,
+  wordedError,
+  wordForCode,
+} from "../../../config/problems/wording";

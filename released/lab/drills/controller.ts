@@ -1,0 +1,6 @@
+export {
+  applyDefinitions,
+  type RealController,
+  startController,
+  tokenOf,
+} from "../../../drills/harness/controller";

@@ -1,0 +1,6 @@
+export {
+  assemble,
+  fullName,
+  type Image,
+  packagesOf,
+} from "../../../drills/grounds/realNode/images";

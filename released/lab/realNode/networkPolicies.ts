@@ -1,0 +1,6 @@
+export {
+  enforceNetworkPolicies,
+  policyImage,
+  policyProgram,
+  queueRule,
+} from "../../../drills/grounds/realNode/networkPolicies";

@@ -1,0 +1,6 @@
+export {
+  cgroupPrefix,
+  drillCgroups,
+  runOnRealNode,
+  runWithCgroups,
+} from "../../../drills/grounds/realNode/run";
