@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
+import { withCheckpointsFor } from "../../config/base/pulumi/checkpoints";
 import { root } from "../../config/base/root";
 import { features } from "../../features";
 import { dummyStackFile, encryptionSaltOf } from "../../simulation/engine/dummyStack";
@@ -58,7 +59,7 @@ async function measured(
   let sampler: NodeJS.Timeout | undefined;
   const { code, output, cpuSeconds } = await timed(["pulumi", ...args], {
     cwd,
-    env,
+    env: withCheckpointsFor(args, env),
     onStart: ({ pid }) => {
       sampler = setInterval(() => (peakKiB = Math.max(peakKiB, residentKiB(pid))), 500);
     },

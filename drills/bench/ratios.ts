@@ -4,10 +4,12 @@ import { parse, stringify } from "yaml";
 import { type JsonObject, objectAt, objectsAt } from "../../config/base/json";
 import { root } from "../../config/base/root";
 import { readStackFile } from "../../config/file/stackFile";
+import { LabError } from "../../lab/lab";
 import { completeNames, completeText, exampleText } from "../../tests/support/examples";
-import { checkOutBaseline, releaseCommit } from "../harness/releaseSources";
+import { checkOutBaseline, checkOutRelease, releaseCommit } from "../harness/releaseSources";
 import { type Bench, inRounds, ratioOf, roundsText } from "../harness/bench";
 import { javaScriptRuntime, packOf, type Preview, previewOf, writeProject } from "./previewCost";
+import { timed, type Timed } from "./processorTime";
 
 /** A program with as many resources, its stack included, and with our shortcuts for Pulumi's SDK. */
 const plainProgram = (directory: string, resources: number): string =>
@@ -21,24 +23,44 @@ for (let index = 1; index < ${resources}; index += 1) {
 }`,
   });
 
-/** The processor time of a preview with the pack, against that of the last release. */
+/** The offline `hybrid preview` of a stack file in a checkout. */
+function commandPreview(checkout: string, stack: string, text: string): () => Promise<Timed> {
+  writeFileSync(path.join(checkout, `Pulumi.${stack}.yaml`), text);
+  const words = ["cli/main.ts", "preview", "--stack", stack, "--skip-types"];
+  return async () => {
+    const result = await timed([process.execPath, "start.js", ...words], { cwd: checkout });
+    if (result.code === 0) return result;
+    throw new LabError(`${result.output}'hybrid preview' failed in ${checkout}. Fix: see above`);
+  };
+}
+
+/** The processor time of `hybrid preview` of the last commit, against that of the last release. */
 export const release: Bench = {
   name: "release",
   title: "Against the last release",
   run: async (directory, say) => {
-    say("previews of the production example …");
-    const sources = path.join(directory, "release");
-    checkOutBaseline(root, sources);
-    const preview = await previewOf(path.join(directory, "stack"), readStackFile(root, "prod"));
-    const sides = [root, sources].map((checkout) => () => preview(packOf(checkout), checkout));
-    // Fills the caches.
-    for (const side of sides) await side();
-    const [ours = [], released = []] = await inRounds(sides);
-    return [
-      `| processor time, ${roundsText} | against \`${releaseCommit}\` | target |`,
+    const [current, released] = [path.join(directory, "head"), path.join(directory, "release")];
+    checkOutRelease(root, current, "HEAD");
+    checkOutBaseline(root, released);
+    const rows = [
+      `| processor time of \`hybrid preview\`, ${roundsText} | against \`${releaseCommit}\` | target |`,
       "| --- | ---: | ---: |",
-      `| production example | ${ratioOf(ours, released, "cpuSeconds")} | 1.05 |`,
-    ].join("\n");
+    ];
+    const stacks = [
+      { name: "complete example `hybrid`", text: completeText("hybrid"), target: 0.5 },
+      { name: "production example", text: readStackFile(root, "prod"), target: 1.05 },
+    ];
+    for (const [index, { name, text, target }] of stacks.entries()) {
+      say(`previews of the ${name} …`);
+      const sides = [current, released].map((side) => commandPreview(side, `bench${index}`, text));
+      // Fills the caches.
+      for (const side of sides) await side();
+      const [ours = [], theirs = []] = await inRounds(sides);
+      const row = `| ${name} | ${ratioOf(ours, theirs, "cpuSeconds")} | ${target} |`;
+      say(row);
+      rows.push(row);
+    }
+    return rows.join("\n");
   },
 };
 

@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { runSync } from "../../config/base/processes";
 import { root } from "../../config/base/root";
 import { LabError } from "../../lab/lab";
 import { releaseCommit } from "../harness/releaseSources";
@@ -54,31 +55,72 @@ interface Suite {
   readonly target?: number;
 }
 
-/** The first is the measure of the others. */
+/** The measure of the others. */
+const released: Suite = { commit: releaseCommit, command: "make" };
+
+/** The tests of this checkout run first, because their failures matter most. */
 const suites: readonly Suite[] = [
-  { commit: releaseCommit, command: "make" },
   { commit: "HEAD", command: "make", target: 0.7 },
+  released,
   { commit: "HEAD", command: "npm", target: 0.25 },
 ];
 
-/** Keeps the output and the logs of a clone. Its `jest.json` has the failures, and the duration of each file. */
-function keepLogs(cwd: string, output: string): void {
+interface Outcome {
+  readonly minutes: number;
+  /** Such as `12 passed, 0 failed, 0 skipped`. */
+  readonly summary: string;
+}
+
+/**
+ * Keeps the output and the logs of a clone. Its `jest.json` has the failures, and the duration of each file.
+ *
+ * @returns their folder
+ */
+function keepLogs(cwd: string, { code, output, cpuSeconds }: Timed): string {
   const kept = path.join(root, ".tools", "log", "bench-tests", path.basename(cwd));
   rmSync(kept, { recursive: true, force: true });
   cpSync(path.join(cwd, ".tools", "log"), kept, { recursive: true });
   writeFileSync(path.join(kept, "output.log"), output);
+  const commit = runSync("git", ["rev-parse", "HEAD"], { cwd }).stdout.trim();
+  writeFileSync(
+    path.join(kept, "result.json"),
+    `${JSON.stringify({ commit, code, cpuSeconds })}\n`,
+  );
+  return path.relative(root, kept);
 }
 
 /** A failed test does not void the measurement: the summary reports it. */
-async function test(cwd: string, command: Suite["command"]) {
+async function test(
+  cwd: string,
+  { command }: Suite,
+  say: (text: string) => void,
+): Promise<Outcome> {
   const result = await timed([command, "test"], { cwd, env });
-  keepLogs(cwd, result.output);
+  const logs = keepLogs(cwd, result);
   const file = path.join(cwd, ".tools", "log", "summary-program");
   const ofMake = existsSync(file) ? readFileSync(file, "utf8").trim() : undefined;
   const summary = command === "make" ? ofMake : /^Tests: +(.+)$/m.exec(result.output)?.[1];
   if (summary === undefined) throw failure(`${command} test`, result);
-  if (result.code !== 0) process.stderr.write(result.output);
-  return { minutes: result.cpuSeconds / 60, summary };
+  const minutes = result.cpuSeconds / 60;
+  say(`${summary}; exit code ${result.code}; ${minutes.toFixed(1)} min; logs in ${logs}`);
+  return { minutes, summary };
+}
+
+const nameOf = ({ commit, command }: Suite): string =>
+  `\`${command} test\`${commit === "HEAD" ? "" : ` of \`${commit}\``}`;
+
+function tableOf(outcomes: ReadonlyMap<Suite, Outcome>): string {
+  const releasedMinutes = outcomes.get(released)?.minutes ?? Number.NaN;
+  const rows = [...outcomes].map(([suite, { minutes, summary }]) => {
+    const ratio = (minutes / releasedMinutes).toFixed(2);
+    const target = suite.target ?? "none";
+    return `| ${nameOf(suite)} | ${summary} | ${minutes.toFixed(1)} min | ${ratio} | ${target} |`;
+  });
+  return [
+    "| one run | tests | processor time | ratio | target |",
+    "| --- | --- | ---: | ---: | ---: |",
+    ...rows,
+  ].join("\n");
 }
 
 /** The processor time of `npm test` and `make test`, against `make test` of the last release. */
@@ -96,23 +138,12 @@ export const tests: Bench = {
         say(`installing ${suite.commit} for ${suite.command} test …`);
         await prepare(cloneOf(suite), suite.commit);
       }
-      const rows = [
-        "| one run | tests | processor time | ratio | target |",
-        "| --- | --- | ---: | ---: | ---: |",
-      ];
-      let releasedMinutes: number | undefined;
+      const outcomes = new Map<Suite, Outcome>();
       for (const suite of suites) {
-        const { commit, command, target = "none" } = suite;
-        const name = `\`${command} test\`${commit === "HEAD" ? "" : ` of \`${commit}\``}`;
-        say(`${name} …`);
-        const { minutes, summary } = await test(cloneOf(suite), command);
-        releasedMinutes ??= minutes;
-        const ratio = (minutes / releasedMinutes).toFixed(2);
-        const row = `| ${name} | ${summary} | ${minutes.toFixed(1)} min | ${ratio} | ${target} |`;
-        say(row);
-        rows.push(row);
+        say(`${nameOf(suite)} …`);
+        outcomes.set(suite, await test(cloneOf(suite), suite, say));
       }
-      return rows.join("\n");
+      return tableOf(outcomes);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }

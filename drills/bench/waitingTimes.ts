@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { passphraseFile } from "../../cli/stack/passphrase";
+import { skipCheckpointsVariable } from "../../config/base/pulumi/checkpoints";
 import { root } from "../../config/base/root";
 import { DrillContext } from "../harness/drill";
 import { Stage } from "../grounds/cluster/stage";
@@ -31,7 +32,16 @@ const comparisons = (release: string): readonly Comparison[] => [
   {
     what: "`hybrid up` without a change, against `pulumi preview`",
     ours: [hybridOf(), "up"],
-    theirs: ["pulumi", "preview", "--stack", stack, "--policy-pack", "policies"],
+    theirs: [
+      "env",
+      `${skipCheckpointsVariable}=true`,
+      "pulumi",
+      "preview",
+      "--stack",
+      stack,
+      "--policy-pack",
+      "policies",
+    ],
     prints: /: no changes$|^Resources:\n +\d+ unchanged$/m,
     target: 1.35,
   },
