@@ -60,7 +60,7 @@ beforeAll(async () => {
   project = EngineProject.ofFixture("proxmoxHosts");
   cluster = new ProxmoxCluster(project.world);
   setUpProxmox(project.world, stack(4));
-  await project.pulumi(["stack", "init", "test"]);
+  project.createStack("test");
   await pulumi(4, up);
 });
 afterAll(() => {

@@ -7,7 +7,7 @@ let trap: ProxyTrap;
 beforeAll(async () => {
   project = EngineProject.ofFixture("failing");
   trap = await proxyTrap();
-  expect(await project.pulumi(["stack", "init", "test"])).toMatchObject({ code: 0 });
+  project.createStack("test");
 });
 
 afterAll(async () => {

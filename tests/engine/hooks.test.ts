@@ -21,9 +21,9 @@ const hooksRun = ({ stdout }: { readonly stdout: string }): string[] => [
   ...new Set([...stdout.matchAll(/hook ran: (\w+)/g)].map(([, moment = ""]) => moment)),
 ];
 
-const begin = async (): Promise<void> => {
+const begin = (): void => {
   project = EngineProject.ofFixture("hooks");
-  expect(await project.pulumi(["stack", "init", "test"])).toMatchObject({ code: 0 });
+  project.createStack("test");
 };
 
 const end = (): void => {

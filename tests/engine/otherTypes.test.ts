@@ -3,7 +3,7 @@ import { EngineProject } from "../support/engine";
 it("previews resources and components that no stand-in simulates, with the owner's debug messages", async () => {
   const project = EngineProject.ofFixture("otherTypes");
   try {
-    await project.pulumi(["stack", "init", "test"]);
+    project.createStack("test");
     const { code, stdout } = await project.pulumi(["preview", "--stack", "test", "--debug"]);
     expect(stdout).toMatch(/FloatingIp mail create/);
     expect(stdout).toMatch(/Chart metrics create/);

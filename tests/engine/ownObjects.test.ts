@@ -6,7 +6,7 @@ let steps: readonly Json[] = [];
 beforeAll(async () => {
   const project = EngineProject.ofFixture("ownObjects");
   try {
-    await project.pulumi(["stack", "init", "test"]);
+    project.createStack("test");
     const { code, stdout } = await project.pulumi(["preview", "--stack", "test", "--json"]);
     if (code !== 0) throw new Error(stdout);
     steps = objectsAt(JSON.parse(stdout) as Json, "steps");

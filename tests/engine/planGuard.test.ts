@@ -5,7 +5,7 @@ let project: EngineProject;
 
 beforeAll(async () => {
   project = EngineProject.ofFixture("planGuard");
-  expect(await project.pulumi(["stack", "init", "test"])).toMatchObject({ code: 0 });
+  project.createStack("test");
   expect(await project.pulumi(["up", "--yes", "--stack", "test"])).toMatchObject({ code: 0 });
 });
 

@@ -43,7 +43,7 @@ beforeAll(async () => {
   project = EngineProject.ofFixture("proxmoxHosts");
   cluster = new ProxmoxCluster(project.world);
   setUpProxmox(project.world, stack(true));
-  await project.pulumi(["stack", "init", "test"]);
+  project.createStack("test");
   expect(await up(stack(false))).toBe("succeeded");
 });
 afterAll(() => {

@@ -8,9 +8,9 @@ const { config } = parse(readmeBlock("yaml")) as { readonly config: Record<strin
 
 describe("with the README's stack file, its lines for", () => {
   let project: EngineProject;
-  beforeAll(() => {
+  beforeAll(async () => {
     project = EngineProject.ofProgram(["policies"]);
-    project.createStack("main");
+    await project.pulumi(["stack", "init", "main"]);
   });
   afterAll(() => {
     project.dispose();

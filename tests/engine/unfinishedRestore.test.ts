@@ -13,7 +13,7 @@ it("refuses a plain 'pulumi up' until the restore of the cluster has ended", asy
       ...variables,
     });
   try {
-    await project.pulumi(["stack", "init", "test"]);
+    project.createStack("test");
     cluster.set(recordPath, { data: { recovery: "{}" } });
     expect((await up()).code).toBe(0);
     const { code, stdout } = await up();

@@ -8,10 +8,10 @@ module.exports = async () => {
     execArgv: [],
   });
   const ended = once(host, "exit");
-  const [port] = await Promise.race([once(host, "message"), ended]);
+  const [ports] = await Promise.race([once(host, "message"), ended]);
   if (host.exitCode !== null)
     throw new Error("tests/support/pluginHost.ts has ended. Fix: see above");
-  process.env.TEST_PLUGIN_HOST_PORT = port;
+  [process.env.TEST_PLUGIN_HOST_PORT, process.env.TEST_TRANSIT_PORT] = ports;
   globalThis.stopPluginHost = () => {
     host.kill();
     return ended;

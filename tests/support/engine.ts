@@ -2,16 +2,16 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:
 import { symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { parse } from "yaml";
 import { pluginNames, plugins } from "../../catalog/plugins";
 import { provideSnapshot } from "../../cli/commands/preview/simulatedSnapshot";
-import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { run } from "../../config/base/processes";
 import { withCheckpointsFor } from "../../config/base/pulumi/checkpoints";
 import { PulumiCli } from "../../config/base/pulumi/cli";
 import { program } from "../../config/base/root";
 import { dummySecrets, encryptionSaltOf, stackFileYaml } from "../../simulation/engine/dummyStack";
 import { encryptSecrets } from "../../simulation/engine/encryptSecrets";
-import { offlineEnvironment, offlinePassphrase } from "../../simulation/engine/offlineEnvironment";
+import { offlineEnvironment } from "../../simulation/engine/offlineEnvironment";
 import { Inventory, type Item } from "../../simulation/plugins/inventory";
 import { installPlugin, installPlugins } from "../../simulation/plugins/install";
 import { HetznerCloud } from "../../simulation/hetzner/cloud";
@@ -19,6 +19,7 @@ import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { Store } from "../../simulation/store";
 import { exampleText } from "./examples";
 import { hangSeconds } from "./hang";
+import { transitHead, transitProvider, transitSecrets, transitVariables } from "./transit";
 
 export const root = path.resolve(__dirname, "..", "..");
 
@@ -91,8 +92,8 @@ function usePluginHost(home: string, world: string): void {
   }
 }
 
-/** Of the stacks of `createStack`. The key of each salt takes half a second. */
-let sharedSalt: string | undefined;
+/** Only Jest's project `engine` has it. */
+const transitPort = process.env["TEST_TRANSIT_PORT"];
 
 /** A program on the real engine, with stand-in providers and a state of its own. */
 export class EngineProject {
@@ -108,6 +109,7 @@ export class EngineProject {
     usePluginHost(home, this.world.directory);
     this.#env = {
       ...offlineEnvironment(root, { home, state: this.stateDirectory }, process.env),
+      ...(transitPort !== undefined && transitVariables(transitPort)),
       NO_COLOR: "1",
     };
     mkdirSync(this.#programDirectory);
@@ -174,23 +176,26 @@ export class EngineProject {
     writeFileSync(path.join(this.#programDirectory, `Pulumi.${stack}.yaml`), text);
   }
 
-  /** Creates a stack of the project's own program, as an earlier deployment left it in the backend. */
+  /** Creates a stack as an earlier deployment left it in the backend. */
   public writeState(stack: string, deployment: object): void {
+    const manifest = readFileSync(path.join(this.#programDirectory, "Pulumi.yaml"), "utf8");
+    const { name } = parse(manifest) as { readonly name: string };
     const backend = path.join(this.stateDirectory, ".pulumi");
-    const stacks = path.join(backend, "stacks", "hybrid");
+    const stacks = path.join(backend, "stacks", name);
     mkdirSync(stacks, { recursive: true });
     writeFileSync(path.join(backend, "meta.yaml"), "version: 1\n");
-    const checkpoint = { stack: `organization/hybrid/${stack}`, latest: deployment };
+    const checkpoint = { stack: `organization/${name}/${stack}`, latest: deployment };
     writeFileSync(path.join(stacks, `${stack}.json`), JSON.stringify({ version: 3, checkpoint }));
   }
 
-  /** Creates an empty stack of the project's own program, without a start of the engine. */
+  /**
+   * Creates an empty stack without a start of the engine, and without a passphrase. If a command reads the state or
+   * the secrets, or the test is about their encryption, run `pulumi stack init` instead.
+   */
   public createStack(stack: string): void {
-    sharedSalt ??= new PassphraseCipher(offlinePassphrase).encryptionSalt;
-    this.writeStackFile(stack, stackFileYaml({ encryptionsalt: sharedSalt }));
-    this.writeState(stack, {
-      secrets_providers: { type: "passphrase", state: { salt: sharedSalt } },
-    });
+    if (transitPort === undefined) throw new Error("createStack needs Jest's project 'engine'");
+    this.writeStackFile(stack, stackFileYaml(transitHead));
+    this.writeState(stack, { secrets_providers: transitProvider });
   }
 
   /** Sets the configuration and the encrypted secrets of an existing stack. Hetzner gets its Talos snapshot. */
@@ -200,9 +205,11 @@ export class EngineProject {
     given: Readonly<Record<string, string>> = dummySecrets,
   ): void {
     const file = path.join(this.#programDirectory, `Pulumi.${stack}.yaml`);
-    const encryptionsalt = encryptionSaltOf(readFileSync(file, "utf8")) ?? "";
-    const secrets = encryptSecrets(Object.entries(given), encryptionsalt);
-    writeFileSync(file, stackFileYaml({ encryptionsalt, config: { ...config, ...secrets } }));
+    const encryptionsalt = encryptionSaltOf(readFileSync(file, "utf8"));
+    const [head, secrets] = encryptionsalt
+      ? [{ encryptionsalt }, encryptSecrets(Object.entries(given), encryptionsalt)]
+      : [transitHead, transitSecrets(given)];
+    writeFileSync(file, stackFileYaml({ ...head, config: { ...config, ...secrets } }));
     provideSnapshot(this.world, JSON.stringify({ config }));
   }
 

@@ -1,13 +1,15 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { messageOf } from "../../config/base/messageOf";
 import { providers } from "../../simulation/plugins/providers";
 import { startPlugin } from "../../simulation/plugins/serve";
+import { transitServer } from "./transit";
 
 /*
  * One process with the simulated plugins of all engine tests: a plugin's start costs more than its work. Each
  * connection sends the arguments of a plugin, and gets the port of a new provider, which ends with the connection.
+ * The process also serves the secrets provider of `transit.ts`.
  */
 
 async function serve(socket: Socket): Promise<void> {
@@ -23,6 +25,13 @@ async function serve(socket: Socket): Promise<void> {
 const host = createServer((socket) => {
   // The engine prints what it gets in place of a port.
   serve(socket).catch((error: unknown) => socket.end(`${messageOf(error)}\n`));
-}).listen(0, "127.0.0.1", () => process.send?.((host.address() as AddressInfo).port));
+});
+
+async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+void Promise.all([host, transitServer()].map(listen)).then((ports) => process.send?.(ports));
 
 process.on("disconnect", () => process.exit(0));
