@@ -2,6 +2,10 @@
 import * as hcloud from "@pulumi/hcloud";
 import * as pulumi from "@pulumi/pulumi";
 import * as talos from "@pulumiverse/talos";
+import { type Json, textAt, valueAt } from "../../config/base/json";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { exportedResources } from "../../config/base/pulumi/stackState";
+import { nameOf, patchesOf } from "../../config/deployed/state/nodes";
 import { locationOf } from "../../config/model/nodes/labels";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import { isOwnMachine } from "../../config/model/nodes/topology";
@@ -20,6 +24,7 @@ import { publishedPorts } from "./publishedPorts";
 import { joinAddress, kubePrismUrl, nearestControlPlane } from "../talos/cluster";
 import { serializeDocument } from "../talos/document";
 import { addressDocument, nodeDocuments } from "../talos/machineDocuments";
+import { withDeployedTimeSource } from "../talos/time";
 import { heldVersionPatches } from "../talos/versions";
 import { VxlanPeers } from "../talos/vxlanPeers";
 import { type OwnMachineArgs, TalosNode, type TalosNodeArgs } from "../talosNode";
@@ -53,6 +58,16 @@ type Order = Pick<
 >;
 
 type NodeHooks = NonNullable<TalosNodeArgs["hooks"]>;
+
+/** The patches of a node's machine config in the state; none for a new node. */
+function deployedPatches({ name }: NodeSettings): readonly Json[] {
+  const configuration = exportedResources()?.find(
+    (resource) =>
+      resource["type"] === resourceType.configurationApply &&
+      nameOf(textAt(resource, "urn")) === name,
+  );
+  return patchesOf(valueAt(configuration, "inputs") ?? {});
+}
 
 /** Creates the firewall and the placement group of all VPS. */
 function firewallAndGroup(
@@ -122,7 +137,7 @@ export function clusterMembers(
       machineConfiguration: configurations[node.role],
       clientConfiguration,
       documents: [
-        ...nodeDocuments(settings, node, mtu),
+        ...withDeployedTimeSource(nodeDocuments(settings, node, mtu), () => deployedPatches(node)),
         ...heldVersionPatches(node.role, upgrade),
       ].map(serializeDocument),
       lateDocuments: vxlanPeers.register(node),

@@ -22,7 +22,7 @@ import { type OomConfig, oomDocuments } from "./outOfMemory";
 import { type RegistryMirrorConfig, registryMirrors } from "./registries";
 import { shareDisks } from "./shareDisks";
 import { staticHosts } from "./staticHosts";
-import { type TimeSyncConfig, timeDocuments } from "./time";
+import { type TimeSyncConfig, timeDocuments, timeServers } from "./time";
 import { trustedRoots, type TrustedRootsConfig } from "./trustedRoots";
 import {
   type EncryptedVolume,
@@ -71,13 +71,14 @@ export function machineDocuments(
   ];
 }
 
-/** The same with its static hosts, the disks of its shares, its firewall rule and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
+/** The same with its time server, its static hosts, the disks of its shares, its firewall rule and the patches of features, then with `talosPatches` of the stack file: first for all nodes, then for the role, then for the node. */
 export const nodeDocuments = (
   settings: Settings,
   node: NodeSettings,
   mtu: MtuChain,
 ): readonly object[] => [
   ...machineDocuments(settings, node, mtu),
+  ...timeServers(settings, node),
   ...vxlanRules(settings, node),
   ...staticHosts(settings, node),
   ...shareDisks(settings, node),

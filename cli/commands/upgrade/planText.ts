@@ -1,3 +1,4 @@
+import { asksDefaultServerFromHome, timeDocuments, usesNts } from "../../../components/talos/time";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { table } from "../../base/terminal/table";
@@ -75,6 +76,23 @@ function downtimesOf(
   ];
 }
 
+/** A node boots the new Talos before it gets the machine config that names a time server. */
+function timeServerLines(settings: Settings, steps: readonly UpgradeStep[]): readonly string[] {
+  const firstWithNts = steps.filter(
+    ({ part, from, to }) => part === "talos" && !usesNts(from) && usesNts(to),
+  );
+  const waiting = settings.nodes
+    .filter(({ name }) => firstWithNts.some(({ node }) => node === name))
+    .filter((node) => asksDefaultServerFromHome(settings, node))
+    .filter((node) => timeDocuments(settings, node).length === 0);
+  if (waiting.length === 0) return [];
+  return [
+    "",
+    `If your router intercepts NTP, these nodes hang at their reboot: ${waiting.map(({ name }) => name).join(", ")}`,
+    "In that case, name a time server first: docs/upgrades.md#talos-114",
+  ];
+}
+
 /** Order, time and downtimes of an upgrade. */
 export function planText(
   settings: Settings,
@@ -107,5 +125,6 @@ export function planText(
     "",
     downtimes.length === 0 ? "Downtime: none." : `Downtime:\n${table(downtimes)}`,
     ...(steps.some(raisesEtcd) ? ["", noWayBack] : []),
+    ...timeServerLines(settings, steps),
   ].join("\n");
 }

@@ -1,1 +1,1 @@
-export * from "../../../components/talos/time";
+export { type TimeSyncConfig, timeDocuments } from "../../../components/talos/time";

@@ -106,3 +106,18 @@ it.each([
     expect(text.includes("the only way back is the etcd")).toBe(warns);
   },
 );
+
+it("names the home nodes that first boot with NTS, unless a patch names their time server", async () => {
+  const planFor = async (wanted: Settings, talosVersion: string): Promise<string> =>
+    planText(wanted, await stepsFor(wanted, { talosVersion }), []);
+  const atHome = old.nodes.filter(({ site }) => site === "home").map(({ name }) => name);
+  expect(await planFor(old, "v1.14.6")).toContain(`hang at their reboot: ${atHome.join(", ")}\n`);
+  expect(await planFor(old, "v1.13.9")).not.toContain("NTP");
+  const server = {
+    apiVersion: "v1alpha1",
+    kind: "TimeSyncConfig",
+    ntp: { servers: ["ntp.example.net"] },
+  };
+  const patched = { ...old, talosPatches: { all: [server] } };
+  expect(await planFor(patched, "v1.14.6")).not.toContain("NTP");
+});
