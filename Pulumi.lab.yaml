@@ -4,7 +4,6 @@
 config:
   hybrid:cluster:
     name: lab
-    talosVersion: v1.13.14
     kubernetesVersion: v1.36.8
     # Short timeouts, because simulated nodes do not reboot.
     gate:

@@ -6,7 +6,6 @@ config:
   hybrid:cluster:
     name: hybrid
     # Yours: add the section hybrid:backup with bucket and endpoint. See docs/backups.md.
-    talosVersion: v1.13.14
     kubernetesVersion: v1.36.8
 
   hybrid:network:

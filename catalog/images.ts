@@ -43,7 +43,7 @@ export const tags = {
 /** Defaults of the versions in the stack file. */
 export const defaultVersions = {
   // renovate: datasource=github-releases depName=siderolabs/talos
-  talos: "v1.13.14",
+  talos: "v1.14.8",
   // renovate: datasource=docker depName=ghcr.io/siderolabs/kubelet
   kubernetes: "v1.36.8",
   /** Long-term support release. The next one needs `mariadb-upgrade`, which operator 26.10.1 can run. */

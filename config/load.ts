@@ -24,6 +24,7 @@ import { messageOf } from "./base/messageOf";
 import { placeholdersOfRun } from "./deployed/state/placeholdersOfRun";
 import type { Problem } from "./problems/problem";
 import { refuse } from "./problems/refusal";
+import { warn } from "./problems/wording";
 import { RunError } from "./base/pulumi/runError";
 import type { Settings } from "./sections/settings";
 import { unknownOwnKey } from "./checks/input/schemaProblems";
@@ -163,7 +164,7 @@ function readConfig(
   const ofState: Problem[] = [];
   if (pulumi.runtime.getEngine() !== undefined && "cluster" in sections) {
     const name = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
-    sections["cluster"] = withDeployedVersions(sections["cluster"], name, exportedResources);
+    sections["cluster"] = withDeployedVersions(sections["cluster"], name, exportedResources, warn);
     // Without the features, no application has a database.
     const deployed = features && withDeployedDatabases(sections, exportedResources);
     Object.assign(sections, deployed?.sections);

@@ -113,9 +113,9 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   const written = JSON.parse(JSON.stringify(given)) as Record<string, unknown>;
   const { sections, locate } = withFilesBeside(".", written);
   const name = valueAt(written, "cluster", "name");
-  sections["cluster"] = withDeployedVersions(sections["cluster"], stack, () =>
-    exportedResources()?.filter((one) => valueAt(one, "inputs", "cluster", "name") === name),
-  );
+  const resourcesOfCluster = (): unknown =>
+    exportedResources()?.filter((one) => valueAt(one, "inputs", "cluster", "name") === name);
+  sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
   const tolerates = toleranceOfRun(exportedResources);
   const { settings, problems, warnings } = validate(sections, undefined, undefined, tolerates);
   const found = locate([...warnings, ...problems, ...placeholdersOfRun(settings ?? {})]);

@@ -9,6 +9,7 @@ import { rememberFeatures } from "./model/apps/inCode";
 import { withValidApps } from "./model/apps/validEntries";
 import { enabledFeatures } from "./model/features/enabled";
 import type { Features } from "./model/features/feature";
+import { withDefaultTalos } from "./model/nodes/defaultTalos";
 import { planSettings, resolveSettings } from "./model/settings";
 import { isError, type Problem } from "./problems/problem";
 import { withSettledFixes } from "./problems/settledFixes";
@@ -45,7 +46,7 @@ function evaluate(
 ): { readonly found: readonly Problem[]; readonly settings?: Settings } {
   const { features } = rules;
   // Sections: what is written.
-  const input = withFeatureKeys(written, features);
+  const input = withFeatureKeys(withDefaultTalos(written), features);
   const ofVendors = vendorKeys(input);
   const parsed = ofVendors.length === 0 ? parseCore(input, features) : undefined;
   // Model: what follows from it.

@@ -56,7 +56,7 @@ async function deploy(
   { stackFile, settings, record }: Source,
 ): Promise<number> {
   const { directory, root, progress, interruption, file } = options;
-  await ensureTools(labTools(root), interruption, progress);
+  await ensureTools(labTools(root), interruption, { progress });
   const lab = new Lab({ ...options, stackFile });
   try {
     writeSourceRecord(directory, record);

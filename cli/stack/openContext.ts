@@ -19,6 +19,7 @@ import { decryptedSecrets } from "./decryptedSecrets";
 import { preparePassphrase } from "./passphrase";
 import { refuseLab } from "./refuseLab";
 import { readSettings } from "./settings";
+import { talosVersionsOf } from "./state/talosVersions";
 import { StackState } from "./state/stackState";
 import { Hetzner } from "./vendors/hetzner";
 import { Proxmox } from "./vendors/proxmox";
@@ -133,7 +134,9 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
       if (asksBackend) refuseLab(stack);
       // A clean-up after Ctrl-C still gets the tools that the command has used.
       if (!interruption.aborted || !tools.every((tool) => installed.has(tool)))
-        await machine.ensureTools(tools, interruption);
+        await machine.ensureTools(tools, interruption, {
+          talosVersions: () => talosVersionsOf(context),
+        });
       for (const tool of tools) installed.add(tool);
       if (passphrase !== undefined && stack !== "") await preparePassphrase(context, passphrase);
     },

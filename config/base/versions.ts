@@ -13,19 +13,24 @@ interface TalosRelease extends SupportedVersion {
   readonly release: string;
   /** The release of talosctl that commands install for it, and the oldest that they accept. */
   readonly talosctl: string;
+  /** The release of etcd that it runs. Absent for the one that `tools/etcd` pins. */
+  readonly etcd?: string;
   /** The day on which its security updates ended. Talos gives them to its two newest minor versions. */
   readonly endOfSupport?: string;
 }
 
-/** The newest release of Talos that the program supports. */
-export const newestTalos = "v1.14.8";
+/** The newest release of Talos that the program supports. A new cluster gets it. */
+export const newestTalos: string = defaultVersions.talos;
+
+/** The newest release of the minor version before it. Clusters of hybrid 0.5.0 to 0.7.0 got it by default. */
+export const previousTalos = "v1.13.14";
 
 /** Talos 1.12 and older lack configuration documents that the program needs. */
 const talosReleases: readonly TalosRelease[] = [
   {
     talos: "1.13",
     kubernetes: ["1.31", "1.32", "1.33", "1.34", "1.35", "1.36"],
-    release: defaultVersions.talos,
+    release: previousTalos,
     talosctl: "v1.13.9",
     endOfSupport: "2026-12-23",
   },
@@ -34,8 +39,21 @@ const talosReleases: readonly TalosRelease[] = [
     kubernetes: ["1.33", "1.34", "1.35", "1.36"],
     release: newestTalos,
     talosctl: "v1.14.6",
+    etcd: "v3.7.1",
   },
 ];
+
+/** The days on which the security updates of minor versions of Kubernetes ended, from kubernetes.io/releases. */
+const endsOfKubernetes: Readonly<Record<string, string>> = {
+  "1.31": "2025-11-11",
+  "1.32": "2026-02-28",
+  "1.33": "2026-06-28",
+  "1.34": "2026-10-27",
+};
+
+/** The day on which the security updates of a Kubernetes release ended; undefined if it still gets them. */
+export const endOfKubernetesSupport = (version: string): string | undefined =>
+  endsOfKubernetes[minorOf(version)];
 
 /** Versions that the program supports. All get machine configs in the format `generatorContract`. */
 export const supportedVersions: readonly SupportedVersion[] = talosReleases;
@@ -44,7 +62,12 @@ export const supportedVersions: readonly SupportedVersion[] = talosReleases;
 export const talosReleaseOf = (version: string): TalosRelease | undefined =>
   talosReleases.find(({ talos }) => talos === minorOf(version));
 
-/** The talosctl for the newest of some Talos releases; for none, that of the default. */
+/** The Talos of a new cluster whose settings name none: the newest one that runs its Kubernetes. */
+export const defaultTalosFor = (kubernetesVersion: string): string =>
+  talosReleases.findLast(({ kubernetes }) => kubernetes.includes(minorOf(kubernetesVersion)))
+    ?.release ?? newestTalos;
+
+/** The talosctl for the newest of some Talos releases; for none, that of the oldest supported one. */
 export const talosctlFor = (...versions: readonly string[]): string =>
   talosReleases.findLast(
     ({ talos }, index) => index === 0 || versions.some((version) => minorOf(version) === talos),
@@ -60,6 +83,10 @@ export const versionIn = (text: string): string | undefined => /\d+\.\d+(\.\d+)?
 /** Whether a release is older than another. */
 export const isOlder = (release: string, other: string): boolean =>
   parseVersion(release).compare(parseVersion(other)) < 0;
+
+/** The oldest of some releases; empty for none. */
+export const oldestOf = (releases: readonly string[]): string =>
+  releases.toSorted((left, right) => parseVersion(left).compare(parseVersion(right)))[0] ?? "";
 
 /** The minor version of a release: `1.13` for `v1.13.9`. */
 export function minorOf(release: string): string {

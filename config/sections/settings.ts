@@ -45,7 +45,7 @@ const cluster = z.strictObject({
   talosVersion: releaseVersion
     .default(defaultVersions.talos)
     .describe(
-      "Talos release of every node; `hybrid upgrade` applies a change. If it is not set, a deployed cluster keeps its release.",
+      "Talos release of every node; `hybrid upgrade` applies a change. If it is not set, a deployed cluster keeps its release, and a new one gets the newest that runs its Kubernetes.",
     ),
   kubernetesVersion: kubernetesRelease
     .default(defaultVersions.kubernetes)

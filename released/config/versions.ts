@@ -1,1 +1,14 @@
-export * from "../../config/base/versions";
+export {
+  isOlder,
+  minorDistance,
+  minorOf,
+  newestTalos,
+  parseVersion,
+  supportedNode,
+  supportedVersions,
+  tagOf,
+  talosReleaseOf,
+  talosctlFor,
+  versionIn,
+  versionObstacle,
+} from "../../config/base/versions";

@@ -66,7 +66,7 @@ export const rejectedNodes: readonly Rejection[] = [
     "a Kubernetes release that Talos does not support",
     { cluster: { kubernetesVersion: "v1.37.0" } },
     [
-      'cluster.kubernetesVersion: expected a release of Kubernetes 1.31, 1.32, 1.33, 1.34, 1.35, 1.36, got "v1.37.0"; Talos 1.13 supports no other',
+      'cluster.kubernetesVersion: expected a release of Kubernetes 1.33, 1.34, 1.35, 1.36, got "v1.37.0"; Talos 1.14 supports no other',
     ],
   ],
   [

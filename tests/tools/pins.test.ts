@@ -9,7 +9,6 @@ import { oldestEngine, oldestSafeEngine } from "../../config/base/pulumi/engineV
 import { isOlder, talosctlFor } from "../../config/base/versions";
 import { knativeOperator } from "../../features/serverless/chart";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
-import { settings } from "../support/settings";
 
 const root = path.resolve(__dirname, "..", "..");
 const text = (file: string): string => readFileSync(path.join(root, file), "utf8");
@@ -40,9 +39,9 @@ describe("a version that is pinned in two places is the same", () => {
     expect(text("docs/ci/gitlab-tenant.yml")).toContain(`moby/buildkit:v${version}-rootless`);
   });
 
-  it("for talosctl and the default Talos release", () => {
+  it("for the talosctl that is built, and the format of machine configs", () => {
     expect(`v${required("talosctl", "github.com/siderolabs/talos") ?? ""}`).toBe(
-      talosctlFor(settings().cluster.talosVersion),
+      talosctlFor(generatorContract),
     );
   });
 

@@ -1,12 +1,12 @@
 import path from "node:path";
 import { projectDirectory } from "../../../config/base/root";
-import { talosctlFor } from "../../../config/base/versions";
+import { newestTalos } from "../../../config/base/versions";
 import { isInsideLab } from "../lab/insideLab";
 import { Progress } from "../terminal/progress";
 import { shellWord } from "../terminal/shell";
+import { hasSimulatedNodes, installEtcdutl, installTalosctl } from "./clusterTools";
 import { install } from "./install";
-import { type Installation, UnavailableToolError } from "./installation";
-import { newerTalosctl, type ToolName, toolOf } from "./recipes";
+import { type ToolName, toolOf } from "./recipes";
 
 /** What a run of the program needs. */
 export const engineTools: readonly ToolName[] = ["pulumi", "gateway-api"];
@@ -21,20 +21,24 @@ const programDirectories = (project: string): readonly string[] => [
 export const pathCommand = (project: string): string =>
   `export PATH=${shellWord(programDirectories(project).join(path.delimiter))}:"$PATH"`;
 
-/** Installs the talosctl for the newest Talos that a stack file of the project names. It also serves older nodes. */
-async function installTalosctl(installation: Installation): Promise<void> {
-  const { writtenTalosVersions } = await import("./talosVersion");
-  const release = talosctlFor(...writtenTalosVersions(projectDirectory()));
-  if (release === talosctlFor()) return install(toolOf("talosctl"), installation);
-  try {
-    await install(newerTalosctl(release), installation);
-    // Machine configs keep the format that the provider reads, and a newer talosctl accepts keys that it rejects.
-    await install(toolOf("talos-config"), installation);
-  } catch (error) {
-    if (!(error instanceof UnavailableToolError)) throw error;
-    installation.progress.say(`warning: ${error.message}`);
-    await install(toolOf("talosctl"), installation);
-  }
+interface Options {
+  readonly progress?: Progress;
+  /** The releases of Talos that talosctl and etcdutl must serve. It may run the other tools. Default: the newest. */
+  readonly talosVersions?: () => Promise<readonly string[]>;
+}
+
+const followingTalos = { talosctl: installTalosctl, etcdutl: installEtcdutl };
+
+const followsTalos = (name: ToolName): name is keyof typeof followingTalos =>
+  name in followingTalos;
+
+function putOnPath(): void {
+  // The lab's PATH has both directories, and its own `pulumi` must stay before them.
+  if (isInsideLab()) return;
+  const { env } = process;
+  const first = programDirectories(projectDirectory());
+  const others = env["PATH"]?.split(path.delimiter).filter((one) => !first.includes(one)) ?? [];
+  env["PATH"] = [...first, ...others].join(path.delimiter);
 }
 
 /**
@@ -46,19 +50,14 @@ async function installTalosctl(installation: Installation): Promise<void> {
 export async function ensureTools(
   names: readonly ToolName[],
   interruption: AbortSignal,
-  progress: Progress = new Progress({ screen: process.stderr }),
+  { progress = new Progress({ screen: process.stderr }), talosVersions }: Options = {},
 ): Promise<void> {
-  const { env } = process;
   const directory = path.join(projectDirectory(), ".tools");
-  const installation = { directory, env, interruption, progress };
-  for (const name of names) {
-    await (name === "talosctl"
-      ? installTalosctl(installation)
-      : install(toolOf(name), installation));
+  const installation = { directory, env: process.env, interruption, progress };
+  for (const name of names) if (!followsTalos(name)) await install(toolOf(name), installation);
+  putOnPath();
+  for (const name of names.filter(followsTalos)) {
+    const versions = hasSimulatedNodes() ? [] : await talosVersions?.();
+    await followingTalos[name](versions ?? [newestTalos], installation);
   }
-  // The lab's PATH has both directories, and its own `pulumi` must stay before them.
-  if (isInsideLab()) return;
-  const first = programDirectories(projectDirectory());
-  const others = env["PATH"]?.split(path.delimiter).filter((one) => !first.includes(one)) ?? [];
-  env["PATH"] = [...first, ...others].join(path.delimiter);
 }

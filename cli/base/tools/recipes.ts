@@ -163,8 +163,13 @@ function kubernetes(name: string, { os, arch }: GoTarget): Recipe {
   };
 }
 
-function etcd(name: string, { os, arch }: GoTarget, goPackage: string): Recipe {
-  const version = pinned("etcd", "go.etcd.io/etcd/server/v3");
+/** @param goPackage absent for a release that `tools/` has no module of */
+function etcd(
+  name: string,
+  { os, arch }: GoTarget,
+  goPackage?: string,
+  version = pinned("etcd", "go.etcd.io/etcd/server/v3"),
+): Recipe {
   const folder = `etcd-v${version}-${os}-${arch}`;
   return {
     version,
@@ -175,7 +180,7 @@ function etcd(name: string, { os, arch }: GoTarget, goPackage: string): Recipe {
       sums: "SHA256SUMS",
       members: ["etcd", "etcdctl", "etcdutl"].map((program) => `${folder}/${program}`),
     },
-    source: { directory: "etcd", programs: [{ name, goPackage }] },
+    ...(goPackage && { source: { directory: "etcd", programs: [{ name, goPackage }] } }),
   };
 }
 
@@ -348,6 +353,13 @@ export const newerTalosctl = (release: string, { platform, arch }: Platform = pr
   name: "talosctl",
   machine: { platform, arch },
   ...talos("talosctl", goTargetOf({ platform, arch }), undefined, release.slice(1)),
+});
+
+/** The etcdutl of a later minor version than that of `toolOf`, such as `v3.7.1`. It cannot be built. */
+export const newerEtcdutl = (release: string, { platform, arch }: Platform = process): Tool => ({
+  name: "etcdutl",
+  machine: { platform, arch },
+  ...etcd("etcdutl", goTargetOf({ platform, arch }), undefined, release.slice(1)),
 });
 
 /** A tool as make installs it for the drills. They need `bao` in `.tools/bin`, also without its release. */

@@ -3,10 +3,11 @@ import path from "node:path";
 import { defaultVersions } from "../../../catalog/images";
 import { readParsedStack } from "../../../config/file/stackFile";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { defaultTalosFor } from "../../../config/base/versions";
 import { linuxProblem } from "../../base/lab/linux";
 import { table } from "../../base/terminal/table";
 import { type Backend, describeBackend } from "../../deploy/interview/backend";
-import { talosSupportLines } from "../../deploy/preview/talosSupport";
+import { supportLines } from "../../deploy/preview/support";
 import { identityFile, keysFolder } from "../../stack/passphrase";
 
 type Row = readonly [name: string, meaning: string];
@@ -14,13 +15,12 @@ type Row = readonly [name: string, meaning: string];
 const todoLines = (todos: readonly string[]): readonly string[] =>
   todos.length === 0 ? [] : ["", "To do:", ...todos.map((todo) => `  ${todo}`)];
 
-function talosLines(directory: string, stack: string): readonly string[] {
+function versionLines(directory: string, stack: string): readonly string[] {
   const { sections } = readParsedStack(directory, stack);
   const named = (key: string): string => textOrEmpty(valueAt(sections, "cluster", key));
-  return talosSupportLines({
-    talosVersion: named("talosVersion") || defaultVersions.talos,
-    kubernetesVersion: named("kubernetesVersion") || defaultVersions.kubernetes,
-  });
+  const kubernetesVersion = named("kubernetesVersion") || defaultVersions.kubernetes;
+  const talosVersion = named("talosVersion") || defaultTalosFor(kubernetesVersion);
+  return supportLines({ talosVersion, kubernetesVersion });
 }
 
 export const trialSummaryOf = (
@@ -29,7 +29,7 @@ export const trialSummaryOf = (
   todos: readonly string[],
 ): readonly string[] => [
   `Wrote Pulumi.${stack}.yaml with example values.`,
-  ...talosLines(directory, stack),
+  ...versionLines(directory, stack),
   ...todoLines(todos),
   "",
   "Next:",
@@ -75,7 +75,7 @@ export function summaryOf(result: Result): readonly string[] {
           `The passphrase is in no file of the project. Commands read ${passphraseSource}, or ask for it.`,
         ]),
     ...describeBackend(backend),
-    ...talosLines(directory, stack),
+    ...versionLines(directory, stack),
     ...todoLines(todos),
     "",
     "Next:",

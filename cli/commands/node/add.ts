@@ -26,6 +26,8 @@ import {
 import { authoritiesIn } from "../../stack/cluster/fromState";
 import type { Invocation } from "../../stack/command";
 import { indentedLines, withNode } from "../../stack/project/stackEdit";
+import { mayBeDeployed } from "../../stack/selectStack";
+import { talosVersionsOf } from "../../stack/state/talosVersions";
 import { askShareDisk, type Change, type DiskOptions, newDataDisk } from "./addDisk";
 import { diskLines } from "./disks";
 import type { Target } from "./format";
@@ -167,7 +169,10 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   const [file, text] = [`Pulumi.${stack}.yaml`, readStackFile(directory, stack)];
   const { sections } = parseStackFile(text, features);
   if (args[0] === undefined) {
-    const steps = bootSteps(textOrEmpty(valueAt(sections, "cluster", "talosVersion")) || undefined);
+    // The image must have the release that a deployed cluster runs.
+    if (mayBeDeployed(text)) await invocation.prepare({ tools: ["pulumi"] });
+    const [talosVersion] = await talosVersionsOf(invocation);
+    const steps = bootSteps(talosVersion);
     terminal.print([...steps, `Next: hybrid node add <address> --stack ${stack}`].join("\n"));
     return exitCodes.success;
   }

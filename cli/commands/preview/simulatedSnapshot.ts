@@ -1,4 +1,5 @@
 import { schematic, snapshotLabels } from "../../../components/talos/schematic";
+import { withDefaultTalos } from "../../../config/model/nodes/defaultTalos";
 import { settingsSchema } from "../../../config/sections/settings";
 import { parseStackFile } from "../../../config/file/stackText";
 import { validParts } from "../../../config/sections/values/validParts";
@@ -13,7 +14,7 @@ import type { Store } from "../../../simulation/store";
  */
 export function provideSnapshot(world: Store, stackFile: string): void {
   const { sections } = parseStackFile(stackFile);
-  const { cluster, nodes, sites } = validParts(settingsSchema, sections);
+  const { cluster, nodes, sites } = validParts(settingsSchema, withDefaultTalos(sections));
   const { extensions = [], image } = sites?.vps ?? {};
   if (!nodes?.some((node) => node?.site === "vps") || image?.source !== "snapshot" || image.id)
     return;

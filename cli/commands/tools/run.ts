@@ -1,23 +1,41 @@
 import { messageOf } from "../../../config/base/messageOf";
+import { minorOf, oldestOf } from "../../../config/base/versions";
+import { readStackFile } from "../../../config/file/stackFile";
 import { exitCodes } from "../../base/command/exitCodes";
 import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
 import type { ToolName } from "../../base/tools/recipes";
 import type { Invocation } from "../../stack/command";
+import { defaultStack, stacksWithCluster } from "../../stack/selectStack";
+import { talosVersionsOf } from "../../stack/state/talosVersions";
 import { installPlugins } from "./plugins";
 
 /** No command of hybrid runs these, so a pipeline goes on without them. */
 const forRunbooks: readonly ToolName[] = ["hcloud", "bao"];
 
-export async function run(invocation: Invocation<{ readonly etcd: boolean }>): Promise<number> {
-  const { directory, options, interruption, prepare, terminal } = invocation;
+interface Options {
+  readonly etcd: boolean;
+  readonly stack: string | undefined;
+}
+
+/** The stack whose Talos the tools follow; empty if the project has none, or several. */
+function stackOf({ directory, options }: Invocation<Options>): string {
+  if (options.stack === undefined) return defaultStack(directory, stacksWithCluster(directory));
+  // Reports a misspelt name.
+  readStackFile(directory, options.stack);
+  return options.stack;
+}
+
+export async function run(invocation: Invocation<Options>): Promise<number> {
+  const { directory, options, interruption, terminal } = invocation;
+  const context = invocation.open({ directory, stack: stackOf(invocation) });
   const etcd: readonly ToolName[] = options.etcd ? ["etcdutl"] : [];
   const clients: readonly ToolName[] = ["talosctl", "kubectl", "helm", "rclone"];
   const missing: string[] = [];
   let code: number = exitCodes.success;
   for (const name of [...engineTools, ...clients, ...etcd, ...forRunbooks]) {
     try {
-      await prepare({ tools: [name] });
+      await context.prepare({ tools: [name] });
     } catch (error) {
       interruption.throwIfAborted();
       const isWarning = forRunbooks.includes(name) && error instanceof UnavailableToolError;
@@ -25,6 +43,12 @@ export async function run(invocation: Invocation<{ readonly etcd: boolean }>): P
       missing.push(name);
       (isWarning ? terminal.warn : terminal.note)(messageOf(error));
     }
+  }
+  if (options.etcd && !missing.includes("etcdutl")) {
+    const talos = minorOf(oldestOf(await talosVersionsOf(context)));
+    terminal.note(
+      `etcdutl is for the snapshots of Talos ${talos}. For another one, see docs/tools.md#talosctl-and-etcdutl`,
+    );
   }
   if (!missing.includes("pulumi")) missing.push(...(await installPlugins(invocation)));
   const result =

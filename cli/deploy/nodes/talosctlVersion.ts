@@ -1,5 +1,6 @@
 import { deployedVersions } from "../../../config/deployed/state/versions";
-import { isOlder, talosctlFor, versionIn } from "../../../config/base/versions";
+import { isOlder, versionIn } from "../../../config/base/versions";
+import { requiredTalosctl } from "../../base/tools/clusterTools";
 import type { NodeContext } from "./context";
 import { outputOf } from "./programs";
 
@@ -10,18 +11,13 @@ import { outputOf } from "./programs";
  */
 export async function requireTalosctl(context: NodeContext): Promise<void> {
   const deployed = deployedVersions(context.resources)?.talosVersion ?? "";
-  const required = talosctlFor(deployed);
+  const required = requiredTalosctl(deployed);
   const installed = versionIn(
     await outputOf(context, "talosctl", ["version", "--client", "--short"], {}),
   );
   if (installed !== undefined && !isOlder(installed, required)) return;
   const got = installed === undefined ? "no version" : `v${installed}`;
-  // Commands install a newer talosctl only for a version that a stack file names.
-  const name =
-    required === talosctlFor()
-      ? ""
-      : `with hybrid:cluster.talosVersion ${deployed} or newer in the stack file: `;
   throw new Error(
-    `talosctl: expected ${required} or newer, got ${got}. Fix: ${name}rm -f .tools/bin/talosctl && ${context.command}`,
+    `talosctl: expected ${required} or newer, got ${got}. Fix: rm -f .tools/bin/talosctl && ${context.command}`,
   );
 }

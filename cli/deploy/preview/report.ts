@@ -23,7 +23,7 @@ import {
 } from "./events";
 import { fixesIn, offeredSection } from "./fixes";
 import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
-import { talosSupportLines } from "./talosSupport";
+import { supportLines } from "./support";
 import { downgradeWarnings } from "./versionChanges";
 import { withoutDecrypted } from "../../../config/problems/decrypted";
 
@@ -229,7 +229,7 @@ export function previewReport(
       ...(settings && impact.size > 0 ? discoveryImpact(settings) : []),
     ]),
     ...(clusterVersions && settings && (isWhole || changes.length > 0) && !isRejected(preview)
-      ? talosSupportLines(clusterVersions, { stack, hasVps: hasSite(settings, "vps") })
+      ? supportLines(clusterVersions, { stack, hasVps: hasSite(settings, "vps") })
       : []),
     ...section("Advice", findingLines(advisory)),
     ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)]),

@@ -4,6 +4,7 @@ import {
   planInstallation,
   type Refusal,
 } from "../../../components/machines/own/installation";
+import { plannedSettings } from "../../stack/state/clusterVersions";
 import { machineSharesOf } from "../../../config/model/apps/shares";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { bootstrapOf } from "../../stack/state/resources";
@@ -87,12 +88,14 @@ export const askMachines: AskMachines = async (context) => {
 };
 
 async function run(context: CheckContext, ask: AskMachines): Promise<readonly Finding[]> {
-  const { stack, settings } = context;
-  return (await ask(context)).flatMap(({ node, answer, hasJoined }) => {
+  const { stack } = context;
+  const machines = await ask(context);
+  const planned = await plannedSettings(context);
+  return machines.flatMap(({ node, answer, hasJoined }) => {
     if (!hasJoined)
       return [
         ...installationFindings(node, answer),
-        ...otherVersion(node, answer, settings.cluster.talosVersion),
+        ...otherVersion(node, answer, planned.cluster.talosVersion),
       ];
     // The checks `nodes` and `disks` report a node that does not answer.
     if ("cause" in answer) return [];

@@ -1,4 +1,3 @@
-import { changeCommand } from "../../../config/problems/fix";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import {
   engineAdvisory,
@@ -6,13 +5,8 @@ import {
   oldestSafeEngine,
 } from "../../../config/base/pulumi/engineVersion";
 import { projectDirectory } from "../../../config/base/root";
-import {
-  isOlder,
-  minorDistance,
-  supportedNode,
-  talosctlFor,
-  versionIn,
-} from "../../../config/base/versions";
+import { isOlder, minorDistance, supportedNode, versionIn } from "../../../config/base/versions";
+import { requiredTalosctl } from "../../base/tools/clusterTools";
 import { pathCommand } from "../../base/tools/ensureTools";
 import { nodeAdvisory } from "../../base/tools/nodeAdvisory";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
@@ -77,13 +71,10 @@ function requiredTools({ settings, stack }: CheckContext, talos: string): readon
     {
       name: "talosctl",
       args: ["version", "--client"],
-      required: `${talosctlFor(talos)}, or newer by at most one minor version`,
+      required: `${requiredTalosctl(talos)}, or newer by at most one minor version`,
       isSupported: (installed, required) =>
         adjacentMinor(installed, required) && atLeast(installed, required),
-      // Commands install a newer talosctl only for a version that a stack file names.
-      fix: isOlder(talosctlFor(settings.cluster.talosVersion), talosctlFor(talos))
-        ? `${changeCommand({ path: "cluster.talosVersion", value: talos }, stack)} && ${installTools}`
-        : installTools,
+      fix: `hybrid tools --stack ${stack} && ${onPath}`,
     },
     {
       name: "kubectl",

@@ -2,9 +2,11 @@ import { defaultVersions } from "../../../catalog/images";
 import { settingFix } from "../../problems/fix";
 import { formatValue } from "../../problems/problem";
 import {
+  defaultTalosFor,
   isOlder,
   minorOf,
   newestTalos,
+  previousTalos,
   supportedVersions,
   talosReleaseOf,
 } from "../../base/versions";
@@ -25,7 +27,7 @@ export const versions: Check = ({ cluster }) => {
       ? "the program's machine configs are not validated for newer releases"
       : "older releases lack configuration documents that the program needs";
     const message = `expected a release of Talos ${minors.join(", ")}, got ${formatValue(talosVersion)}; ${reason}`;
-    return [{ path, message, ...settingFix(path, isNewer ? newestTalos : defaultVersions.talos) }];
+    return [{ path, message, ...settingFix(path, defaultTalosFor(kubernetesVersion ?? "")) }];
   }
   if (kubernetesVersion && !supported.kubernetes.includes(minorOf(kubernetesVersion))) {
     const path = "cluster.kubernetesVersion";
@@ -34,12 +36,10 @@ export const versions: Check = ({ cluster }) => {
     const [oldest = ""] = supported.kubernetes;
     const needsOlderTalos =
       isOlder(kubernetesVersion, oldest) &&
-      talosReleaseOf(defaultVersions.talos)?.kubernetes.includes(minorOf(kubernetesVersion));
+      talosReleaseOf(previousTalos)?.kubernetes.includes(minorOf(kubernetesVersion));
     if (needsOlderTalos) {
       const first = `${message}, so upgrade Kubernetes first`;
-      return [
-        { path, message: first, ...settingFix("cluster.talosVersion", defaultVersions.talos) },
-      ];
+      return [{ path, message: first, ...settingFix("cluster.talosVersion", previousTalos) }];
     }
     return [{ path, message, ...settingFix(path, defaultVersions.kubernetes) }];
   }

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { resourcesSync } from "../../base/pulumi/cli";
 import { resourceType } from "../../base/pulumi/resourceTypes";
 import { isRecord, valueAt } from "../../base/values";
+import { newestTalos, previousTalos } from "../../base/versions";
 
 const versionsSchema = z.object({ talosVersion: z.string(), kubernetesVersion: z.string() });
 
@@ -16,10 +17,14 @@ export function deployedVersions(resources: unknown): ClusterVersions | undefine
   return versionsSchema.safeParse(valueAt(cluster, "inputs", "cluster")).data;
 }
 
+const assumedTalos =
+  `hybrid:cluster.talosVersion: is not set, and 'pulumi stack export' failed, so this run assumes ${previousTalos}. ` +
+  `Fix: set the release that the nodes run, or ${newestTalos} for a new cluster`;
+
 /**
  * Adds the deployed versions to a section `cluster` that lacks them, so that a new default changes no
- * cluster. The engine returns the state only asynchronously, so this asks the CLI. If that fails, the
- * defaults apply, and the version guard of the nodes rejects an upgrade.
+ * cluster. The engine returns the state only asynchronously, so this asks the CLI. If that fails, Talos is the
+ * default with which earlier releases deployed such a stack, and the version guard of the nodes rejects any change.
  *
  * @param stack `<organization>/<project>/<stack>`
  */
@@ -27,7 +32,11 @@ export function withDeployedVersions(
   cluster: unknown,
   stack: string,
   readState: () => unknown = () => resourcesSync({ stack }),
+  onUnknownTalos: (warning: string) => unknown = () => undefined,
 ): unknown {
   if (!isRecord(cluster) || versionKeys.every((key) => key in cluster)) return cluster;
-  return { ...deployedVersions(readState()), ...cluster };
+  const resources = readState();
+  if (resources !== undefined) return { ...deployedVersions(resources), ...cluster };
+  if (!("talosVersion" in cluster)) onUnknownTalos(assumedTalos);
+  return { talosVersion: previousTalos, ...cluster };
 }

@@ -4,7 +4,7 @@ import { schematic, snapshotLabels } from "../../../components/talos/schematic";
 import { type Json, valueAt } from "../../../config/base/json";
 import { guestAgent } from "../../../config/model/nodes/talosExtensions";
 import type { HeldVersions } from "../../../config/deployed/state/upgradeRun";
-import { newestTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../config/base/versions";
 import { addSnapshot } from "../../../simulation/hetzner/catalogue";
 import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { recordsOf } from "../../../simulation/talos/records";
@@ -100,7 +100,7 @@ async function upgradeTalos(context: DrillContext, project: Project): Promise<vo
   checkRejection(context, early, "settings.sites.vps.image: Hetzner has no Talos snapshot");
   createSnapshot(context, newestTalos);
   await deploy(context, project, change);
-  context.check("no node has rebooted", versionsOf(stage)[0], [defaultVersions.talos]);
+  context.check("no node has rebooted", versionsOf(stage)[0], [previousTalos]);
   const images = JSON.parse(await project.type("pulumi stack output installers")) as Variables;
   for (const name of names) {
     const values = { ...valuesOf(context, name), IMAGE: images[name] ?? "" };
@@ -152,10 +152,10 @@ async function run(context: DrillContext): Promise<void> {
   const { stage } = context;
   await stage.lab.start();
   const project = new Project(context);
-  createSnapshot(context, defaultVersions.talos);
+  createSnapshot(context, previousTalos);
 
   await context.step("an inline program deploys three servers and Vault", async () => {
-    const versions = { talosVersion: defaultVersions.talos, kubernetesVersion: oldKubernetes };
+    const versions = { talosVersion: previousTalos, kubernetesVersion: oldKubernetes };
     await deploy(context, project, versions);
     await project.run("components#credentials");
     await awaitVault(context, project);

@@ -12,6 +12,7 @@ import type { Finished } from "../../../lab/lab";
 import { randomNumbers } from "../../harness/randomNumbers";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
 import { runUpgrade, withValues } from "./command";
+import { previousTalos } from "../../../config/base/versions";
 import { observe, versionsOf } from "../../grounds/cluster/observer";
 
 const oldTalos = "v1.12.11";
@@ -84,7 +85,9 @@ async function runUntil(context: DrillContext, moment?: Interruption): Promise<F
 
 async function run(context: DrillContext): Promise<void> {
   const { stage } = context;
-  const { lab, stackFile } = stage;
+  const { lab } = stage;
+  // An upgrade raises Talos by one minor version.
+  const stackFile = withValues(stage.stackFile, { talosVersion: previousTalos });
   const cluster = await context.step("a cluster with Talos 1.12 and Kubernetes 1.35", () =>
     deployOldCluster(context),
   );

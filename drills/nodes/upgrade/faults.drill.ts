@@ -14,7 +14,7 @@ import { checkEnd, fails, requireEnd } from "../../harness/hybrid";
 import { runUpgrade, withValues } from "./command";
 import { machinesOf } from "../../grounds/cluster/observer";
 
-const next = "v1.13.99";
+const next = "v1.14.99";
 const [worker, controlPlane] = ["lab-pve-worker-0", "lab-vps-cp-0"];
 
 function configure({ stage }: DrillContext, values: Parameters<typeof withValues>[1] = {}): void {
@@ -83,7 +83,7 @@ async function run(context: DrillContext): Promise<void> {
   await context.step("a worker does not boot", async () => {
     checkEnd(context, await runInto(context, "noBoot", worker), fails, "qm reset 2201");
     context.check("no other node has changed", upgraded(context), []);
-    configure(context, { talosVersion: "v1.13.98" });
+    configure(context, { talosVersion: "v1.14.98" });
     checkEnd(context, await runUpgrade(stage), fails, "is unfinished, and the stack file names");
     new Outages(lab.world).endAll();
   });

@@ -11,6 +11,7 @@ import type { PreviewEvents } from "../../../cli/deploy/preview/events";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { previousTalos } from "../../../config/base/versions";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { planFaults } from "../../../tests/features/planFaults";
@@ -46,6 +47,8 @@ const worker = (number: number, more: object = {}) => ({
 });
 const threeVms = (apps: readonly object[], second: object = {}): Sections => ({
   ...oneVm,
+  // Talos 1.13 reboots for udev rules.
+  cluster: { name: "main", talosVersion: previousTalos },
   nodes: [...oneVm.nodes, worker(1, second), worker(2)],
   apps,
 });

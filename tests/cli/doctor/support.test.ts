@@ -7,8 +7,11 @@ import { ran } from "../../support/runHybrid";
 import { checkContext, type ContextInput, runCheck } from "./checkContext";
 
 /** A stack file without a version of Talos, and a state with this one. */
-function deployed(talosVersion: string): ContextInput {
-  const inputs = { cluster: { talosVersion, kubernetesVersion: defaultVersions.kubernetes } };
+function deployed(
+  talosVersion: string,
+  kubernetesVersion: string = defaultVersions.kubernetes,
+): ContextInput {
+  const inputs = { cluster: { talosVersion, kubernetesVersion } };
   const stdout = stateText([{ urn: "cluster", type: resourceType.hybridCluster, inputs }]);
   return { origin: "http://127.0.0.1:1", pulumi: () => ({ stdout }) };
 }
@@ -26,6 +29,14 @@ it.each([
   },
 );
 
+it("warns of a deployed Kubernetes without security updates", async () => {
+  const found = await runCheck(checkContext(deployed(newestTalos, "v1.34.3")), "support");
+  expect(found).toMatchObject([
+    { subject: "Talos", outcome: "ok" },
+    { outcome: "warning", seen: "v1.34.3: security updates for 1.34 ended on 2026-10-27" },
+  ]);
+});
+
 it("reports the support as unknown if the state cannot be read", async () => {
   const [found] = await runCheck(checkContext({ origin: "http://127.0.0.1:1" }), "support");
   expect(found?.outcome).toBe("unknown");
@@ -41,7 +52,5 @@ it.each([
   const found = await runCheck(checkContext({ ...deployed(version), run }), "versions");
   const talosctl = found.find(({ subject }) => subject === "talosctl");
   expect(talosctl?.outcome).toBe(outcome);
-  expect(talosctl?.fix?.includes(`talosVersion ${version} && hybrid tools`) ?? false).toBe(
-    outcome !== "ok",
-  );
+  expect(talosctl?.fix?.includes("hybrid tools --stack ") ?? false).toBe(outcome !== "ok");
 });

@@ -36,7 +36,7 @@ it("demands the talosctl of the deployed minor version", async () => {
   const context = extended(await fake.open(), { resources });
   fake.talosctlVersion = "v1.13.14";
   await expect(requireTalosctl(context)).rejects.toThrow(
-    "expected v1.14.6 or newer, got v1.13.14. Fix: with hybrid:cluster.talosVersion v1.14.2",
+    "expected v1.14.6 or newer, got v1.13.14. Fix: rm -f .tools/bin/talosctl && ",
   );
   fake.talosctlVersion = "v1.14.6";
   await expect(requireTalosctl(context)).resolves.toBeUndefined();

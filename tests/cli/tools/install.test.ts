@@ -14,8 +14,10 @@ import { Progress } from "../../../cli/base/terminal/progress";
 import { install } from "../../../cli/base/tools/install";
 import type { Platform } from "../../../cli/base/tools/platform";
 import { drillToolOf, programsOf, type ToolName, toolOf } from "../../../cli/base/tools/recipes";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { root } from "../../../config/base/root";
-import { minorOf, talosctlFor } from "../../../config/base/versions";
+import { minorOf, newestTalos, talosctlFor } from "../../../config/base/versions";
+import { stateText } from "../../support/fakePulumi";
 import { runOn } from "../../support/otherMachine";
 import { fillToolCache } from "../../support/toolCache";
 
@@ -119,8 +121,9 @@ function publish(
   url: string,
   sums: string,
   members: readonly string[] = [],
+  version = toolOf(name).version,
 ): string {
-  const at = (text: string): string => text.replaceAll("$v", toolOf(name).version);
+  const at = (text: string): string => text.replaceAll("$v", version);
   const files = Object.fromEntries(members.map((member) => [at(member), program]));
   const zipped = (): Buffer => Buffer.from(zipSync(files));
   const body = members.length === 0 ? program : url.endsWith(".zip") ? zipped() : tarball(files);
@@ -278,10 +281,13 @@ it.each(["freebsd-x64", "linux-riscv64"])("on %s, no release is requested", asyn
 });
 
 describe("'hybrid tools' on a Mac", () => {
+  /** Of talosctl and etcdutl. */
+  const tools113 = [toolOf("talosctl").version, toolOf("etcdutl").version] as const;
+  const tools114 = [talosctlFor(newestTalos).slice(1), "3.7.1"] as const;
   let urls: Partial<Record<ToolName, string>>;
   const installed = (): string =>
     readdirSync(path.join(directory, ".tools/bin"))
-      .filter((name) => !name.startsWith("pulumi-"))
+      .filter((name) => !name.startsWith("pulumi-") && name !== "talos-config")
       .sort()
       .join(" ");
   const remove = (name: ToolName): void => {
@@ -295,6 +301,10 @@ describe("'hybrid tools' on a Mac", () => {
 
   beforeEach(() => {
     urls = Object.fromEntries(releasesFor("darwin-arm64").map((one) => [one[0], publish(...one)]));
+    for (const [name, url, sums, members] of releasesFor("darwin-arm64")) {
+      if (name === "talosctl") publish(name, url, sums, members, tools114[0]);
+      if (name === "etcdutl") publish(name, url, sums, members, tools114[1]);
+    }
     for (const name of ["Pulumi.yaml", "package.json"])
       writeFileSync(path.join(directory, name), "{}");
     const chart = path.join(directory, ".tools/charts/gateway-api-crds");
@@ -334,28 +344,67 @@ describe("'hybrid tools' on a Mac", () => {
     expect(stderr).toMatch(/^http.*pulumi.*: HTTP status 404. Fix: /m);
   });
 
-  describe("with a stack file that names Talos 1.14", () => {
+  describe("for the Talos of a stack", () => {
     const linked = (name: string): string => realpathSync(path.join(directory, ".tools/bin", name));
-    const [older, newer] = [toolOf("talosctl").version, talosctlFor("v1.14.2").slice(1)];
-    beforeEach(() => {
-      const text = "config:\n  hybrid:cluster: { talosVersion: 1.14.2 }\n";
-      writeFileSync(path.join(directory, "Pulumi.main.yaml"), text);
+
+    /** @param deployed the Talos in its state, which the user's own Pulumi exports */
+    function writeStack(stack: string, named: string, deployed = ""): void {
+      const cluster = named === "" ? "{}" : `{ talosVersion: ${named} }`;
+      const salt = deployed === "" ? "" : "encryptionsalt: v1:a\n";
+      writeFileSync(
+        path.join(directory, `Pulumi.${stack}.yaml`),
+        `${salt}config:\n  hybrid:cluster: ${cluster}\n`,
+      );
+      if (deployed === "") return;
+      const inputs = { cluster: { talosVersion: deployed, kubernetesVersion: "v1.36.8" } };
+      const state = stateText([{ urn: "cluster", type: resourceType.hybridCluster, inputs }]);
+      script(
+        "pulumi",
+        `case "$*" in *export*) echo '${state}' ;; plugin*) echo '${pluginList}' ;; *) echo v9.0.0 ;; esac`,
+      );
+      script("pulumi-language-nodejs", "");
+    }
+
+    async function expectTools(
+      [talosctl, etcdutl]: readonly [string, string],
+      ...options: readonly string[]
+    ): Promise<void> {
+      expect((await hybridTools("--etcd", ...options)).code).toBe(0);
+      expect([linked("talosctl"), linked("etcdutl")]).toEqual([
+        expect.stringContaining(talosctl),
+        expect.stringContaining(etcdutl),
+      ]);
+    }
+
+    it("installs those of the default, and validates machine configs with the talosctl of their format", async () => {
+      writeStack("main", "");
+      await expectTools(tools114);
+      expect(linked("talos-config")).toContain(tools113[0]);
+    });
+
+    it.each([
+      ["a deployed 1.13 without the key", "", "v1.13.14", tools113],
+      ["an upgrade", "1.14.2", "v1.13.14", [tools114[0], tools113[1]]],
+    ] as const)("installs those for %s", async (_, named, deployed, tools) => {
+      writeStack("main", named, deployed);
+      await expectTools(tools);
+    });
+
+    it("follows --stack, and ignores a broken file of another stack", async () => {
+      writeStack("old", "1.13.9");
       writeFileSync(path.join(directory, "Pulumi.broken.yaml"), "config: [");
+      await expectTools(tools113, "--stack", "old");
     });
 
-    it("installs its talosctl, and validates machine configs with that of their format", async () => {
-      for (const [url, file] of Object.entries(served)) {
-        if (url.includes("siderolabs")) served[url.replace(older, newer)] = file;
+    it("warns and installs the older talosctl, but no older etcdutl, if the releases are not available", async () => {
+      for (const url of Object.keys(served)) {
+        if (tools114.some((version) => url.includes(`/v${version}/`)))
+          served[url] = { status: 404 };
       }
-      expect((await hybridTools()).code).toBe(0);
-      expect(linked("talosctl")).toContain(newer);
-      expect(linked("talos-config")).toContain(older);
-    });
-
-    it("warns and installs the older talosctl if that release is not available", async () => {
-      const { code, stderr } = await hybridTools();
-      expect([code, linked("talosctl").includes(older)]).toEqual([0, true]);
-      expect(stderr).toMatch(new RegExp(`^warning: .*v${newer}.*404`, "m"));
+      const { code, stdout, stderr } = await hybridTools("--etcd");
+      expect([code, linked("talosctl")]).toEqual([1, expect.stringContaining(tools113[0])]);
+      expect(stderr).toMatch(new RegExp(`^warning: .*v${tools114[0]}.*404`, "m"));
+      expect(stdout).toMatch(/^Not installed: etcdutl\. /);
     });
   });
 

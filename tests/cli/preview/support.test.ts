@@ -1,10 +1,7 @@
-import { readFileSync } from "node:fs";
 import { defaultVersions } from "../../../catalog/images";
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
-import { talosSupportLines } from "../../../cli/deploy/preview/talosSupport";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { root } from "../../../config/base/root";
 import { validate } from "../../../config/validate";
 import { newestTalos, versionObstacle } from "../../../config/base/versions";
 import { settings, settingsInput } from "../../support/settings";
@@ -30,7 +27,7 @@ function planOf(cluster: object, operation = "update"): string {
 
 it("names the end of the updates, the risks, and a version that the checks and the upgrade accept", () => {
   const plan = planOf(expired);
-  expect(plan).toMatch(/1\.13 gets no security updates[^]*never run[^]*no way back/);
+  expect(plan).toMatch(/1\.13 gets no security updates[^]*no way back/);
   expect(plan).toMatch(/'hybrid up --stack main'[^]*'hybrid upgrade --stack main'/);
   const [, talosVersion = ""] = /'talosVersion: (\S+)'/.exec(plan) ?? [];
   expect(validate(settingsInput({ cluster: { talosVersion } })).problems).toEqual([]);
@@ -49,9 +46,20 @@ it("is absent for a supported Talos, and from a plan without a change", () => {
 });
 
 it.each([
-  ["init", undefined],
-  ["up-first", { stack: "main", hasVps: false }],
-])("is in the screen %s", (name, running) => {
-  const screen = readFileSync(`${root}/tests/screens/${name}.txt`, "utf8");
-  expect(screen).toContain(talosSupportLines(expired, running).join("\n"));
+  [
+    "v1.33.9",
+    ["Kubernetes 1.33 gets no security updates: they ended on 2026-06-28 (docs/upgrades.md)"],
+  ],
+  [
+    "v1.34.3",
+    ["Kubernetes 1.34 gets no security updates: they ended on 2026-10-27 (docs/upgrades.md)"],
+  ],
+  ["v1.35.4", []],
+])("names the end of the updates of Kubernetes %s in one line", (kubernetesVersion, lines) => {
+  const plan = planOf({ talosVersion: newestTalos, kubernetesVersion });
+  expect(plan.split("\n").filter((line) => line.includes("security updates"))).toEqual(lines);
+});
+
+it("is absent for the defaults", () => {
+  expect(planOf(settings().cluster)).not.toContain("security updates");
 });

@@ -1,17 +1,19 @@
 import type { ClusterVersions } from "../../../config/deployed/state/versions";
-import { isOlder, minorOf, newestTalos, talosReleaseOf } from "../../../config/base/versions";
+import {
+  endOfKubernetesSupport,
+  isOlder,
+  minorOf,
+  newestTalos,
+  talosReleaseOf,
+} from "../../../config/base/versions";
 
 interface RunningCluster {
   readonly stack: string;
   readonly hasVps: boolean;
 }
 
-/**
- * A paragraph on a Talos without security updates, with the way to the newest one. Empty for any other Talos.
- *
- * @param running absent if it is certain that nothing is deployed
- */
-export function talosSupportLines(
+/** Names a Talos without security updates, with the way to the newest one. */
+function talosLines(
   { talosVersion, kubernetesVersion }: ClusterVersions,
   running?: RunningCluster,
 ): readonly string[] {
@@ -21,9 +23,8 @@ export function talosSupportLines(
   const [oldest = ""] = talosReleaseOf(newestTalos)?.kubernetes ?? [];
   const first = isOlder(kubernetesVersion, oldest) ? `raise Kubernetes to ${oldest}, then ` : "";
   const lines = [
-    "",
     `Talos ${minorOf(talosVersion)} gets no security updates: they ended on ${end}`,
-    `  Talos ${newest} gets them. It has never run with this project, and there is no way back from it.`,
+    `  Talos ${newest} gets them. There is no way back from it.`,
     `  To use it, ${first}set 'talosVersion: ${newestTalos}' in hybrid:cluster${running ? "" : " before 'hybrid up'"}.`,
   ];
   if (running === undefined) return lines;
@@ -33,4 +34,25 @@ export function talosSupportLines(
     ...lines,
     `  A running cluster then needs ${hasVps ? snapshot : ""}'hybrid upgrade --stack ${stack}' (docs/upgrades.md).`,
   ];
+}
+
+function kubernetesLines({ kubernetesVersion }: ClusterVersions): readonly string[] {
+  const end = endOfKubernetesSupport(kubernetesVersion);
+  if (end === undefined) return [];
+  return [
+    `Kubernetes ${minorOf(kubernetesVersion)} gets no security updates: they ended on ${end} (docs/upgrades.md)`,
+  ];
+}
+
+/**
+ * A paragraph on the versions without security updates. Empty if both get them.
+ *
+ * @param running absent if it is certain that nothing is deployed
+ */
+export function supportLines(
+  versions: ClusterVersions,
+  running?: RunningCluster,
+): readonly string[] {
+  const lines = [...talosLines(versions, running), ...kubernetesLines(versions)];
+  return lines.length === 0 ? [] : ["", ...lines];
 }
