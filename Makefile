@@ -112,8 +112,9 @@ lab-down: $(PACKAGES) ## stop the processes of 'make lab' and delete its files
 # The `tools` of a drill are programs of $(BIN), or sets TOOLS_<name>. A drill.mk has further sets, and their rules.
 tools = $(foreach name,$(1),$(or $(TOOLS_$(name)),$(BIN)/$(name)))
 TOOLS_control-plane := $(LAB_TOOLS)
-TOOLS_cluster := $(CLUSTER_TOOLS)
-TOOLS_real-node := $(LAB_TOOLS) $(BIN)/kubectl $(CHART)
+# In an owner's project, the simulated Talos plugin finds only talosctl.
+TOOLS_cluster := $(CLUSTER_TOOLS) $(TALOSCTL)
+TOOLS_real-node := $(LAB_TOOLS) $(BIN)/kubectl $(PULUMI)
 TOOLS_gateway-api := $(CHART)
 TOOLS_restic := $(RESTIC)
 TOOLS_npm := $(LAB_PACKAGES)
@@ -137,7 +138,8 @@ endef
 include $(wildcard drills/*/*/drill.mk features/*/drill.mk)
 
 .PHONY: drill-tools
-drill-tools: $(if $(filter drill-tools,$(MAKECMDGOALS)),$(call tools,$(TOOLS))) ;
+# Each drill that renders the program reads the chart.
+drill-tools: $(CHART) $(if $(filter drill-tools,$(MAKECMDGOALS)),$(call tools,$(TOOLS))) ;
 
 .PHONY: conformance
 conformance: $(PACKAGES) $(if $(call is_one_of,plugins images,$(value NAME)),,$(CLUSTER_TOOLS) $(BIN)/helm) ## compare the official plugins and charts with their models, and look for each image: NAME=<names> CHARTS=<folder>
@@ -148,9 +150,9 @@ drill: $(PACKAGES) ## list the drills, or run one: NAME=<name>
 	@node start.js drills/harness/main.ts $(call optional,NAME)
 
 .PHONY: drills
-drills: $(PACKAGES) ## run the drills, the oldest result first, and record them: NAME=<names> MINUTES=<limit> JOBS=<number>
+drills: $(PACKAGES) ## run the drills of the first tier, the oldest result first, and record them: NAME=<names> TIER=2 MINUTES=<limit> JOBS=<number>
 	@$(if $(value NAME),,tools/packages.sh clusters)
-	@node start.js drills/harness/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS)
+	@node start.js drills/harness/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS) --tier=$(call argument,TIER)
 
 .PHONY: soak
 soak: setup ## run all drills and tests with more repetitions, for hours: ROUNDS=<number> SEED=<number>
@@ -235,7 +237,7 @@ test-lab: $(TEST_LAB_TOOLS) ## test the lab, and run the quick drills
 	@tools/test.sh lab
 
 .PHONY: test-clusters
-test-clusters: setup ## run and record all drills but the longest, then the tests that need their tools
+test-clusters: setup ## run and record the drills of the first tier, then the tests that need their tools
 	@tools/test.sh clusters
 
 .PHONY: clean

@@ -42,7 +42,7 @@ lab)
   ;;
 clusters)
   tools/packages.sh clusters
-  node start.js drills/harness/runner/main.ts --without-long --totals "$log/drills.json"
+  node start.js drills/harness/runner/main.ts --totals "$log/drills.json"
   code=$?
   ((code < 128)) || exit "$code"
   [[ -e $log/drills.json ]] || echo drills >>"$log/failed-checks"

@@ -3,16 +3,19 @@ import { program } from "../../config/base/root";
 import { stepsLeftTo } from "./runbooks/page";
 import { cannotRun, type Drill } from "./drill";
 import { CannotRunError } from "./cannotRunError";
+import { missingForProgram } from "./missing";
 
 /** Everything that `make drill` and the runner know of a drill. */
 export interface Declaration extends Drill {
-  /** What make builds first: programs of `.tools/bin`, and sets that a makefile defines as `TOOLS_<name>`. */
+  /** What make builds first: programs of `.tools/bin`, and sets that a makefile defines as `TOOLS_<name>`. It sees no other. */
   readonly tools: readonly string[];
   /** The drill whose cluster it takes over if both run. Alone, it deploys its own. */
   readonly follows?: string | undefined;
   /** A name that selects it together with others. */
   readonly group?: string;
-  /** `make test-clusters` leaves it out, because it takes too long. */
+  /** Puts it into the second tier, which `make drills` and a release leave out. It is due after a change of this. */
+  readonly dueAfter?: string | undefined;
+  /** `make soak` does not repeat it, because it takes too long. */
   readonly isLong?: true;
   /** It runs only by its name, because it uses the internet. */
   readonly needsInternet?: true;
@@ -32,6 +35,9 @@ export const programDrill = (
   declared: Omit<Declaration, "run"> & Required<Pick<Declaration, "programs">>,
 ): Declaration => ({
   ...declared,
+  missing: () => [
+    ...new Set([...(declared.missing?.() ?? []), ...declared.programs.flatMap(missingForProgram)]),
+  ],
   run: async (context) => {
     for (const command of declared.programs) {
       const [file = "", ...args] = command.split(" ");

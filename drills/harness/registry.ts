@@ -22,9 +22,15 @@ export const drills: readonly Declaration[] = globSync("{drills,features}/**/{dr
   .toSorted()
   .flatMap(declaredIn);
 
-/** Those that the runner takes without NAME. */
-export const unnamedDrills = (isWithoutLong: boolean): readonly Declaration[] =>
-  drills.filter(({ needsInternet, isLong }) => !needsInternet && !(isWithoutLong && isLong));
+const tierOf = ({ dueAfter }: Declaration): string => (dueAfter === undefined ? "1" : "2");
+
+/** Those that the runner takes without NAME. @param tier 1, 2 or all @throws UsageError for another one */
+export function unnamedDrills(tier: string): readonly Declaration[] {
+  if (!["1", "2", "all"].includes(tier)) {
+    throw new UsageError(`TIER: expected 1, 2 or all, got '${tier}'. Fix: TIER=2`);
+  }
+  return drills.filter((drill) => !drill.needsInternet && ["all", tierOf(drill)].includes(tier));
+}
 
 const namesOf = ({ name, aliases = [], group }: Declaration): readonly string[] =>
   [name, aliases, group ?? []].flat();

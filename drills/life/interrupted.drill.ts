@@ -109,6 +109,7 @@ export const interrupted: Declaration = {
 export const interruptedSoak: Declaration = {
   name: "interrupted-soak",
   description: "killed runs for hours: make soak ROUNDS=<number> SEED=<number>",
+  dueAfter: "'hybrid recover', or the version of Pulumi or a plugin",
   tools: ["cluster"],
   isLong: true,
   run: (context) =>

@@ -220,6 +220,10 @@ async function updateAndChangeApps(context: DrillContext): Promise<void> {
   });
 }
 
+/** `tests/engine/recordedState.test.ts` previews these updates in each `make test`. */
+const oldReleaseSubject =
+  "an alias, a migration of deployed objects, or the version of Pulumi or a plugin";
+
 export const releases: readonly Declaration[] = [
   {
     name: "release",
@@ -237,30 +241,35 @@ export const releases: readonly Declaration[] = [
   {
     name: "release-0-6",
     description: "a cluster of 0.6.0 is updated in the same way",
+    dueAfter: oldReleaseSubject,
     tools: ownerTools,
     run: updateCompleteExample(releaseCommits["0.6.0"], "hybrid"),
   },
   {
     name: "release-0-5",
     description: "a cluster of 0.5.0 is updated in the same way",
+    dueAfter: oldReleaseSubject,
     tools: ownerTools,
     run: updateCompleteExample(releaseCommits["0.5.0"], "hybrid"),
   },
   {
     name: "release-0-4",
     description: "a cluster of 0.4.0 is updated in the same way",
+    dueAfter: oldReleaseSubject,
     tools: ownerTools,
     run: updateCompleteExample(releaseCommits["0.4.0"], "hybrid"),
   },
   {
     name: "release-0-3",
     description: "a cluster of 0.3.0 is updated in the same way",
+    dueAfter: oldReleaseSubject,
     tools: ownerTools,
     run: updateCompleteExample(releaseCommits["0.3.0"], "hybrid"),
   },
   {
     name: "older-release",
     description: "a cluster of 0.2.0 is updated without a replacement, and its applications change",
+    dueAfter: oldReleaseSubject,
     tools: ownerTools,
     run: updateAndChangeApps,
   },

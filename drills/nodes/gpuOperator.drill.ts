@@ -21,6 +21,7 @@ import { startController } from "../harness/controller";
 import type { Declaration } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { givenProgram } from "../harness/givenProgram";
+import { failureOf } from "../harness/missing";
 
 const { release, namespace, version } = charts.gpuOperator;
 
@@ -44,8 +45,10 @@ async function reportReady(client: ApiClient, nodes: readonly ApiObject[]): Prom
   for (const node of nodes) await client.patch(referenceTo(node), { status }, "status");
 }
 
+const givenOperator = () => givenProgram("GPU_OPERATOR", release, version);
+
 async function runSteps(context: DrillContext, started: Stoppable[]): Promise<void> {
-  const given = givenProgram("GPU_OPERATOR", release, version);
+  const given = givenOperator();
   const source = path.dirname(given.program);
   if (!existsSync(path.join(source, "assets", "manifests"))) {
     throw new CannotRunError(
@@ -145,7 +148,9 @@ const drill: Declaration = {
   name: "gpu-operator",
   description:
     "NVIDIA's operator of GPU_OPERATOR, with its chart's roles, creates the device plugin and the RuntimeClass",
+  dueAfter: "the values or the version of the operator",
   tools: ["control-plane", "helm"],
+  missing: () => failureOf(givenOperator),
   run: async (context) => {
     const started: Stoppable[] = [];
     try {

@@ -151,6 +151,7 @@ export const shrink: Declaration = {
 export const growHome: Declaration = {
   name: "grow-home",
   description: "one VM becomes three and gets a VPS, with the secrets and volumes of its first day",
+  dueAfter: "the rules for a change of nodes or sites",
   tools: ownerTools,
   run: async (context) => {
     const { lab } = context.stage;

@@ -59,6 +59,7 @@ export const moreWorkers: Declaration = {
 export const scale: Declaration = {
   name: "scale",
   description: "a hundred nodes over both sites: up, and a second up changes nothing",
+  dueAfter: "the gate, the order of the nodes, or the version of Pulumi",
   tools: ["cluster"],
   isLong: true,
   run: async (context) => {

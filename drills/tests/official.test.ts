@@ -33,12 +33,11 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-it.each([false, true])("is not among the drills without NAME (without the long ones: %s)", (is) => {
-  const names = unnamedDrills(is).map(({ name }) => name);
-  expect(["official", "talos", "newcomer"].map((one) => names.includes(one))).toEqual([
-    false,
-    !is,
-    true,
+it("is not among the drills without NAME", () => {
+  const names = unnamedDrills("all").map(({ name }) => name);
+  expect(["official", "talos", "newcomer"].filter((name) => names.includes(name))).toEqual([
+    "talos",
+    "newcomer",
   ]);
 });
 

@@ -4,6 +4,7 @@ export default programDrill({
   name: "gitlabCi",
   description:
     "the real BuildKit builds and pushes in the pod of a job, which has no token and no access to its node",
+  dueAfter: "features/gitlabCi",
   tools: ["real-node", "buildkitd", "buildctl", "buildctl-daemonless.sh"],
   programs: ["features/gitlabCi/drill/main.ts"],
 });

@@ -12,19 +12,14 @@ import { dummySetting } from "../../simulation/engine/dummyStack";
 import {
   fetchNow,
   kustomization,
-  programs,
   repository,
   startFlux,
 } from "../../drills/grounds/realNode/gitops/flux";
 import { GitServer } from "../../drills/grounds/realNode/gitops/gitServer";
-import { CannotRunError } from "../../drills/harness/cannotRunError";
 import { pushRefusedCommits } from "./drill/refusals";
 import { Session } from "./drill/session";
 
-const needs = {
-  commands: { git: "git", openssl: "openssl", "ssh-keyscan": "openssh-client" },
-  programs: [...programs, "sshd"],
-};
+const commands = { git: "git", openssl: "openssl", "ssh-keyscan": "openssh-client" };
 
 const login = { username: "flux", password: dummySetting };
 const namespace = "files";
@@ -200,9 +195,8 @@ const drill: Declaration = {
   name: "gitops",
   description: "real Flux applies the example repository in order, and cannot change Cilium",
   tools: ["cluster", "flux"],
+  missing: () => missingPrerequisites({ commands }),
   run: async (context) => {
-    const missing = missingPrerequisites(needs);
-    if (missing.length > 0) throw new CannotRunError(missing.join("\n"));
     const server = await GitServer.start(path.join(context.stage.lab.directory, "git"), login);
     const started: Stoppable[] = [];
     try {

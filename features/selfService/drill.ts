@@ -4,6 +4,7 @@ export default programDrill({
   name: "selfService",
   description:
     "real Crossplane, SeaweedFS and PostgreSQL on a real node: a tenant's three kinds, and its pipeline",
+  dueAfter: "features/selfService",
   tools: ["real-node", "gateway-api", "postgres", "self-service"],
   programs: ["features/selfService/drill/main.ts"],
 });

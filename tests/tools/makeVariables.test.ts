@@ -138,7 +138,7 @@ describe("a value", () => {
   const text =
     'bob\'s "a",  b; touch ran; `touch ran` $(shell touch ran) $(touch ran) $HOME $$ #%*\\ é:x=y)\nz\\';
   const names =
-    "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED FILE MINUTES JOBS".split(
+    "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED FILE MINUTES JOBS TIER".split(
       " ",
     );
   const all = Object.fromEntries(names.map((name) => [name, `${name} ${text}`]));
@@ -148,7 +148,7 @@ describe("a value", () => {
     lab: ["FILE"],
     conformance: ["NAME", "CHARTS"],
     drill: ["NAME"],
-    drills: ["NAME", "MINUTES", "JOBS"],
+    drills: ["NAME", "MINUTES", "JOBS", "TIER"],
     bench: ["NAME"],
     recover: ["STACK"],
     upgrade: ["STACK"],

@@ -19,6 +19,7 @@ export default [
     name: "restore-seeded",
     description:
       "rounds of a loss, an edit of the stack file and a fault of the last backup, with real files and rows: ROUNDS=<number> SEED=<number>",
+    dueAfter: "cli/commands/restore or cli/backups",
     tools: [...backupTools, "postgres-server"],
     programs: ["drills/backups/restoreWhole/seeded/main.ts"],
   }),

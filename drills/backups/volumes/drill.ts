@@ -5,13 +5,14 @@ export default [
     name: "volumes",
     description:
       "volume backups with real restic, rclone and S3: isolation, retention, damage, SQLite",
-    tools: ["control-plane", "gofakes3", "restic"],
+    tools: ["control-plane", "gofakes3", "restic", "pulumi"],
     programs: ["drills/backups/volumes/main.ts"],
   }),
   programDrill({
     name: "volumes-long",
     description: "the long scenarios of the drill 'volumes', such as a failing bucket",
-    tools: ["control-plane", "gofakes3", "restic"],
+    dueAfter: "components/backup, or the version of restic or rclone",
+    tools: ["control-plane", "gofakes3", "restic", "pulumi"],
     programs: ["drills/backups/volumes/main.ts --long"],
   }),
 ];

@@ -124,7 +124,7 @@ export const drills = [
   ...(options.soak ? [interruptions] : []),
 ];
 
-/** Those of `--long`, which `make test-clusters` runs. */
+/** Those of `--long`, which the drill `volumes-long` runs. */
 export const longDrills = [
   successors,
   slowLine,

@@ -8,7 +8,6 @@ import type { Cluster } from "../../grounds/cluster/cluster";
 import { withRelease } from "../../grounds/cluster/release";
 import { addressRecord } from "../../grounds/daemons/dns/stage";
 import { dnsNeeds, missingPrerequisites } from "../../grounds/daemons/prerequisites";
-import { CannotRunError } from "../../harness/cannotRunError";
 import { applyDefinitions } from "../../harness/controller";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
@@ -225,12 +224,9 @@ const drill: Declaration = {
   description:
     "real powerdns-operator, ExternalDNS and PowerDNS serve each edit of zones, records and routes",
   tools: [...ownerTools, "dns-operators"],
+  missing: () =>
+    missingPrerequisites({ ...dnsNeeds, commands: { ...dnsNeeds.commands, python3: "python3" } }),
   run: async (context) => {
-    const missing = missingPrerequisites({
-      ...dnsNeeds,
-      commands: { ...dnsNeeds.commands, python3: "python3" },
-    });
-    if (missing.length > 0) throw new CannotRunError(missing.join("\n"));
     const { stage } = context;
     const { directory, networks } = stage.lab;
     await stage.lab.start();

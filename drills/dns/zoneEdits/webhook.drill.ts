@@ -14,22 +14,22 @@ import { startAlone } from "../../grounds/controlPlane/alone";
 import { run } from "../../grounds/daemons/command";
 import { dnsNeeds, missingPrerequisites, programOf } from "../../grounds/daemons/prerequisites";
 import { objectsIn, renderProgram } from "../../grounds/program";
-import { CannotRunError } from "../../harness/cannotRunError";
 import { type Stoppable, startConfined } from "../../harness/confinedProcess";
 import { tokenOf } from "../../harness/controller";
 import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { givenProgram } from "../../harness/givenProgram";
 import { LocalPowerDns } from "./powerDns";
+import { failureOf } from "../../harness/missing";
 
 const { release, namespace, version } = charts.pdnsWebhook;
 const zone = "example.org";
 const challenge = `_acme-challenge.${zone}.`;
 
+const givenWebhook = () => givenProgram("POWERDNS_WEBHOOK", "webhook", "2.5.5");
+
 async function runSteps(context: DrillContext, started: Stoppable[]): Promise<void> {
-  const given = givenProgram("POWERDNS_WEBHOOK", "webhook", "2.5.5");
-  const missing = missingPrerequisites(dnsNeeds);
-  if (missing.length > 0) throw new CannotRunError(missing.join("\n"));
+  const given = givenWebhook();
   const { directory, networks } = context.stage.lab;
   const address = `${networks.homePrefix}.251`;
   const chart = parse(readFileSync(path.join(given.chart, "Chart.yaml"), "utf8")) as Json;
@@ -147,7 +147,9 @@ const drill: Declaration = {
   name: "dns-webhook",
   description:
     "the DNS-01 webhook of POWERDNS_WEBHOOK, with its chart's roles, writes challenges to real PowerDNS",
+  dueAfter: "the values or the version of the webhook",
   tools: ["control-plane", "helm"],
+  missing: () => [...failureOf(givenWebhook), ...missingPrerequisites(dnsNeeds)],
   run: async (context) => {
     const started: Stoppable[] = [];
     try {

@@ -33,7 +33,7 @@ export function missingForCilium(): string[] {
   if (process.platform !== "linux") return missing;
   if (unifiedCgroup() === "") missing.push("cgroup v2: not mounted; use a machine that has it");
   if (!existsSync(coreDnsProgram))
-    missing.push("CoreDNS: missing; install micromamba, then make setup");
+    missing.push(".tools/coredns: missing; install micromamba, then make setup");
   if (process.getuid?.() !== 0) missing.push("BPF programs: only root can load them; run as root");
   return missing;
 }

@@ -9,6 +9,7 @@ import { options, runDrills } from "../daemons/run";
 import { cannotRun, type Drill, type Interruptible } from "../../harness/drill";
 import { removeAtExit } from "../realNode/cgroups";
 import { changes, machineState, unifiedCgroup } from "./machine";
+import { exitIfOnlyPrerequisites } from "../../harness/missing";
 
 /** The kernel does not say which drill a BPF object belongs to, so only one runs Cilium at a time. */
 async function takeTurn(): Promise<void> {
@@ -68,6 +69,7 @@ export function runExamples(
   cluster: readonly string[],
   missing: readonly string[],
 ): void {
+  exitIfOnlyPrerequisites(() => missing);
   if (missing.length > 0) {
     console.error(`This drill cannot run here:\n${missing.map((one) => `  ${one}`).join("\n")}`);
     process.exitCode = cannotRun;

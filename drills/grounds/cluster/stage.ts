@@ -10,11 +10,11 @@ import { LabError } from "../../../lab/lab";
 import { clusterView, isSettled } from "../../../lab/summary/clusterView";
 import { Owner } from "../../harness/owner";
 import { writeBackupSettings } from "../../../cli/deploy/interview/project";
-import { runSync } from "../../../config/base/processes";
 import { CannotRunError } from "../../harness/cannotRunError";
 import { Cluster } from "./cluster";
 import { DrillBucket } from "./bucket";
 import { DrillLab } from "./drillLab";
+import { missingForOwner } from "../daemons/prerequisites";
 
 export interface StageOptions {
   /** Directory of the project. */
@@ -115,9 +115,8 @@ export class Stage {
 
   async #openOwner(): Promise<Owner> {
     const { lab } = this;
-    // `hybrid` would download it.
-    if (runSync("sh", ["-c", "command -v rclone"]).code !== 0)
-      throw new CannotRunError("rclone: not installed. Fix: apt-get install rclone");
+    const [missing] = missingForOwner();
+    if (missing !== undefined) throw new CannotRunError(missing);
     this.#bucket = new DrillBucket(lab.bucketHost);
     await Promise.all([this.#bucket.started(), writeBackupSettings(lab.project)]);
     const { PULUMI_CONFIG_PASSPHRASE } = lab.forOperators.env;

@@ -4,6 +4,7 @@ import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
 import { program, root } from "../../../config/base/root";
 import { cannotRun } from "../../harness/drill";
+import { exitIfOnlyPrerequisites } from "../../harness/missing";
 import { searchPath, unshare } from "./prerequisites";
 
 const insideMarker = "--inside";
@@ -37,6 +38,7 @@ export function runInside(
     );
     return;
   }
+  exitIfOnlyPrerequisites(missingPrerequisites);
   const found = missingPrerequisites();
   if (found.length > 0) {
     console.error(`This drill cannot run here:\n${found.map((one) => `  ${one}`).join("\n")}`);

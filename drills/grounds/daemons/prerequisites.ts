@@ -51,6 +51,10 @@ export const searchPath = [process.env["PATH"] ?? "", "/usr/sbin", "/sbin"].join
 const isInstalled = (command: string): boolean =>
   searchPath.split(path.delimiter).some((directory) => existsSync(path.join(directory, command)));
 
+/** `hybrid` would download rclone for the backups of an owner. */
+export const missingForOwner = (): readonly string[] =>
+  isInstalled("rclone") ? [] : ["rclone: not installed. Fix: apt-get install rclone"];
+
 const exists = (pattern: string): boolean => runSync("sh", ["-c", `ls ${pattern}`]).code === 0;
 
 /** The command that starts another one as root of its own namespaces. */

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../../config/base/messageOf";
+import { exitIfOnlyPrerequisites } from "../../harness/missing";
 import { isInside, runInside } from "../daemons/inside";
 import type { Needs } from "../daemons/prerequisites";
 import { options as runOptions } from "../daemons/run";
@@ -79,6 +80,7 @@ export function runWithCgroups(
     enter([]);
     return;
   }
+  exitIfOnlyPrerequisites(missingPrerequisites);
   prepare(missingPrerequisites(), downloads).then(enter, (error: unknown) => {
     console.error(messageOf(error));
     process.exitCode = 1;

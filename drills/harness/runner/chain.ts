@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { runDrills } from "../../grounds/daemons/run";
+import { withDeclaredTools } from "../declaredTools";
 import { cannotRun, checksVariable } from "../drill";
 import { entry } from "../entry";
 import { drillsNamed } from "../registry";
@@ -24,7 +25,7 @@ entry((signal) => {
       writeFileSync(checks, "");
       process.env[checksVariable] = checks;
       const before = time.sample();
-      const code = await runDrills(stage, [drill]);
+      const code = await withDeclaredTools(drill, () => runDrills(stage, [drill]));
       signal.throwIfAborted();
       const result: Result = {
         drill: drill.name,

@@ -21,6 +21,7 @@ const options = {
   name: text,
   minutes: text,
   jobs: text,
+  tier: text,
   totals: text,
   record: {
     type: "string",
@@ -46,7 +47,10 @@ entry(async (interruption) => {
       .filter(Boolean)
       .flatMap(drillsNamed),
   );
-  const selected = named.size > 0 ? [...named] : unnamedDrills(values["without-long"] === true);
+  const isWithoutLong = values["without-long"] === true;
+  const tier = values.tier.trim().toLowerCase() || (isWithoutLong ? "all" : "1");
+  const unnamed = unnamedDrills(tier).filter(({ isLong }) => !(isWithoutLong && isLong));
+  const selected = named.size > 0 ? [...named] : unnamed;
   const limit = new AbortController();
   if (minutes !== undefined)
     setTimeout(() => {

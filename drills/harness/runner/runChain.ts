@@ -3,6 +3,7 @@ import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
 import { run } from "../../../config/base/processes";
 import { program, root } from "../../../config/base/root";
+import { mountNamespaceCommand } from "../declaredTools";
 import { logs } from "../drill";
 import { prepareTools } from "../tools";
 import type { Result } from "./record";
@@ -57,19 +58,20 @@ export async function runChain(
   const file = path.join(logs, `${names[0]}.log`);
   console.log(`${names.join(", ")}: running, log in ${path.relative(root, file)}`);
   const log = openSync(file, "w");
-  // A terminal's Ctrl-C reaches the whole group, and so does the abort signal.
-  const { code } = await run(
+  const [command, ...args] = [
+    ...mountNamespaceCommand(),
     process.execPath,
-    [...program("drills/harness/runner/chain.ts"), logs, ...names],
-    {
-      cwd: root,
-      stdio: ["ignore", log, log, "ipc"],
-      interrupts: "group",
-      signal,
-      timeoutSeconds: limitHours * 3_600,
-      onStart: (child) => child.on("message", add),
-    },
-  );
+    ...program("drills/harness/runner/chain.ts"),
+  ];
+  // A terminal's Ctrl-C reaches the whole group, and so does the abort signal.
+  const { code } = await run(command, [...args, logs, ...names], {
+    cwd: root,
+    stdio: ["ignore", log, log, "ipc"],
+    interrupts: "group",
+    signal,
+    timeoutSeconds: limitHours * 3_600,
+    onStart: (child) => child.on("message", add),
+  });
   closeSync(log);
   if (results.every(({ outcome }) => outcome === "passed")) {
     const last = results[names.length - 1];

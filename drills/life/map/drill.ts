@@ -8,12 +8,13 @@ import { type Scenario, scenariosOf } from "../../../cli/commands/map/scenarios"
 import { Connection } from "../../../components/kubernetes/connection";
 import { Outages } from "../../../simulation/outages";
 import { exampleNames, exampleText } from "../../../tests/support/examples";
-import { withBrowser } from "../../harness/browser";
+import { findChromium, withBrowser } from "../../harness/browser";
 import { type Declaration, ownerTools } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { stack } from "../../harness/owner";
 import { checkClicks, checkKeyboard, checkLooks, checkPrint, onPage } from "./pageChecks";
 import { settingsOfText, showcaseText } from "./showcase";
+import { failureOf } from "../../harness/missing";
 
 const markupText = `</td></script><img src="x" onerror='document.title="ran"'> &amp; "é" \u2028`;
 
@@ -151,6 +152,7 @@ export const mapDrill: Declaration = {
   name: "map",
   description: "the map of each shape in a browser; a cluster loses nodes as its map forecasts",
   tools: [...ownerTools, "npm"],
+  missing: () => failureOf(findChromium),
   run: async (context) => {
     const { options, signal } = context.stage;
     mkdirSync(options.directory, { recursive: true });

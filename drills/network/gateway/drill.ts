@@ -4,6 +4,6 @@ export default programDrill({
   name: "gateway",
   description:
     "Cilium's translation in a real Envoy: routes of tenants, the visitor's address, large transfers, outages",
-  tools: ["gateway", "control-plane", "kubectl"],
+  tools: ["gateway", "control-plane", "kubectl", "pulumi"],
   programs: ["drills/network/gateway/main.ts"],
 });

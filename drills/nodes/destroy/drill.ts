@@ -272,12 +272,16 @@ const examples = [
   { name: "prod", text: () => readStackFile(root, "prod"), follows: undefined },
 ];
 
+/** Together, they have each vendor and an existing machine. */
+const firstTier = ["hybrid", "machine", "prod"];
+
 /** A drill for each stack file in `examples/`, and for `Pulumi.prod.yaml`. */
 export const destroyDrills: readonly Declaration[] = examples.map(({ name, text, follows }) => ({
   name: `destroy-${name}`,
   description: `'hybrid destroy' of the example '${name}' is killed, continues, and leaves only what is not the cluster's`,
   tools: ownerTools,
   group: "destroy",
+  dueAfter: firstTier.includes(name) ? undefined : "'hybrid destroy', or the example",
   follows,
   run: (context) => runExample(context, name, text()),
 }));

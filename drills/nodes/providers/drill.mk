@@ -7,4 +7,4 @@ $(PROVIDERS): $(wildcard tools/providers/*.* tools/providers/*/*.go) | go
 	@$(STEP) provider-$(@F) "building the plugin $(@F) (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/providers,-ldflags "-s -w" ./$(@F))
 
-TOOLS_providers := $(CLUSTER_TOOLS) $(if $(call is_one_of,official,$(value PLUGINS)),,$(PROVIDERS))
+TOOLS_providers := $(TOOLS_cluster) $(if $(call is_one_of,official,$(value PLUGINS)),,$(PROVIDERS))

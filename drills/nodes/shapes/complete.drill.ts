@@ -120,6 +120,7 @@ async function run(context: DrillContext, text: string): Promise<void> {
 export const completeDrills: readonly Declaration[] = completeNames.map((name) => ({
   name: `complete-${name}`,
   description: `the complete example '${name}' survives its losses and an upgrade, and is rebuilt with the same identities`,
+  dueAfter: name === "hybrid" ? undefined : "the example, or the placement of a feature at home",
   tools: [...ownerTools, "etcdctl"],
   run: (context) => run(context, completeText(name)),
 }));

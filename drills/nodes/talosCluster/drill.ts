@@ -16,6 +16,7 @@ export default [
     name: "first-up-continued",
     description:
       "the first deployment of 0.5.0 fails on a real Talos node, and 'hybrid up' continues it",
+    dueAfter: "the first deployment of a node, or the version of Talos or its plugin",
     programs: [`${main} --one-node --stopped --only again`],
   }),
   programDrill({

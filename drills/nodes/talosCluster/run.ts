@@ -7,6 +7,7 @@ import type { Drill } from "../../harness/drill";
 import { type Layout, TalosCluster } from "./cluster";
 import { missingForTalosCluster } from "./drills";
 import { condaPrograms, workDirectory } from "./node";
+import { exitIfOnlyPrerequisites } from "../../harness/missing";
 
 /** What Talos and the kubelet create. */
 const paths = (): readonly string[] => [
@@ -36,6 +37,7 @@ export function runOnTalos(
   layout: Layout,
   drills: readonly Drill<TalosCluster>[],
 ): void {
+  exitIfOnlyPrerequisites(missingForTalosCluster);
   const missing = isInside() ? [] : missingForTalosCluster();
   if (!isInside() && missing.length === 0) checkMachineAtExit();
   runWithCgroups(

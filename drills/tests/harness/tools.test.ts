@@ -1,11 +1,10 @@
-import { execFileSync } from "node:child_process";
 import { flavors } from "../../../components/vault/flavors";
-import { root } from "../../../config/base/root";
 import { needs as acmeNeeds } from "../../dns/acme/drills";
 import { needs as rfc2136Needs } from "../../dns/rfc2136/drills";
 import { ciliumNeeds } from "../../grounds/cilium/prerequisites";
 import { programNames } from "../../../lab/controlPlane/programs";
 import { drillNames, drills, drillsNamed } from "../../harness/registry";
+import { targetsOf } from "../../harness/tools";
 import { etcdNeeds } from "../../backups/etcd/drills";
 import { meshNeeds } from "../../network/mesh/drills";
 import { podNeeds } from "../../apps/pods/drills";
@@ -20,24 +19,13 @@ import { volumeNeeds } from "../../backups/volumes/drills";
 
 /** What `make drill` installs in a new checkout, without the project's packages and Pulumi. */
 function installed(tools: readonly string[], ownCharts = ""): readonly string[] {
-  const trace = execFileSync(
-    "make",
-    [
-      "-n",
-      "--always-make",
-      "--trace",
-      "drill-tools",
-      `TOOLS=${tools.join(" ")}`,
-      `OWN_CHARTS=${ownCharts}`,
-    ],
-    {
-      cwd: root,
-      encoding: "utf8",
-      env: { ...process.env, LC_ALL: "C" },
-    },
-  );
-  return [...trace.matchAll(/target '(?:\.tools\/\S*bin\/([\w-]+)|(drills\/node_modules)\S+)'/g)]
-    .map(([, tool, packages = ""]) => tool ?? packages)
+  return targetsOf(tools, `OWN_CHARTS=${ownCharts}`)
+    .flatMap(
+      (target) =>
+        /^\.tools\/\S*bin\/([\w-]+)$/.exec(target)?.[1] ??
+        /^drills\/node_modules/.exec(target)?.[0] ??
+        [],
+    )
     .filter((tool) => !tool.startsWith("pulumi"))
     .toSorted();
 }
@@ -52,7 +40,7 @@ it.each<[string, readonly string[] | undefined]>([
   ["galera", []],
   ["home-proxy", []],
   ["proxy", ["drills/node_modules"]],
-  ["again", [...programNames, "talos-config"]],
+  ["again", [...programNames, "talos-config", "talosctl"]],
   ["identity", [...programNames, "talos-config", "kubectl", "helm", "talosctl", "gofakes3"]],
   ["admission", ["gator"]],
   ["acme", acmeNeeds.programs],

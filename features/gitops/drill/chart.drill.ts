@@ -4,6 +4,7 @@ export default programDrill({
   name: "git-chart",
   description:
     "real Flux installs a chart on a real node: it uses its database, is scraped, and alerts",
+  dueAfter: "features/gitops, or the chart of its example",
   tools: [
     "cluster",
     "real-node",

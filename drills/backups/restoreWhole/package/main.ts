@@ -5,6 +5,7 @@ import { isInside, runInside } from "../../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../../grounds/daemons/prerequisites";
 import { argumentOf } from "../../../grounds/daemons/run";
 import { postgresPrograms, runScenarios } from "../databases/ground";
+import { exitIfOnlyPrerequisites } from "../../../harness/missing";
 import { missingForRestore } from "../drills";
 import { packAndInstall } from "./packages";
 import { scenariosWith } from "./scenarios";
@@ -20,6 +21,7 @@ const missing = (): readonly string[] => [
 ];
 
 async function main(): Promise<void> {
+  exitIfOnlyPrerequisites(missing);
   if (!isInside() && argumentOf("packages") === undefined && missing().length === 0) {
     const directory = mkdtempSync(path.join(tmpdir(), "hybrid-packages-"));
     process.once("exit", () => {
