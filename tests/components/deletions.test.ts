@@ -100,6 +100,23 @@ describe("the keys of a cluster", () => {
 });
 
 it.each([
+  [true, 1],
+  [false, 0],
+])("refuses a removed component only with a protected resource (protect: %s)", (protect, count) => {
+  const parent = urnOf("shop", "hybrid:apps:App");
+  const urn = urnOf("data", "hybrid:apps:App", "kubernetes:core/v1:PersistentVolumeClaim");
+  const comparison = compare(
+    [
+      { urn: parent, parent: root },
+      { urn, parent, protect },
+    ],
+    [],
+  );
+  expect(comparison.missing()).toHaveLength(2);
+  expect(comparison.removals("main")).toHaveLength(count);
+});
+
+it.each([
   ["up --stack destroy", {}, true],
   ["-C . refresh --run-program", {}, false],
   ["up -mtest -ctier=2", {}, true],

@@ -74,16 +74,14 @@ describe("GaleraDns", () => {
 });
 
 describe("custom resources", () => {
-  it("depend on their operator, so they are deleted before it", () => {
-    for (const { type, name } of recording) {
-      if (type.startsWith("kubernetes:k8s.mariadb.com/")) {
-        expect(dependenciesOf(name)).toContain("dns-mariadb-operator");
-        expect(dependenciesOf(name)).toContain("dns-mariadb-operator-crds");
-      }
-      if (type.startsWith("kubernetes:dns.cav.enablers.ob/")) {
-        expect(dependenciesOf(name)).toContain("dns-powerdns-operator");
-        expect(dependenciesOf(name)).toContain("dns-pdns-api");
-      }
+  it.each([
+    ["k8s.mariadb.com", ["dns-mariadb-operator", "dns-mariadb-operator-crds"]],
+    ["dns.cav.enablers.ob", ["dns-powerdns-operator", "dns-pdns-api"]],
+  ])("of %s depend on their operator, so they are deleted before it", (group, operator) => {
+    const resources = recording.filter(({ type }) => type.startsWith(`kubernetes:${group}/`));
+    expect(resources).not.toHaveLength(0);
+    for (const { name } of resources) {
+      expect([...dependenciesOf(name)]).toEqual(expect.arrayContaining(operator));
     }
   });
 

@@ -307,4 +307,21 @@ describe("GpuInference", () => {
     recorded = await recordInference({ proxy: { kind: "nginx", origins } });
     expect(text()).toContain("https://chat.example.org https://chat.example.org;");
   });
+
+  it("lets Caddy answer the preflight of these origins before it asks for a key", async () => {
+    const config = (): string =>
+      JSON.stringify(JSON.parse(textAt(only("ConfigMap"), "data", "caddy.json")));
+    recorded = await recordInference({ proxy: { kind: "caddy", limits: "none" } });
+    expect(config()).not.toContain("Access-Control-Allow");
+    recorded = await recordInference({
+      proxy: { kind: "caddy", limits: "none", origins: ["https://chat.example.org"] },
+    });
+    const preflight = JSON.stringify({
+      method: ["OPTIONS"],
+      header: { Origin: ["https://chat.example.org"] },
+    });
+    const [before = "", after] = config().split(preflight);
+    expect(after).toMatch(/^\],"handle":\[\{"handler":"static_response","status_code":204,/);
+    expect(before).not.toContain("reverse_proxy");
+  });
 });

@@ -1,3 +1,6 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ClusterProvider } from "../../components/kubernetes/clusterProvider";
+import { resolveOwnNames } from "../../components/platform/ownNames";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { objectsOf } from "../../config/model/features/planObjects";
 import { type JsonObject, objectAt, textAt } from "../../config/base/json";
@@ -10,6 +13,7 @@ import { CiliumPolicies } from "../support/ciliumPolicies";
 import { completeText, exampleInput } from "../support/examples";
 import { recordStack } from "../support/featureExamples";
 import { homeSettings, ownNameObjects } from "../support/ownNames";
+import { record } from "../support/record";
 import { settings } from "../support/settings";
 
 const [address, proxy] = ["10.0.3.19", "10.0.3.2"];
@@ -52,6 +56,24 @@ describe("CoreDNS", () => {
     expect(await ownNameObjects(settings({ gateway: { hostnames } }))).toEqual([]);
     expect(await directivesOf({ gateway: {}, apps: [] })).toBe("");
     expect(await directivesOf({ cluster: oldCluster })).toBe("");
+  });
+
+  it("is patched only after the API server applies the policy", async () => {
+    const ask = jest.fn(() => Promise.resolve({ data: { Corefile: "    # hybrid-own-names\n" } }));
+    const recorded = await record((opts) => {
+      const parent = new pulumi.ComponentResource("test:index:Network", "network", {}, opts);
+      const provider = new ClusterProvider(
+        "cluster",
+        { kubeconfig: pulumi.output("") },
+        { parent },
+      );
+      provider.connect = (work) => work({ ask } as never);
+      return resolveOwnNames("own-names", homeSettings(), { parent, provider });
+    });
+    const patch = recorded.find(({ type }) => type.endsWith(":ConfigMapPatch"));
+    const [hook] = patch?.opts.hooks?.beforeCreate ?? [];
+    await (hook as pulumi.ResourceHook).callback({} as pulumi.ResourceHookArgs);
+    expect(ask.mock.calls).toMatchObject([[{ method: "PATCH", query: { dryRun: "All" } }]]);
   });
 
   it("matches the names of the Gateway and of tenants, and no other", async () => {
