@@ -228,13 +228,25 @@ schema: $(PACKAGES) ## write docs/configuration.md, the editors' schema and the 
 check: build $(LAB_PACKAGES) ## check format, lint and types
 	@tools/check.sh
 
+TEST_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(BIN)/talos-config
+
 .PHONY: test
-test: build $(LAB_PACKAGES) $(PULUMI) $(BIN)/talos-config ## test the program, the policy pack and the operator's commands
+test: $(TEST_TOOLS) ## test the program, the policy pack and the operator's commands
 	@tools/test.sh program
 
 .PHONY: test-lab
 test-lab: $(TEST_LAB_TOOLS) ## test the lab, and run the quick drills
 	@tools/test.sh lab
+
+.PHONY: test-affected test-affected-program test-affected-lab
+test-affected: $(PACKAGES) ## run what a change can affect of 'make test' and 'make test-lab': BASE=<commit> LAB=0 LIST=1
+	@node start.js tests/affected/main.ts --base=$(call argument,BASE) $(if $(call is_off,LAB),--without-lab) $(call flag,LIST,--list)
+
+# tests/affected/main.ts writes the lists, and starts these targets.
+test-affected-program: $(TEST_TOOLS)
+test-affected-lab: $(TEST_LAB_TOOLS)
+test-affected-program test-affected-lab: test-affected-%:
+	@tools/test.sh $* --runTestsByPath $$(<.tools/log/affected-$*)
 
 .PHONY: test-clusters
 test-clusters: setup ## run and record the drills of the first tier, then the tests that need their tools

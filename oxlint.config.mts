@@ -1,22 +1,21 @@
 import { globSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { defineConfig, type OxlintOverride } from "oxlint";
+import arrows from "./tools/layers.json" with { type: "json" };
 
-const core = ["catalog", "config"];
-const belowCli = [...core, "components", "features", "policies", "simulation"];
+const core = arrows.features;
+const belowCli = arrows.cli;
+const { lab: belowLab, drills: _belowDrills, ...product } = arrows;
 
-/** The other folders that each layer may import. Only the lab's files of a feature import the lab. */
+/**
+ * The other folders that each layer may import. Only the lab's files of a feature import the lab.
+ * `make test-affected` selects tests by the same file.
+ */
 const layers: Readonly<Record<string, readonly string[]>> = {
-  catalog: [],
-  config: ["catalog"],
-  components: core,
-  features: core,
-  policies: core,
-  simulation: core,
-  cli: belowCli,
+  ...product,
   tests: [...belowCli, "cli"],
 };
-const folders = [...Object.keys(layers), "lab", "drills"];
+const folders = [...Object.keys(arrows), "tests"];
 
 /** The files of a feature that one layer loads, with the further folders that each may import. */
 const featureFiles: Readonly<Record<string, readonly string[]>> = {
@@ -155,7 +154,7 @@ const configRules = configFolders
       .filter((other) => !allowed.includes(other))
       .map((other) => path.relative(folder, other).replaceAll(".", "\\."));
     return forbidImports(`${folder}/*`, [
-      otherFolders("config", folder.split("/").length, ["catalog"]),
+      otherFolders("config", folder.split("/").length, arrows.config),
       {
         regex: `^(\\.\\./)+(${folder.split("/", 2).join("|")})(/|$)`,
         message: "Use the shortest path.",
@@ -218,7 +217,13 @@ const onlyTestSupport: Pattern = {
   message: "Of the tests, the lab and the drills may import only tests/support.",
 };
 
-const noDrills: Pattern = { regex: "/drills/", message: "The lab may not import a drill." };
+const aboveLab = Object.keys(arrows).filter(
+  (layer) => layer !== "lab" && !belowLab.includes(layer),
+);
+const noDrills: Pattern = {
+  regex: `/(${aboveLab.join("|")})/`,
+  message: "The lab may not import a drill.",
+};
 
 /** Every other folder of `drills/` is a subject. */
 const subjects = readdirSync(new URL("drills", import.meta.url))

@@ -2,10 +2,22 @@
 # test.sh program|lab|clusters [jest options]
 #
 # Runs one group of tests: the program with the policy pack and the commands, the lab with the quick drills, or the
-# long drills of whole clusters. Continues after a failure. The last line counts all results.
+# long drills of whole clusters. Continues after a failure. The last line counts all results. With `--listTests`, it only
+# prints the files of the group.
 set -u
 group=$1
 shift
+case $group in
+program) projects=(unit policy engine) ;;
+lab) projects=(simulation lab mesh drills) ;;
+clusters) projects=(clusters) ;;
+*)
+  echo "test.sh: expected program, lab or clusters, got '$group'" >&2
+  exit 2
+  ;;
+esac
+[[ $* != --listTests ]] || exec jest --listTests --selectProjects "${projects[@]}"
+
 source tools/goFlags.sh
 log=.tools/log
 mkdir -p "$log"
@@ -28,7 +40,6 @@ program)
   tools/packages.sh program
   # In parallel with the tests: the longest check uses only one core.
   tools/check.sh &
-  projects=(unit policy engine)
   ;;
 lab)
   tools/packages.sh lab
@@ -38,7 +49,6 @@ lab)
   vet talos-config "the Talos configuration tool"
   echo "testing the language host …"
   go_module pulumi test -json >"$log/go-test.json" 2>"$log/go-test.log" || cat "$log/go-test.log"
-  projects=(simulation lab mesh drills)
   ;;
 clusters)
   tools/packages.sh clusters
@@ -46,14 +56,9 @@ clusters)
   code=$?
   ((code < 128)) || exit "$code"
   [[ -e $log/drills.json ]] || echo drills >>"$log/failed-checks"
-  projects=(clusters)
   # Each test has a whole cluster. With more of them than cores, their requests time out.
   [[ " $*" == *" -w"* || $* == *--maxWorkers* ]] ||
     set -- "$@" --maxWorkers="$(node -p 'Math.min(4, os.availableParallelism())')"
-  ;;
-*)
-  echo "test.sh: expected program, lab or clusters, got '$group'" >&2
-  exit 2
   ;;
 esac
 

@@ -4,6 +4,7 @@
 # SWITCHES_<target> lists the switches that a target reads.
 SWITCHES_preview := LIVE TYPES
 SWITCHES_lab := VERBOSE
+SWITCHES_test-affected := LAB LIST
 SWITCHES_upgrade := YES GPU ABANDON
 SWITCHES_replace-node := YES GPU LOST DELETE_DATA
 SWITCHES_state-restore := REPLACE FORGET_PENDING

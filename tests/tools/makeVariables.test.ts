@@ -138,7 +138,7 @@ describe("a value", () => {
   const text =
     'bob\'s "a",  b; touch ran; `touch ran` $(shell touch ran) $(touch ran) $HOME $$ #%*\\ é:x=y)\nz\\';
   const names =
-    "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED FILE MINUTES JOBS TIER".split(
+    "STACK PLAN NODE APP AT IDENTITY REMOTE VOLUME NAME CHARTS ROUNDS SEED FILE MINUTES JOBS TIER BASE".split(
       " ",
     );
   const all = Object.fromEntries(names.map((name) => [name, `${name} ${text}`]));
@@ -150,6 +150,7 @@ describe("a value", () => {
     drill: ["NAME"],
     drills: ["NAME", "MINUTES", "JOBS", "TIER"],
     bench: ["NAME"],
+    "test-affected": ["BASE"],
     recover: ["STACK"],
     upgrade: ["STACK"],
     doctor: ["STACK"],
@@ -167,8 +168,12 @@ describe("a value", () => {
   it.each(targets)("reaches the program of make %s unchanged, and is never run", (target) => {
     const option = (name: string): string => `--${name.toLowerCase()}=`;
     const prefixOf = (name: string): string =>
-      ({ "replace-node": `${name}=`, conformance: option(name), drills: option(name) })[target] ??
-      "";
+      ({
+        "replace-node": `${name}=`,
+        conformance: option(name),
+        drills: option(name),
+        "test-affected": option(name),
+      })[target] ?? "";
     const expected = (read[target] ?? []).map((name) => `${prefixOf(name)}${name} ${text}`);
     const readsEnvironment = target in read && target !== "lab";
     const results = [make(target, all), ...(readsEnvironment ? [make(target, {}, all)] : [])];
