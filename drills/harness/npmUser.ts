@@ -49,16 +49,37 @@ export function userEnvironment(HOME: string): NodeJS.ProcessEnv {
   return { ...Object.fromEntries(kept), HOME, PATH, npm_config_prefer_offline: "true" };
 }
 
+/** `make drill NPM_VERSION=12` selects the npm of the drills that install the package. */
+const chosenNpmVersion = process.env["NPM_VERSION"] ?? "";
+
+/** @returns PATH with the npm of `installChosenNpm` first */
+export const withChosenNpm = (directory: string, PATH = ""): string =>
+  chosenNpmVersion === "" ? PATH : `${npmPrograms(directory)}${path.delimiter}${PATH}`;
+
+const npmPrograms = (directory: string): string =>
+  path.join(directory, "npm", "node_modules", ".bin");
+
+/** Installs the chosen npm from the registry, with this Node beside it: npm 12 does not support Node 20. */
+export async function installChosenNpm(directory: string): Promise<void> {
+  if (chosenNpmVersion === "") return;
+  const prefix = path.join(directory, "npm");
+  await outputOf("npm", ["install", "--prefix", prefix, `npm@${chosenNpmVersion}`]);
+  symlinkSync(process.execPath, path.join(npmPrograms(directory), "node"));
+}
+
 /** A user who has npm with its settings, and the tool cache. */
 export class NpmUser {
   readonly #env: NodeJS.ProcessEnv;
 
+  /** @param directory that of `installChosenNpm`. Its folder `home` is the user's */
   public constructor(
-    HOME: string,
+    directory: string,
     private readonly signal: AbortSignal,
   ) {
+    const HOME = path.join(directory, "home");
     fillToolCache(path.join(HOME, ".cache", "hybrid"));
-    this.#env = userEnvironment(HOME);
+    const env = userEnvironment(HOME);
+    this.#env = { ...env, PATH: withChosenNpm(directory, env["PATH"]) };
   }
 
   public async run(cwd: string, command: string, ...args: readonly string[]): Promise<Finished> {

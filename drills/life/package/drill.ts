@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { runningVersion } from "../../../cli/backups/state/hybridSource";
 import { root } from "../../../config/base/root";
 import {
   configOf,
@@ -24,7 +25,7 @@ import { checkEnd } from "../../harness/hybrid";
 import { stepOf } from "../../harness/runbooks/page";
 import { isUnchanged } from "../../../lab/lab";
 import { takeDown } from "../../../lab/takeDown";
-import { copyCheckout, NpmUser, writeFiles } from "../../harness/npmUser";
+import { copyCheckout, installChosenNpm, NpmUser, writeFiles } from "../../harness/npmUser";
 
 const hybrid = "node_modules/.bin/hybrid";
 
@@ -153,10 +154,12 @@ async function drill(context: DrillContext, directory: string): Promise<void> {
   const { lab } = stage;
   const at = (name: string): string => path.join(directory, name);
   const [clone, packed, fromGit] = [at("clone"), at("my cluster"), at("home/cluster")];
-  const user = new NpmUser(at("home"), stage.signal);
+  await installChosenNpm(directory);
+  const user = new NpmUser(directory, stage.signal);
   const preview = (project: string): ReturnType<typeof lab.pulumi> =>
     lab.pulumi(["preview", "--cwd", project, "--policy-pack", "policies"]);
 
+  context.measure("npm", (await user.outputOf(directory, "npm", "--version")).trim());
   await copyCheckout(clone);
   const tarball = await context.step("npm pack", () => pack(context, user, clone));
   await context.step("install the tarball; init, preview, lab", () =>
@@ -179,6 +182,10 @@ async function drill(context: DrillContext, directory: string): Promise<void> {
       rmSync(at("fresh"), { recursive: true });
     }),
   );
+  await context.step("a second workstation installs the project without an option", async () => {
+    await user.outputOf(fromGit, "npm", "ci");
+    checkEnd(context, await user.run(fromGit, hybrid, "--version"), 0, runningVersion());
+  });
   await context.step("the owner installs the compiler", async () => {
     await user.outputOf(fromGit, "npm", "install", "--save-dev", "typescript@5");
     const wrong =

@@ -4,6 +4,7 @@ import path from "node:path";
 import { isInside, runInside } from "../../../grounds/daemons/inside";
 import { missingPrerequisites } from "../../../grounds/daemons/prerequisites";
 import { argumentOf } from "../../../grounds/daemons/run";
+import { installChosenNpm, withChosenNpm } from "../../../harness/npmUser";
 import { postgresPrograms, runScenarios } from "../databases/ground";
 import { exitIfOnlyPrerequisites } from "../../../harness/missing";
 import { missingForRestore } from "../drills";
@@ -27,6 +28,8 @@ async function main(): Promise<void> {
     process.once("exit", () => {
       rmSync(directory, { recursive: true, force: true });
     });
+    await installChosenNpm(directory);
+    process.env["PATH"] = withChosenNpm(directory, process.env["PATH"]);
     for (const release of ["former", "current"] as const) await packAndInstall(directory, release);
     process.argv.push("--packages", directory);
   }

@@ -4,7 +4,7 @@ import { tryReadJson } from "../../../../cli/base/files/tryRead";
 import { textAt } from "../../../../config/base/json";
 import { outputOf } from "../../../../config/base/processes";
 import { root } from "../../../../config/base/root";
-import { copyCheckout } from "../../../harness/npmUser";
+import { copyCheckout, withChosenNpm } from "../../../harness/npmUser";
 import type { Owner } from "../../../harness/owner";
 import { checkOutRelease, releaseCommits } from "../../../harness/releaseSources";
 
@@ -54,5 +54,6 @@ export async function useInstalled(
     cpSync(path.join(directory, name), path.join(owner.project, "..", name));
   for (const key of ["cache", "userconfig"])
     owner.env[`npm_config_${key}`] = (await outputOf("npm", ["config", "get", key])).trim();
+  owner.env["PATH"] = withChosenNpm(directory, owner.env["PATH"]);
   Object.assign(owner.env, { npm_config_offline: "true", npm_config_ignore_scripts: "true" });
 }

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { runningVersion } from "../../../../cli/backups/state/hybridSource";
 import { tryReadJson } from "../../../../cli/base/files/tryRead";
@@ -7,6 +8,7 @@ import { withRelease } from "../../../grounds/cluster/release";
 import type { Fault } from "../../../grounds/daemons/volumes/faultyProxy";
 import { idleCron } from "../../../grounds/idleCron";
 import { checkEnd, requireEnd } from "../../../harness/hybrid";
+import { writeFiles } from "../../../harness/npmUser";
 import { releaseCommits } from "../../../harness/releaseSources";
 import type { Family } from "../databases/family";
 import type { Scenario } from "../databases/ground";
@@ -39,18 +41,26 @@ async function fromFormerRelease(family: Family, packages: string): Promise<void
   await fill(await family.mounted("immich"), 1_000, 0);
   await family.sql("immich", "CREATE TABLE rows (id serial PRIMARY KEY)");
   await family.addRows(["immich"]);
+  writeFiles(owner.project, { ".npmrc": "allow-git=none\nsave-exact=true\nfund=true\n" });
   requireEnd(context, await family.hybrid("backup immich state"), 0);
   for (let batch = 0; batch < abandonedSegments; batch += 1) await family.addRows(["immich"]);
   const [files, images] = [filesIn(await disk()), await imagesOf(family)];
 
   const restore = await family.burn();
   await useInstalled(family.owner, packages, "current");
+  context.measure("npm", (await family.owner.shell("npm --version", {})).stdout.trim());
+  writeFiles(family.owner.project, { ".npmrc": "# mine\r\nfund=false" });
   const end = await family.hybrid(`${restore} --yes`);
   requireEnd(context, end, 0, "main: restored");
   checkEnd(context, end, 0, `the backup is of ${formerRelease}`, "is restored in version 3.4.0");
   checkEnd(context, await family.hybrid("--version"), 0, runningVersion());
   const own = path.join(family.owner.project, "node_modules", ownPackage.name, "package.json");
   context.check("the owner's package", textAt(tryReadJson(own), "version"), ownPackage.version);
+  context.check(
+    "the owner's .npmrc",
+    readFileSync(path.join(family.owner.project, ".npmrc"), "utf8"),
+    "# mine\r\nfund=false\r\nallow-git=none\r\nsave-exact=true\r\n",
+  );
   await context.eventually("the images", images, () => imagesOf(family));
   context.check("the files", differences(filesIn(await disk()), files), []);
   await family.checkRows({ immich: 100 });
