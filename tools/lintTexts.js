@@ -23,6 +23,15 @@ const rules = [
     fix: "name the installed command, or the source of the package",
   },
   {
+    files: texts,
+    patterns: [
+      /\bnpm install(?! --allow-git=root) .*(packageUrl\.sh|dependencies\.hybrid)/,
+      /(run:|&&|"\$HOME") npm ci(?! --allow-git=root)/,
+    ],
+    problem: "fails with npm 12, which fetches no Git URL by default",
+    fix: "add --allow-git=root after the npm command",
+  },
+  {
     files: texts.filter((file) => !aboutMake.test(file)),
     patterns: [
       /\bmake (preview|lab|doctor|credentials|upgrade|replace-node|recover|render|plan-guard|tools|(state|app)-\w+)\b/,

@@ -126,7 +126,7 @@ function moduleOf(file) {
   if (!existsSync(path.join(root, "lib"))) {
     stop(
       `${path.join(root, "lib")}: does not exist, because npm did not run the build script of the package. ` +
-        "Fix: for a Git URL, run 'npm ci --ignore-scripts=false'. Otherwise install a tarball of 'npm pack --ignore-scripts=false'",
+        "Fix: for a Git URL, run 'npm ci --allow-git=root --ignore-scripts=false'. Otherwise install a tarball of 'npm pack --ignore-scripts=false'",
     );
   }
   return path.join(root, "lib", name.replace(/\.ts$/, ".js"));

@@ -23,7 +23,7 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - uses: actions/cache@v5
         with:
           path: ~/.pulumi/plugins

@@ -24,5 +24,5 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       - run: hybrid preview --stack "$STACK" --summary "$GITHUB_STEP_SUMMARY"

@@ -35,7 +35,7 @@ jobs:
         with:
           node-version: "24"
           cache: npm
-      - run: npm ci && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
+      - run: npm ci --allow-git=root && printf '%s\n' "$PWD/node_modules/.bin" "$PWD/.tools/bin" >> "$GITHUB_PATH"
       # The runner keeps the plugins in ~/.pulumi/plugins.
       - run: hybrid tools
       # Only a push deploys. `hybrid up` checks the plan again, and backs up applications and the state.

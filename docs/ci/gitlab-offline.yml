@@ -12,7 +12,7 @@ preview:
   interruptible: true
   script:
     # GitLab gives each line all variables. The installation gets only these.
-    - env -i PATH="$PATH" HOME="$HOME" npm ci
+    - env -i PATH="$PATH" HOME="$HOME" npm ci --allow-git=root
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
     - hybrid preview --stack "$STACK" --summary summary.md
   artifacts:

@@ -17,7 +17,7 @@ preview:
     paths: [.pulumi-home/plugins]
   before_script:
     # GitLab gives each line all variables. The installation gets only these.
-    - env -i PATH="$PATH" HOME="$HOME" npm ci
+    - env -i PATH="$PATH" HOME="$HOME" npm ci --allow-git=root
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
   script:
     - hybrid tools
@@ -39,7 +39,7 @@ fork:
   interruptible: true
   script:
     # GitLab gives each line all variables. The installation gets only these.
-    - env -i PATH="$PATH" HOME="$HOME" npm ci
+    - env -i PATH="$PATH" HOME="$HOME" npm ci --allow-git=root
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
     - hybrid preview --stack "$STACK" --summary summary.md
   artifacts:

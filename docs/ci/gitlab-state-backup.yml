@@ -21,7 +21,7 @@ variables:
     # GitLab does not guarantee the order of waiting jobs, so each applies the newest commit of the branch.
     - git fetch --depth 1 origin "$CI_DEFAULT_BRANCH" && git checkout --quiet --force FETCH_HEAD
     # GitLab gives each line all variables. The installation gets only these.
-    - env -i PATH="$PATH" HOME="$HOME" npm ci
+    - env -i PATH="$PATH" HOME="$HOME" npm ci --allow-git=root
     - export PATH=$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH
     - hybrid tools
 

@@ -11,6 +11,11 @@ it.each([
     ["npx -y hybrid up", "make preview", "kubectl -n a logs -l a=b"],
   ],
   [
+    "CONTRIBUTING.md",
+    'npm install --allow-git=root "$(tools/packageUrl.sh)" && npm ci --allow-git=root',
+    ['npm install --prefix . "$(tools/packageUrl.sh)"', "- run: npm ci", "git pull && npm ci"],
+  ],
+  [
     "Makefile",
     "read -r line; declare -a list",
     [

@@ -215,7 +215,9 @@ it("a package that npm has not built names the fix, without a stack trace", () =
   }
   const options = { cwd: directory, encoding: "utf8" } as const;
   const { status, stderr } = spawnSync(process.execPath, ["start.js", "cli/main.ts"], options);
-  expect(stderr).toMatch(/^.*lib: does not exist.* Fix: .*npm ci --ignore-scripts=false.*\n$/);
+  expect(stderr).toMatch(
+    /^.*lib: does not exist.* Fix: .*npm ci --allow-git=root --ignore-scripts=false.*\n$/,
+  );
   expect(status).toBe(1);
 });
 

@@ -5,6 +5,7 @@ import { UsageError } from "../../base/command/exitCodes";
 import { shellWord } from "../../base/terminal/shell";
 import type { BucketClient } from "../../stack/bucket/bucket";
 import { keysFolder } from "../../stack/passphrase";
+import { allowGitOption } from "../../stack/project/npmrc";
 import { bucketDestination, type Destination, remoteDestinations } from "../state/destinations";
 
 /*
@@ -52,7 +53,11 @@ function installation({ source, clone, version = "" }: Sheet): readonly string[]
   const paths = "$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH";
   if (clone === undefined) {
     const from = source === undefined ? `<hybrid ${version}>` : shellWord(source);
-    return [`npm install --prefix . ${from}`, `export PATH="${paths}"`, "hybrid restore"];
+    return [
+      `npm install ${allowGitOption} --prefix . ${from}`,
+      `export PATH="${paths}"`,
+      "hybrid restore",
+    ];
   }
   const [url = "", commit = ""] = clone.split("#");
   return [
@@ -86,6 +91,7 @@ export function formatSheet(sheet: Sheet): string {
     ...(sheet.ca ? [sheet.ca.trim()] : []),
     "",
     "After any loss, run this in an empty folder, with Node.js and Git.",
+    ...(sheet.clone === undefined ? ["If your npm is 11.9 to 11.12, update it first."] : []),
     "'hybrid restore' asks for the values above, or takes a file with this text.",
     ...(sheet.bucket === undefined ? ["Create the remote with 'rclone config' before it."] : []),
     ...installation(sheet).map((command) => `  ${command}`),

@@ -6,6 +6,7 @@ import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { identityFile, passphraseFile } from "../../stack/passphrase";
+import { npmrcName } from "../../stack/project/npmrc";
 import { recordSheet } from "../sheet/record";
 import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet";
 import type { Archive } from "./archive";
@@ -13,6 +14,7 @@ import { isAuthentic } from "./authentication";
 import { stackSettings } from "./destinations";
 import { withRunningRelease } from "./earlierRelease";
 import { readIdentities } from "./encryption";
+import { restoreNpmrc } from "./restoreNpmrc";
 import { filesToWrite, isProjectFile } from "./restoreProject";
 import { readBackup, selectStateBackup } from "./selectBackup";
 import { localRemote } from "./settings";
@@ -80,18 +82,22 @@ export function writeKeys({ directory, terminal: { print: log } }: Place, sheet:
 /** `npm install` has written them into the empty folder. */
 const ofInstallation = ["package.json", "package-lock.json"];
 
+interface WriteRequest extends Omit<FetchRequest, "at"> {
+  /** An earlier run has restored `.npmrc`, and the owner may have corrected it since. */
+  readonly keepsNpmrc?: boolean;
+  /** Runs after `.npmrc` is restored, and before any other file. */
+  readonly beforeWriting?: () => void;
+}
+
 /** Writes the project of an authenticated backup, and the keys of the sheet. After an interruption, run it again. */
 export function writeFetchedProject(
   place: Place,
   archive: Archive,
-  {
-    sheet,
-    replaces,
-    beforeWriting,
-  }: Omit<FetchRequest, "at"> & { readonly beforeWriting?: () => void },
+  { sheet, replaces, keepsNpmrc = false, beforeWriting }: WriteRequest,
 ): void {
   const [{ directory }, log] = [place, place.terminal.print];
-  const wanted = filesToWrite(withRunningRelease(place, archive));
+  const saved = filesToWrite(withRunningRelease(place, archive));
+  const wanted = saved.filter(({ name }) => name !== npmrcName);
   const exists = (name: string): boolean => existsSync(path.join(directory, name));
   const isNew = !wanted.some(({ name }) => isProjectFile(name) && exists(name));
   const differing = wanted
@@ -102,10 +108,11 @@ export function writeFetchedProject(
       `${differing.map(({ name }) => name).join(", ")}: exist, and differ from the backup. Nothing was changed. Fix: use an empty folder, or add --replace`,
     );
   }
+  if (!keepsNpmrc) restoreNpmrc(place, archive);
   beforeWriting?.();
   writeKeys(place, sheet);
   for (const { name, bytes, mode } of wanted) replaceFile(path.join(directory, name), bytes, mode);
-  log(`${wanted.length} files are restored, and keys/ has the keys of the sheet`);
+  log(`${saved.length} files are restored, and keys/ has the keys of the sheet`);
   for (const name of archive.content?.omitted ?? []) log(`warning: ${name}: is not in the backup`);
 }
 

@@ -3,6 +3,7 @@ import { isRecord, valueAt } from "../../../config/base/values";
 import { isOlder } from "../../../config/base/versions";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
+import { allowGitOption } from "../../stack/project/npmrc";
 import { authenticates, type OwnerKeys } from "./authentication";
 import { type HybridSource, runningVersion } from "./hybridSource";
 
@@ -12,7 +13,7 @@ export class LaterReleaseError extends BackupError {
     const [url = "", commit = ""] = source.split("#").map(shellWord);
     const command = isClone
       ? `git fetch ${url} ${commit} && git checkout ${commit}`
-      : `npm install --prefix . ${shellWord(source)}`;
+      : `npm install ${allowGitOption} --prefix . ${shellWord(source)}`;
     const way = source === "" ? "see docs/releases.md" : command;
     super(
       `the backup needs hybrid ${version} or later, got ${runningVersion()}. Nothing was changed. Fix: install that release, then repeat the command:\n  ${way}`,

@@ -2,6 +2,7 @@ import { lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory } from "../../../config/base/root";
 import { tryRead } from "../../base/files/tryRead";
+import { npmrcName } from "../../stack/project/npmrc";
 import { projectFiles } from "../../stack/project/templates";
 import type { ProjectContent } from "./archive";
 import { hybridSource } from "./hybridSource";
@@ -13,7 +14,7 @@ const ownFiles = [
   "index.ts",
   "package.json",
   "package-lock.json",
-  ".npmrc",
+  npmrcName,
   "backup.yaml",
   "plan-guard.yaml",
 ];

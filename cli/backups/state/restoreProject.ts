@@ -8,12 +8,14 @@ import { tryRead } from "../../base/files/tryRead";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { keysFolder } from "../../stack/passphrase";
+import { npmrcName } from "../../stack/project/npmrc";
 import { stackFileOf } from "../../stack/project/pulumiFiles";
 import { firstNames } from "../../stack/texts";
 import type { Archive } from "./archive";
 import { stackFiles } from "./backUp";
 import { withRunningRelease } from "./earlierRelease";
 import { projectContent } from "./projectContent";
+import { restoreNpmrc } from "./restoreNpmrc";
 import { localRemote } from "./settings";
 
 export const isProjectFile = (name: string): boolean => /^Pulumi\.ya?ml$/.test(name);
@@ -82,12 +84,13 @@ export function replaceProject(
     terminal.print(`${name}: removed`);
   }
   const changed = wanted.filter(
-    ({ name, bytes }) => !tryRead(path.join(directory, name))?.equals(bytes),
+    ({ name, bytes }) => name !== npmrcName && !tryRead(path.join(directory, name))?.equals(bytes),
   );
   for (const { name, bytes, mode } of changed) {
     replaceFile(path.join(directory, name), bytes, mode);
     terminal.print(`${name}: restored`);
   }
+  restoreNpmrc({ directory, terminal }, archive);
   moveLocalRemote(directory);
   for (const name of archive.content?.omitted ?? []) terminal.warn(`${name}: is not in the backup`);
   const written = changed.map(({ name }) => name);

@@ -16,6 +16,7 @@ import { moveLocalRemote } from "../../backups/state/restoreProject";
 import { UsageError } from "../../base/command/exitCodes";
 import { replaceFile } from "../../base/files/newFile";
 import { maximumTime } from "../../base/time";
+import { installArguments } from "../../stack/project/npmrc";
 import { selectStack } from "../../stack/selectStack";
 import type { RestoreInvocation } from "./context";
 
@@ -31,11 +32,14 @@ async function installPackages(
   stack: string,
 ): Promise<void> {
   const { code, output } = await progress.phase("installing the packages", () =>
-    run("npm", ["install", "--no-audit", "--no-fund"], { cwd: directory, signal: interruption }),
+    run("npm", [...installArguments(directory), "--no-audit", "--no-fund"], {
+      cwd: directory,
+      signal: interruption,
+    }),
   );
   if (code !== 0) {
     throw new Error(
-      `${output.trim()}\n'npm install' failed. Fix: correct this, then run the command again. With the argument ${path.relative(directory, sheetFile(directory, stack))}, it does not ask for the sheet`,
+      `${output.trim()}\n'npm install' failed. Fix: correct this, such as a setting in .npmrc, then run the command again. With the argument ${path.relative(directory, sheetFile(directory, stack))}, it does not ask for the sheet`,
     );
   }
 }
@@ -71,7 +75,8 @@ export async function ensureProject(
   const fetched = process.env[fetchedVariable];
   if (fetched) return { stack: fetched };
   const marker = markerOf(directory);
-  const replaces = options.replace || existsSync(marker);
+  const wasStarted = existsSync(marker);
+  const replaces = options.replace || wasStarted;
   const isComplete = !replaces && existsSync(path.join(directory, "Pulumi.yaml"));
   if (isComplete && file === undefined) return { stack: selectStack(directory, options.stack) };
 
@@ -102,7 +107,12 @@ export async function ensureProject(
   const beforeWriting = (): void => {
     replaceFile(marker, "");
   };
-  writeFetchedProject(invocation, archive, { sheet, replaces, beforeWriting });
+  writeFetchedProject(invocation, archive, {
+    sheet,
+    replaces,
+    keepsNpmrc: wasStarted,
+    beforeWriting,
+  });
   if (options.replace)
     invocation.terminal.print("Omit --replace from now on: it would overwrite your edits.");
   moveLocalRemote(directory);

@@ -4,6 +4,7 @@ import { fetchArchive, finishFetch, writeFetchedProject } from "../../backups/st
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { parseTime } from "../../base/time";
 import type { Invocation } from "../../stack/command";
+import { installCommand } from "../../stack/project/npmrc";
 
 export async function run(
   invocation: Invocation<{ readonly at: string | undefined; readonly replace: boolean }>,
@@ -19,7 +20,10 @@ export async function run(
   terminal.print(`the backup of ${time} is authentic; hybrid ${version} has created it`);
   writeFetchedProject(invocation, archive, { sheet, replaces: options.replace });
   await finishFetch(invocation, sheet);
-  const steps = [...(isClone ? [] : ["npm install"]), ...restoreSteps(sheet)];
+  const steps = [
+    ...(isClone ? [] : [installCommand(invocation.directory)]),
+    ...restoreSteps(sheet),
+  ];
   const when = options.at === undefined ? "" : ` --at ${time}`;
   terminal.print(`To restore the state:\n  ${steps.join("\n  ")}${when}`);
   return exitCodes.success;

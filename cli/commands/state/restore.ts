@@ -10,6 +10,7 @@ import { parseTime } from "../../base/time";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { Invocation } from "../../stack/command";
 import { identityFile } from "../../stack/passphrase";
+import { installCommand } from "../../stack/project/npmrc";
 
 type StateRestore = Invocation<{
   readonly remote: string | undefined;
@@ -68,7 +69,7 @@ export async function run(invocation: StateRestore): Promise<number> {
   if (!written.some((name) => /^package(-lock)?\.json$/.test(name)))
     return previewRestored(invocation);
   invocation.terminal.note(
-    "package.json: the backup has other packages. Fix: npm install; in a clone of hybrid, first check out its version",
+    `package.json: the backup has other packages. Fix: ${installCommand(directory)}; in a clone of hybrid, first check out its version`,
   );
   return exitCodes.incomplete;
 }

@@ -1,11 +1,17 @@
-import { existsSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory, projectDirectory } from "../../../config/base/root";
 import { parseYaml } from "../../../config/file/yamlText";
 import { ensureIdentity } from "../../backups/keys";
 import { localRemote } from "../../backups/state/settings";
 import { UsageError } from "../../base/command/exitCodes";
-import { createFile, isTaken } from "../../base/files/newFile";
+import { createFile, isTaken, rewriteFile } from "../../base/files/newFile";
+import {
+  allowedGit,
+  allowGitSetting,
+  npmrcName,
+  withMissingSettings,
+} from "../../stack/project/npmrc";
 import { projectFiles } from "../../stack/project/templates";
 import { readText } from "../../stack/texts";
 
@@ -44,6 +50,13 @@ export interface Written {
 }
 
 function todoFor(directory: string, name: string, wanted: string): readonly string[] {
+  if (name === npmrcName) {
+    return ["root", "all"].includes(allowedGit(directory) ?? "")
+      ? []
+      : [
+          `${name} was kept. For 'npm ci' to install hybrid from Git, set ${allowGitSetting} in it.`,
+        ];
+  }
   const file = path.join(directory, name);
   const text = existsSync(file) ? readText(file).replaceAll("\r\n", "\n") : "";
   if (name === ".gitignore") {
@@ -61,13 +74,23 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
   return [`${name} was kept, but does not use hybrid. Move it away, and run 'hybrid init' again.`];
 }
 
+/** Adds our setting to an owner's `.npmrc` that lacks its key. @returns whether it was written */
+function completeNpmrc(directory: string): boolean {
+  const file = path.join(directory, npmrcName);
+  // A link can lead to the settings of other projects.
+  if (!lstatSync(file).isFile() || allowedGit(directory) !== undefined) return false;
+  rewriteFile(file, withMissingSettings(readFileSync(file), Buffer.from(allowGitSetting)));
+  return true;
+}
+
 /** Writes the files of a project that are missing. A clone has its own. */
 export function writeProjectFiles(directory: string): Written {
   if (directory === packageDirectory) return { created: [], todos: [] };
   const files = Object.entries(projectFiles);
   const created = files.filter(([name, text]) => createFile(path.join(directory, name), text));
+  const completed = completeNpmrc(directory) ? [`${allowGitSetting} into ${npmrcName}`] : [];
   return {
-    created: created.map(([name]) => name),
+    created: [...created.map(([name]) => name), ...completed],
     todos: files.flatMap(([name, text]) => todoFor(directory, name, text)),
   };
 }

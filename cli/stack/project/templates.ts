@@ -1,3 +1,4 @@
+import { allowGitSetting, npmrcName } from "./npmrc";
 import { renovateFile } from "./renovateFile";
 
 const lines = (...all: readonly string[]): string => `${all.join("\n")}\n`;
@@ -52,6 +53,10 @@ export const projectFiles: Readonly<Record<string, string>> = {
     "# See node_modules/hybrid/docs/plan-guard.md.",
   ),
   "renovate.json": renovateFile,
+  [npmrcName]: lines(
+    "# npm 12 needs this to install hybrid from Git. It allows only the Git URLs in package.json.",
+    allowGitSetting,
+  ),
   ".gitignore": lines(
     "node_modules/",
     ".tools/",

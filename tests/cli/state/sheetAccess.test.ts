@@ -6,6 +6,7 @@ import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { formatSheet, type Sheet } from "../../../cli/backups/sheet/sheet";
 import { writeArchive } from "../../../cli/backups/state/archive";
 import { encrypt } from "../../../cli/backups/state/encryption";
+import { runningVersion } from "../../../cli/backups/state/hybridSource";
 import { objectPath } from "../../../cli/backups/state/objectName";
 import { checksumOf } from "../../../cli/base/files/checksum";
 import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
@@ -37,11 +38,15 @@ async function upload(
   release: { version: string; isClone: boolean },
   more = {},
   signer = cipher,
+  npmrc?: string,
 ): Promise<void> {
   const name = { project: "hybrid", stack: "prod", time: new Date(1e12 + objects.size) };
   const provider = { type: "passphrase", state: { salt: cipher.encryptionSalt } };
   const resources = [{ urn: "urn:pulumi:prod::hybrid::a:b:C::one", type: "a:b:C" }];
-  const files = { "package-lock.json": { base64: "", isExecutable: false } };
+  const files = {
+    ...(npmrc !== undefined && { ".npmrc": { base64: btoa(npmrc), isExecutable: false } }),
+    "package-lock.json": { base64: "", isExecutable: false },
+  };
   const written = writeArchive({
     ...name,
     pulumiVersion: "3.259.0",
@@ -201,6 +206,26 @@ describe("a sheet with another access than the stack file", () => {
   });
 });
 
+it("a restore whose npm has failed keeps the owner's correction of .npmrc", async () => {
+  const release = { version: runningVersion(), isClone: false };
+  await upload(release, {}, cipher, "registry=https://lost.example.org\n");
+  const npmrc = path.join(directory, ".npmrc");
+  const seen: string[] = [];
+  const npm: FakeProgram = (args) => {
+    seen.push(`${args.join(" ")}: ${readFileSync(npmrc, "utf8")}`);
+    return { code: 1 };
+  };
+  const attempt = () =>
+    runHybrid("restore", { directory, input: formatSheet(printed), programs: { rclone, npm } });
+  expect((await attempt()).stderr).toContain(".npmrc");
+  writeFileSync(npmrc, "");
+  await attempt();
+  expect(seen).toEqual([
+    "install --allow-git=root --no-audit --no-fund: registry=https://lost.example.org\n",
+    "install --allow-git=root --no-audit --no-fund: ",
+  ]);
+});
+
 describe("a backup of a later release", () => {
   const later = (isClone: boolean) => ({ version: "99.0.0", isClone });
 
@@ -210,7 +235,7 @@ describe("a backup of a later release", () => {
       "an unknown format",
       false,
       { format: "hybrid-state-9", more: 1 },
-      `npm install --prefix . '${source}'`,
+      `npm install --allow-git=root --prefix . '${source}'`,
     ],
   ])("names its installation for %s, and writes nothing", async (_, isClone, more, command) => {
     await upload(later(isClone), more);
