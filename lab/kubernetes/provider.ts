@@ -24,7 +24,7 @@ import {
 } from "../../simulation/plugins/providers/kubernetes";
 import type { Properties } from "../../simulation/plugins/values";
 import { ApiError } from "../../components/kubernetes/connection";
-import { ApiClient } from "./apiClient";
+import { ApiClient, UnknownKindError } from "./apiClient";
 import { type ApiObject, type ObjectReference, referenceTo } from "./apiObject";
 import { asInputs, asOutputs, withInputSpelling, withStringData } from "./drift";
 import { isTakenForReady, NotReadyError, remove, untilReady } from "./readiness";
@@ -155,7 +155,19 @@ const object = (token: Token): ResourceModel => ({
     remove(clientOf(config), { ...token, ...placeOf(id) }, { signal }),
 });
 
-/** Single fields of an object that another program created. A deletion releases the fields. */
+/** A kind that no longer exists is no failure. A missing namespace is one. */
+function failPatchDeletion(error: unknown): void {
+  if (error instanceof UnknownKindError) return;
+  if (!(error instanceof ApiError) || !error.message.includes("Required value")) throw error;
+  throw new VendorError(
+    `the patch manages a required field, and needs the option retainOnDelete: ${error.message}`,
+  );
+}
+
+/**
+ * Single fields of an object that another program created. A deletion releases the fields without a look at the
+ * object. So it creates a missing object, or fails if that has required fields.
+ */
 const patch = (token: Token): ResourceModel => ({
   ...object(token),
   ...offlineModels.patch(token),
@@ -163,10 +175,10 @@ const patch = (token: Token): ResourceModel => ({
     if (olds) await previewUpdate(clientOf(config), objectOf(inputs, token), olds.outputs, config);
   },
   delete: async ({ inputs, outputs, config }) => {
-    const client = clientOf(config);
     const patched = objectOf(inputs, token);
-    if ((await client.get(referenceTo(patched))) === undefined) return;
-    await relinquish(client, patched, managerOf(patched, outputs));
+    await relinquish(clientOf(config), patched, managerOf(patched, outputs)).catch(
+      failPatchDeletion,
+    );
   },
 });
 

@@ -129,6 +129,22 @@ describeWithKubectl("the Kubernetes provider", () => {
     expect(await dataOf("former")).toEqual({ a: "2" });
   });
 
+  it("deletes the patch of a missing object by creating it, which a required field prevents", async () => {
+    const patchOf = (type: string, inputs: Properties): Item => ({
+      type: `kubernetes:${type}Patch`,
+      id: "default/gone",
+      inputs,
+      outputs: inputs,
+    });
+    const metadata = { name: "gone", namespace: "default" };
+    await expect(remove(patchOf("apps/v1:Deployment", { metadata }))).rejects.toThrow(
+      "retainOnDelete",
+    );
+    await remove(patchOf("core/v1:ConfigMap", { metadata }));
+    expect(await cluster.client.get(reference("ConfigMap", "gone"))).toBeDefined();
+    await remove(patchOf("example.org/v1:Unknown", { metadata }));
+  });
+
   it("previews a replacement on the existing object", async () => {
     const item = await create(deploymentType, deployment("replaced", "talos-vps-cp-0"));
     const preview = (change: object): Promise<void> =>
