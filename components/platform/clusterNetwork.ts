@@ -5,6 +5,8 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import { clusterwidePolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { textAt } from "../../config/base/json";
+import { exportedResources } from "../../config/base/pulumi/stackState";
 import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
@@ -40,6 +42,17 @@ export interface ClusterNetworkArgs extends Dependencies {
   /** Values of Cilium in the stack file, which a transformation applies. */
   readonly overrides?: ChartValues | undefined;
 }
+
+/**
+ * Whether the state has the patch of the GatewayClass without `retainOnDelete`, as 0.7.0 wrote it. The engine deletes
+ * with the options of the state. So this run declares the unchanged patch once more, and the next one forgets it.
+ */
+const isDeployedUnretained = (name: string): boolean =>
+  (exportedResources() ?? []).some(
+    (resource) =>
+      textAt(resource, "urn").endsWith(`:GatewayClassPatch::${name}`) &&
+      resource["retainOnDelete"] !== true,
+  );
 
 /** Cilium and the CRDs of the Gateway API. */
 export class ClusterNetwork extends pulumi.ComponentResource {
@@ -87,7 +100,9 @@ export class ClusterNetwork extends pulumi.ComponentResource {
     );
     this.podNetwork = [cilium, metadataPolicy];
     const isOff = (...keys: string[]) => String(valueAt(args.overrides, ...keys)) === "false";
-    if (!isOff("gatewayAPI", "enabled") && !isOff("gatewayAPI", "gatewayClass", "create")) {
+    const hasClass =
+      !isOff("gatewayAPI", "enabled") && !isOff("gatewayAPI", "gatewayClass", "create");
+    if (hasClass || isDeployedUnretained(`${name}-gateway-class`)) {
       // By default, Envoy turns gRPC-Web into gRPC, also for a pod that speaks only HTTP/1.1 (cilium#31933).
       const config = { kind: "CiliumGatewayClassConfig", name: "cilium", namespace: "kube-system" };
       const httpOptions = { grpcWebTranslation: { enabled: false } };
@@ -103,7 +118,8 @@ export class ClusterNetwork extends pulumi.ComponentResource {
       new k8s.apiextensions.CustomResourcePatch(
         `${name}-gateway-class`,
         { apiVersion: "gateway.networking.k8s.io/v1", kind: "GatewayClass", metadata, spec },
-        { parent: this, dependsOn: [classConfig] },
+        // Helm deletes the class, and the provider cannot delete the patch of a missing one.
+        { parent: this, dependsOn: [classConfig], retainOnDelete: true },
       );
     }
     const address = args.gateway?.address;

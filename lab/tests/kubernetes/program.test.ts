@@ -208,6 +208,19 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
     });
   }
 
+  it("let each patch go after another program has deleted its object", async () => {
+    const { resources } = await recordGraph({ ...everything, apps, appBackups });
+    const patches = resources.filter(({ type }) => type.endsWith("Patch"));
+    const released = patches.filter(({ options }) => options?.retainOnDelete !== true);
+    expect(patches.length).toBeGreaterThan(0);
+    for (const { type, name } of released) {
+      const item = await state.get(`${type}::${name}`);
+      if (item === undefined) throw new RangeError(`${name} is not deployed`);
+      const inputs = changed(item, { metadata: { name: "gone" } });
+      await provider().delete({ ...item, name }, { ...item, inputs });
+    }
+  });
+
   it.each(["dns/pdns-talos-vps-cp-0", "wiki/wiki"])(
     "fail the update of %s to a broken image, and pass its repair",
     async (id) => {

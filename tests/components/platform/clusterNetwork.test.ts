@@ -39,6 +39,11 @@ describe("ClusterNetwork", () => {
     expect(recording.filter(({ type }) => type.includes("GatewayClass"))).toHaveLength(count);
   });
 
+  it("never deletes the patch of the GatewayClass, which Helm can delete first", async () => {
+    const patch = (await build()).find(({ type }) => type.endsWith(":GatewayClassPatch"));
+    expect(patch?.opts.retainOnDelete).toBe(true);
+  });
+
   it("is the parent of all its resources", async () => {
     const [component, ...children] = await build();
     expect(component).toMatchObject({ type: "hybrid:cluster:ClusterNetwork", name: "network" });
