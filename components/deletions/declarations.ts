@@ -105,7 +105,7 @@ export function watchDeclarations(
       declared.set(urn, one);
       if (custom) identify(one, type, props, cluster);
       if (await mayRegister()) return undefined;
-      throw new Error("the run is refused");
+      throw new Error("the run is refused, and the other error has the reason");
     };
 
   const watch: pulumi.ResourceTransformation = ({ resource, type, name, props, opts }) => {

@@ -2,6 +2,7 @@ import { type JsonObject, textAt } from "../../config/base/json";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { nameOfUrn, typeOfUrn, typesOfUrn, urnOfProvider } from "../../config/base/pulumi/urn";
+import { providerComponents } from "../kubernetes/transformations";
 
 /* Compares what a program has declared with the state, as the engine does before it deletes. */
 
@@ -52,6 +53,8 @@ export function childUrn(parent: string, type: string, name: string): string {
   const types = typesOfUrn(parent) === resourceType.stack ? type : `${typesOfUrn(parent)}$${type}`;
   return [...parent.split("::", 2), types, name].join("::");
 }
+
+const isProviderComponent = (urn: string): boolean => providerComponents.test(typeOfUrn(urn));
 
 export const isKey = (urn: string): boolean => urn.includes(`${resourceType.persistentAuth}$`);
 
@@ -171,23 +174,33 @@ export class Comparison {
     ) {
       const type = typeOfUrn(above.urn);
       const match = missing.find((urn) => typeOfUrn(urn) === type);
-      if (match && !this.#formerUrn(above)) [from, to] = [match, above];
+      // A refused run leaves a component of the provider in the state, and its objects take no options.
+      const needsAlias = isProviderComponent(above.urn) || !this.#formerUrn(above);
+      if (match && needsAlias) [from, to] = [match, above];
+    }
+    const finding = `${labelOf(from)}: the program declares it under a new URN, as '${nameOfUrn(to.urn)}', so this run would delete it.`;
+    if (isProviderComponent(to.parent)) {
+      return [
+        from,
+        `${finding}\n  Fix: undo the edit. An object of ${labelOf(to.parent)} takes no alias, so remove it in one deployment and add it in the next: ${page}`,
+      ];
     }
     const alias =
       typesOfUrn(from) === typesOfUrn(to.urn)
         ? `{ name: ${JSON.stringify(nameOfUrn(from))} }`
         : JSON.stringify(from);
+    // The provider registers its component before the objects, and answers after them.
+    const isInState = to !== one && (to.isRegistered === true || isProviderComponent(to.urn));
     // The engine ignores the alias of a URN that the state has.
-    const first =
-      to !== one && to.isRegistered
-        ? "unless this was a preview, undo the edit and deploy once. Then "
-        : "";
+    const first = isInState
+      ? "unless this was a preview, undo the edit and deploy once. Then "
+      : "";
     const other = isKey(old)
       ? "If a HybridCluster creates it, give that cluster its former name as the alias instead"
       : `To remove it instead, see ${page}`;
     return [
       from,
-      `${labelOf(from)}: the program declares it under a new URN, as '${nameOfUrn(to.urn)}', so this run would delete it.\n  Fix: ${first}add the option 'aliases: [${alias}]' to '${nameOfUrn(to.urn)}'.\n  ${other}`,
+      `${finding}\n  Fix: ${first}add the option 'aliases: [${alias}]' to '${nameOfUrn(to.urn)}'.\n  ${other}`,
     ];
   }
 

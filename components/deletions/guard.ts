@@ -9,6 +9,7 @@ import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
+import { providerComponents } from "../kubernetes/transformations";
 import { hasInternals, watchDeclarations } from "./declarations";
 import { engineArguments, scopeOf } from "./engineScope";
 import { Comparison, type Deployed, type Details, isKey } from "./findings";
@@ -93,15 +94,23 @@ function startGuard(monitor: Monitor): void {
     monitor.registerResource.bind(monitor),
     monitor.signalAndWaitForShutdown.bind(monitor),
   ];
+  const holdBack = (reply: Reply): void => {
+    // With `parallel: 1`, all runs of the process would wait for the reply.
+    if (isInline()) reply({ code: grpcStatus.cancelled });
+  };
   monitor.registerResource = (request, reply) =>
     void checkRenames().then(() => {
-      if (!isRefused || request.getType() === "hybrid:run:Refusal") {
-        register(request, (error, response) => {
-          hasEngineStopped ||= Object.values(grpcStatus).includes(error?.code ?? 0);
-          reply(error, response);
-        });
-        // With `parallel: 1`, all runs of the process would wait for the reply.
-      } else if (isInline()) reply({ code: grpcStatus.cancelled });
+      const type = request.getType();
+      if (isRefused && type !== "hybrid:run:Refusal") {
+        holdBack(reply);
+        return;
+      }
+      register(request, (error, response) => {
+        hasEngineStopped ||= Object.values(grpcStatus).includes(error?.code ?? 0);
+        // The component fails with its refused object. The SDK would print that with a stack trace.
+        if (error && isRefused && providerComponents.test(type)) holdBack(reply);
+        else reply(error, response);
+      });
     });
   monitor.signalAndWaitForShutdown = (request, reply) => {
     hasEnded = true;

@@ -3,7 +3,7 @@ import path from "node:path";
 import type { ExportedState } from "../../config/base/pulumi/state";
 import { EngineProject, type Finished, root } from "../support/engine";
 import { recordedText } from "../support/recordedState";
-import type { Edit } from "./fixtures/deletions";
+import type { Edit, Group } from "./fixtures/deletions";
 
 const fixture = `require(${JSON.stringify(path.join(root, "tests/engine/fixtures/deletions.ts"))})`;
 const urnOf = (rest: string): string => `urn:pulumi:test::hybrid::${rest}`;
@@ -159,14 +159,54 @@ it("lets one of two resources of an object go only if it is retained", async () 
   await accepts({});
 });
 
-it("refuses a renamed ConfigGroup, and keeps its object when the edit is undone", async () => {
-  await accepts({ group: "old" });
-  const { code, stdout } = await run({ group: "new" });
-  expect([code === 0, stdout]).toEqual([
-    false,
-    expect.stringMatching(/deploy once\. Then add .*"old"/),
-  ]);
-  expect(await accepts({ group: "old" })).not.toContain("ConfigMap");
+describe("a renamed component of the provider", () => {
+  const configGroup = "kubernetes:yaml/v2:ConfigGroup";
+  const steps = `undo the edit and deploy once. Then add the option 'aliases: [{ name: "old" }]' to 'new'`;
+
+  /** The new component enters the state before its object is refused. */
+  async function refusesObjectOf(group: Group): Promise<void> {
+    const { code, stdout } = await run({ group });
+    expect([code === 0, stdout]).toEqual([false, expect.stringContaining(steps)]);
+    expect(stdout).not.toMatch(/\n\s+at /);
+    expect(urnsIn(state()).filter((urn) => urn.endsWith("/grouped"))).toEqual([
+      urnOf(`${group.type}$kubernetes:core/v1:ConfigMap::old:default/grouped`),
+    ]);
+  }
+
+  it.each([
+    "kubernetes:yaml/v2:ConfigFile",
+    "kubernetes:helm.sh/v4:Chart",
+    "kubernetes:kustomize/v2:Directory",
+  ])("is refused: %s", async (type) => {
+    await accepts({ group: { type, name: "old" } });
+    await refusesObjectOf({ type, name: "new" });
+  });
+
+  it("is refused until the printed steps are taken in their order", async () => {
+    const old = { type: configGroup, name: "old" };
+    const aliased = { type: configGroup, name: "new", alias: "old" };
+    await accepts({ group: old });
+    await refusesObjectOf({ type: configGroup, name: "new" });
+    await refusesObjectOf(aliased);
+    expect(await accepts({ group: old })).not.toContain("ConfigMap");
+    expect(await accepts({ group: aliased })).not.toContain("delet");
+  });
+
+  it("offers no alias for an object that moves into another kind of component", async () => {
+    await accepts({ group: { type: configGroup, name: "old" } });
+    const { stdout } = await run({ group: { type: "kubernetes:helm.sh/v4:Chart", name: "new" } });
+    expect(stdout).toContain("Fix: undo the edit. An object of Chart 'new' takes no alias");
+  });
+
+  it("is refused in an inline program", async () => {
+    await accepts({ group: { type: configGroup, name: "old" } });
+    const { stdout, stderr } = await project.shell("node inline.js", {
+      TEST_EDIT: JSON.stringify([[{ group: { type: configGroup, name: "new" } }, {}]]),
+    });
+    const [outcome] = JSON.parse(stdout) as string[];
+    expect([stderr, outcome]).toEqual(["", expect.stringContaining(steps)]);
+    expect(outcome).not.toContain("failed to register");
+  });
 });
 
 it("still refuses a rename if it cannot export the state, and warns", async () => {
