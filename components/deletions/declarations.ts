@@ -101,7 +101,7 @@ export function watchDeclarations(
           ? alias
           : childUrn(parent, alias.type || type, alias.name || name),
       );
-      const one: Declared = { urn, parent, aliases, isRegistered: true };
+      const one: Declared = { urn, parent, aliases, isRegistered: true, isOfProvider: true };
       declared.set(urn, one);
       if (custom) identify(one, type, props, cluster);
       if (await mayRegister()) return undefined;

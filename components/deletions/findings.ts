@@ -21,6 +21,8 @@ export interface Declared {
   aliases?: readonly string[];
   identity?: Identity | undefined;
   isRegistered?: true;
+  /** The provider registers it, so the program cannot give it options. */
+  readonly isOfProvider?: true;
 }
 
 export interface Deployed extends StateResource {
@@ -179,7 +181,7 @@ export class Comparison {
       if (match && needsAlias) [from, to] = [match, above];
     }
     const finding = `${labelOf(from)}: the program declares it under a new URN, as '${nameOfUrn(to.urn)}', so this run would delete it.`;
-    if (isProviderComponent(to.parent)) {
+    if (to.isOfProvider) {
       return [
         from,
         `${finding}\n  Fix: undo the edit. An object of ${labelOf(to.parent)} takes no alias, so remove it in one deployment and add it in the next: ${page}`,
