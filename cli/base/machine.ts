@@ -6,6 +6,7 @@ import { run, type RunOptions, type RunResult } from "../../config/base/processe
 import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import type { Streams } from "./terminal/terminal";
 import { ensureTools } from "./tools/ensureTools";
+import { ensurePlugins } from "./tools/plugins";
 import type { Clock } from "./wait";
 
 /** Runs a program to its end, whatever its exit code. @throws UnavailableError if it is not installed */
@@ -30,6 +31,7 @@ export interface Machine {
   readonly keyMaker: KeyMaker;
   readonly run: typeof run;
   readonly ensureTools: typeof ensureTools;
+  readonly ensurePlugins: typeof ensurePlugins;
   readonly readHardware: typeof readHardware;
   /** Whether a command may send requests to this discovery service. */
   readonly mayAskDiscovery: (endpoint: URL) => boolean;
@@ -48,6 +50,7 @@ export const thisMachine: Machine = {
   },
   run: (...args) => run(...args),
   ensureTools: (...args) => ensureTools(...args),
+  ensurePlugins: (...args) => ensurePlugins(...args),
   readHardware: (...args) => readHardware(...args),
   // Simulated nodes register nowhere. A drill with real Talos has a service of its own.
   mayAskDiscovery: ({ hostname }) =>

@@ -128,7 +128,7 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
     progress,
     wait: new Wait(machine.clock, interruption, progress.say),
     run,
-    prepare: async ({ tools, passphrase }) => {
+    prepare: async ({ tools, plugins, passphrase }) => {
       const asksBackend =
         tools.includes("pulumi") && (passphrase === "required" || passphrase === "optional");
       if (asksBackend) refuseLab(stack);
@@ -139,6 +139,12 @@ export function openContext(request: ContextRequest, machine: Machine): StackCon
         });
       for (const tool of tools) installed.add(tool);
       if (passphrase !== undefined && stack !== "") await preparePassphrase(context, passphrase);
+      // Standard output can be JSON for another program.
+      if (plugins)
+        await machine.ensurePlugins({
+          interruption,
+          progress: new Progress({ screen: streams.stderr }),
+        });
     },
     open: (place) => openContext({ ...request, ...place }, machine),
   };

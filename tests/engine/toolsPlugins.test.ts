@@ -10,7 +10,7 @@ import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";
 import { listen, type Listener } from "../../simulation/machineApi/server";
 import { runHybrid } from "../support/runHybrid";
 
-/* `hybrid tools` with the real Pulumi CLI, and a local server in place of GitHub. */
+/* `hybrid tools` and the commands that run the engine, with the real Pulumi CLI, and a local server in place of GitHub. */
 
 let directory: string;
 let asked: string[];
@@ -69,19 +69,22 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const hybridTools = (env: NodeJS.ProcessEnv = {}) =>
-  runHybrid("tools", {
+const hybrid = (line: string, env: NodeJS.ProcessEnv = {}) =>
+  runHybrid(line, {
     directory,
-    programs: { pulumi: "real" },
+    installsPlugins: true,
     env: {
       PATH: [path.join(root, ".tools", "bin"), process.env["PATH"]].join(path.delimiter),
       PULUMI_HOME: directory,
+      PULUMI_CONFIG_PASSPHRASE: "test",
       RELEASE_MIRROR: `http://127.0.0.1:${mirror.port}`,
       RELEASES: "",
       no_proxy: "127.0.0.1",
       ...env,
     },
   });
+
+const hybridTools = (env?: NodeJS.ProcessEnv) => hybrid("tools", env);
 
 it("installs each pinned plugin from its release, and downloads it once", async () => {
   expect(await hybridTools()).toMatchObject({ code: 0, stderr: "" });
@@ -133,7 +136,59 @@ it("asks a failing host once, and warns once", async () => {
 it.each([{ [simulatedVariable]: "true" }, { RELEASES: "off" }])(
   "downloads nothing with %j",
   async (env) => {
-    const { code, calls } = await hybridTools(env);
-    expect([code, calls, asked]).toEqual([0, [], []]);
+    expect([(await hybridTools(env)).code, asked]).toEqual([0, []]);
   },
 );
+
+/* Each of these commands then ends at its first program, which the fake machine lacks. */
+describe("a command", () => {
+  beforeEach(() => {
+    for (const stack of ["main", "lab"])
+      writeFileSync(path.join(directory, `Pulumi.${stack}.yaml`), "config: {}\n");
+  });
+
+  it("installs the plugins, and then neither asks for them nor mentions them", async () => {
+    const first = await hybrid("up --stack main");
+    expect([first.stdout, first.stderr]).toEqual([
+      expect.not.stringContaining("plugin"),
+      expect.stringContaining("downloading the plugin talos"),
+    ]);
+    expectInstalled();
+    asked = [];
+    expect((await hybrid("up --stack main")).output).not.toContain("plugin");
+    expect(asked).toEqual([]);
+  });
+
+  it.each([
+    "up",
+    "preview --live",
+    "upgrade",
+    "replace-node home-0",
+    "recover",
+    "destroy",
+    "app update wiki",
+    "state restore",
+  ])("%s stops at a wrong checksum, before it starts a program", async (line) => {
+    faults = Object.fromEntries(Object.keys(plugins).map((name) => [name, () => "changed"]));
+    const { code, stderr, calls } = await hybrid(`${line} --stack main`);
+    expect([code, calls]).toEqual([1, []]);
+    expect(stderr).toMatch(/^plugin talos .*checksum is not the published one.*Fix: /m);
+  });
+
+  it("warns of a failed download, and goes on", async () => {
+    faults = { "hcloud sums": 503 };
+    const { stderr, calls } = await hybrid("up --stack main");
+    expect(stderr).toMatch(/^warning: plugins: .*503\. Fix: .*RELEASE_MIRROR/m);
+    expect(calls).toEqual([expect.stringMatching(/^pulumi /)]);
+  });
+
+  it.each<[string, NodeJS.ProcessEnv]>([
+    ["preview --stack main", {}],
+    ["preview --live --stack lab", {}],
+    ["up --stack main", { RELEASES: "off" }],
+    ["up --stack main", { [simulatedVariable]: "true" }],
+  ])("%s downloads nothing with %j", async (line, env) => {
+    const { output } = await hybrid(line, env);
+    expect([output, asked]).toEqual([expect.not.stringContaining("plugin"), []]);
+  });
+});

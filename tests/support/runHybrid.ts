@@ -2,6 +2,7 @@ import { Readable, Writable } from "node:stream";
 import { exitCodeOf } from "../../cli/base/command/exitCodes";
 import type { KeyMaker, Machine } from "../../cli/base/machine";
 import { printableLines } from "../../cli/base/terminal/printable";
+import { ensurePlugins } from "../../cli/base/tools/plugins";
 import { runCommandLine } from "../../cli/commandLine/runCommandLine";
 import { extended, type StackContext } from "../../cli/stack/context";
 import { openContext } from "../../cli/stack/openContext";
@@ -41,6 +42,8 @@ export interface MachineInput {
   readonly hardware?: Readonly<Record<string, Hardware>>;
   /** By name. Any other program is not installed. */
   readonly programs?: Readonly<Record<string, FakeProgram>>;
+  /** Downloads the missing provider plugins, so the test must set RELEASE_MIRROR. */
+  readonly installsPlugins?: boolean;
   /** What the owner types. */
   readonly input?: string | Buffer;
   readonly isTerminal?: boolean;
@@ -133,6 +136,7 @@ export function fakeMachine(given: MachineInput = {}): FakeMachine {
       await Promise.resolve();
       if (names.length > 0) interruption.throwIfAborted();
     },
+    ensurePlugins: given.installsPlugins ? ensurePlugins : () => Promise.resolve(),
     run: async (program, args, options = {}) => {
       const call = [program, ...args].join(" ");
       calls.push(call);

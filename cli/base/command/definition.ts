@@ -43,6 +43,8 @@ export interface Input<Values = object> {
 /** What is prepared before a command runs. */
 export interface Needs {
   readonly tools: readonly ToolName[];
+  /** Pulumi's provider plugins, for a run of the engine with the real vendors. */
+  readonly plugins?: boolean;
   /** `stored`: only from the environment or `keys/`. `optional` also asks on a terminal. `required` fails without it. */
   readonly passphrase?: "stored" | "optional" | "required";
 }

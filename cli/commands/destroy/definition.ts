@@ -24,7 +24,7 @@ export const destroyCommand = defineCommand({
     skipBackup: { description: "do not back up the state" },
     verbose: verboseOption,
   },
-  needs: () => ({ tools: ["pulumi", "rclone"], passphrase: "required" }),
+  needs: () => ({ tools: ["pulumi", "rclone"], plugins: true, passphrase: "required" }),
   onLab: () => ["lab/makeLabDown.ts"],
   rewritesStackFile: true,
   ignoresCapacity: true,

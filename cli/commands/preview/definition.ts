@@ -21,6 +21,7 @@ export const previewCommand = defineCommand({
   },
   needs: ({ live }) => ({
     tools: ["pulumi", "gateway-api"],
+    plugins: live,
     passphrase: live ? "required" : "stored",
   }),
   examples: ["hybrid preview", "hybrid preview --live", "hybrid preview --diff -- --show-sames"],

@@ -21,6 +21,7 @@ export const recoverCommand = defineCommand({
   },
   needs: ({ attachments }) => ({
     tools: ["pulumi", attachments ? "talosctl" : "gateway-api"],
+    plugins: !attachments,
     passphrase: "required",
   }),
   onLab: ({ options }) => {

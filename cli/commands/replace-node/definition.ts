@@ -18,6 +18,7 @@ export const replaceNodeCommand = defineCommand({
   },
   needs: () => ({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm"],
+    plugins: true,
     passphrase: "required",
   }),
   onLab: ({ stack, args: [node = ""], options }) => [

@@ -105,6 +105,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     );
   await located.prepare({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
+    plugins: true,
   });
   const source = invocationAt(located, { stack });
   const target = invocationAt(located, { stack: into ?? stack });

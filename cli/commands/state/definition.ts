@@ -79,7 +79,11 @@ export const stateCommands = [
       withProject: { description: "also overwrite the files of the project, after saving them" },
       forgetPending: { description: "drop the pending operations of a killed run" },
     },
-    needs: () => ({ tools: ["pulumi", "gateway-api", "rclone"], passphrase: "optional" }),
+    needs: () => ({
+      tools: ["pulumi", "gateway-api", "rclone"],
+      plugins: true,
+      passphrase: "optional",
+    }),
     stopsAtOnce: true,
     examples: [
       "hybrid state restore --stack main --identity identity.txt",

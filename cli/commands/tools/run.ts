@@ -4,11 +4,11 @@ import { readStackFile } from "../../../config/file/stackFile";
 import { exitCodes } from "../../base/command/exitCodes";
 import { engineTools, pathCommand } from "../../base/tools/ensureTools";
 import { UnavailableToolError } from "../../base/tools/installation";
+import { installPlugins } from "../../base/tools/plugins";
 import type { ToolName } from "../../base/tools/recipes";
 import type { Invocation } from "../../stack/command";
 import { defaultStack, stacksWithCluster } from "../../stack/selectStack";
 import { talosVersionsOf } from "../../stack/state/talosVersions";
-import { installPlugins } from "./plugins";
 
 /** No command of hybrid runs these, so a pipeline goes on without them. */
 const forRunbooks: readonly ToolName[] = ["hcloud", "bao"];
@@ -50,7 +50,11 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
       `etcdutl is for the snapshots of Talos ${talos}. For another one, see docs/tools.md#talosctl-and-etcdutl`,
     );
   }
-  if (!missing.includes("pulumi")) missing.push(...(await installPlugins(invocation)));
+  const failures = missing.includes("pulumi") ? [] : await installPlugins(invocation);
+  for (const { names, message } of failures) {
+    terminal.warn(message);
+    missing.push(...names.map((name) => `plugin ${name}`));
+  }
   const result =
     missing.length === 0
       ? "The tools are installed. To use them"

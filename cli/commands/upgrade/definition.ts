@@ -15,6 +15,7 @@ export const upgradeCommand = defineCommand({
   },
   needs: () => ({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm"],
+    plugins: true,
     passphrase: "required",
   }),
   onLab: ({ stack, options }) => [

@@ -26,6 +26,7 @@ export const deployment = {
   },
   needs: (): Needs => ({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
+    plugins: true,
     passphrase: "required",
   }),
   rewritesStackFile: true,
