@@ -19,7 +19,7 @@ import { type App, featureHostnames } from "../../config/model/apps/apps";
 import { covers, tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import { homeHostnames } from "../../config/model/network/homeAccess";
 import { formatValue, isError, type Problem, remedyOf } from "../../config/problems/problem";
-import { guardRun, refuse } from "../../config/problems/refusal";
+import { asGuardRefusal, guardRun, refuse } from "../../config/problems/refusal";
 import { keyName, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
@@ -148,7 +148,9 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   ];
   for (const warning of warnings) await warn(warning);
   if (refused.length === 0) return;
-  throw new ConfigError([...refused, ...appStorageBudget(all)], pulumi.getStack());
+  const error = new ConfigError([...refused, ...appStorageBudget(all)], pulumi.getStack());
+  if (ofData.length > 0) asGuardRefusal(error);
+  throw error;
 }
 
 /**

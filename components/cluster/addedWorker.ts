@@ -10,7 +10,7 @@ import { nodeChanges } from "../../config/deployed/changes/nodeChanges";
 import { hasVendor, vendorOf } from "../../config/model/nodes/topology";
 import { fixInCode } from "../../config/problems/printedFix";
 import { type Problem, remedyOf } from "../../config/problems/problem";
-import { guardRun } from "../../config/problems/refusal";
+import { asGuardRefusal, guardRun } from "../../config/problems/refusal";
 import { keyName, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
@@ -69,18 +69,20 @@ export function checkedWorkerArgs<Args>(
   throwProblems(ofEntry(withTolerance(found, toleranceOfRun(exportedResources)), index));
   for (const tolerated of ofEntry(found, index)) void warn(formatProblem(tolerated));
   void guardRun(
-    deployedResources().then((resources) => {
-      // It can have any parent.
-      const nodes = deployedNodes(
-        Object.fromEntries(
-          Object.entries(resources).map(([urn, one]) => [
-            urn.replace(`${resourceType.talosNode}$`, () => belowNode),
-            one,
-          ]),
-        ),
-      );
-      if (replacedNode() !== node.name) throwProblems(ofEntry(nodeChanges(all, nodes), index));
-    }),
+    deployedResources()
+      .then((resources) => {
+        // It can have any parent.
+        const nodes = deployedNodes(
+          Object.fromEntries(
+            Object.entries(resources).map(([urn, one]) => [
+              urn.replace(`${resourceType.talosNode}$`, () => belowNode),
+              one,
+            ]),
+          ),
+        );
+        if (replacedNode() !== node.name) throwProblems(ofEntry(nodeChanges(all, nodes), index));
+      })
+      .catch(asGuardRefusal),
   );
   return cluster.workerArgs(node, address);
 }

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type JsonObject, textAt } from "../../config/base/json";
-import { guarded, refuse } from "../../config/problems/refusal";
+import { asGuardRefusal, guarded, refuse } from "../../config/problems/refusal";
 import { hasEngine, isInline, ofRun } from "../../config/base/pulumi/run";
 import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
@@ -76,7 +76,7 @@ function startGuard(monitor: Monitor): void {
         const canCompare = hasInternals(declared.size > 0);
         if (!canCompare) await warn(unknownSdk);
         const errors = isRefused || !canCompare ? [] : errorsOf(comparison);
-        if (errors.length > 0) throw new RunError(errors.join("\n"));
+        if (errors.length > 0) asGuardRefusal(new RunError(errors.join("\n")));
       } catch (error) {
         isRefused = true;
         // A refusal of the settings has priority, because it names the setting.

@@ -9,7 +9,7 @@ import type { DeployedNode } from "../../config/deployed/state/nodes";
 import { deployedStackOf } from "../../config/deployed/changes/deployedSettings";
 import type { FixedSettings } from "../../config/deployed/changes/fixedSettings";
 import { listedDeployedNodes } from "../../config/deployed/changes/shapeChanges";
-import { guarded, guardRun } from "../../config/problems/refusal";
+import { asGuardRefusal, guarded, guardRun } from "../../config/problems/refusal";
 import { isInCode, warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
@@ -113,7 +113,7 @@ function startCheck(guard: Guard, settings: Settings): Promise<FixedSettings> {
   if (guard.next !== undefined) return guard.next;
   guard.next = Promise.resolve().then(() => {
     guard.next = undefined;
-    return checkChanges(settings, guard);
+    return checkChanges(settings, guard).catch(asGuardRefusal);
   });
   void guardRun(guard.next);
   return guard.next;

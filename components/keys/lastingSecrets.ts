@@ -9,7 +9,7 @@ import { deriveKey } from "../../config/base/secrets/derive";
 import { type KeptSecret, keptSecretsIn } from "../../config/deployed/state/keptSecrets";
 import { isRecovery } from "../../config/base/pulumi/recoveryRun";
 import { isSeed } from "../../config/deployed/state/seed";
-import { refuse } from "../../config/problems/refusal";
+import { asGuardRefusal, refuse } from "../../config/problems/refusal";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { deployedResources } from "../../config/base/pulumi/stackState";
@@ -83,7 +83,7 @@ class LastingSecrets {
         this.#batch = undefined;
         return this.#refuseChanges(requests, ClusterProvider.of(opts));
       });
-      this.#batch = { requests, accepted: checked.catch(refuse) };
+      this.#batch = { requests, accepted: checked.catch(asGuardRefusal).catch(refuse) };
     }
     this.#batch.requests.push(request);
     return this.#batch.accepted;

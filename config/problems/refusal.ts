@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { messageOf } from "../base/messageOf";
 import { hasEngine, isInline, ofRun } from "../base/pulumi/run";
 import { RunError } from "../base/pulumi/runError";
+import { reportFact } from "../base/pulumi/runFacts";
 import { wordedError } from "./wording";
 
 /*
@@ -40,6 +41,12 @@ export function refuse(cause: unknown): Promise<never> {
   if (!isInline()) void Promise.reject(error instanceof Error ? error : new Error(String(error)));
   else void pulumi.log.error(messageOf(error)).then(errors.size === 1 ? stopEngine : undefined);
   return pending;
+}
+
+/** Passes on the error of a guard's comparison with the state. The plan calls a refusal "REJECTED", and a fault "FAILED". */
+export function asGuardRefusal(error: unknown): never {
+  if (RunError.isInstance(error)) reportFact({ isRefusedByGuard: true });
+  throw error;
 }
 
 /** Runs code whose error refuses the run, also if the program catches it. */

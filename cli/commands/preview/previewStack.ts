@@ -6,6 +6,7 @@ import { notesWithoutState } from "../../../config/deployed/state/databases";
 import { encryptedPaths, decryptSettings } from "../../../config/file/encryptedSettings";
 import { checkWithEngine } from "../../../config/file/engineParser";
 import { type Json, objectAt } from "../../../config/base/json";
+import { factsVariable, parseFacts } from "../../../config/base/pulumi/runFacts";
 import { refuseMisreadValues } from "../../../config/file/rewriteGuard";
 import type { Settings } from "../../../config/sections/settings";
 import { readParsedStack, readStackFile, StackFileError } from "../../../config/file/stackFile";
@@ -57,6 +58,8 @@ export const outputOptions: readonly string[] = [
   "--event-log",
 ];
 
+const textIfAny = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
+
 /**
  * Runs `pulumi preview` with the policy pack, and prints a summary in place of the engine's output.
  *
@@ -81,20 +84,21 @@ async function runPreview(
   // Standard output has only the result.
   const display = new Progress({ screen: terminal.streams.stderr });
   return withTemporaryFolder("preview", async (folder) => {
-    const log = path.join(folder, "events.json");
+    const [log, facts] = [path.join(folder, "events.json"), path.join(folder, "facts.json")];
     const isGuarded = isLive && summaryFile !== undefined;
     const { code, stdout, stderr, output } = await display.phase(`previewing ${stack}`, () =>
       engine
         .with({
           env: {
             ...env,
+            [factsVariable]: facts,
             PULUMI_DEBUG_COMMANDS: "true",
             PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
           },
         })
         .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
     );
-    const read = readEvents(existsSync(log) ? readFileSync(log, "utf8") : "");
+    const read = readEvents(textIfAny(log), parseFacts(textIfAny(facts)));
     const isOfFile = isLive && !options.some((option) => /^(-c|--config)/.test(option));
     const events = isOfFile ? await withEditedKeys({ pulumi, directory: root, stack }, read) : read;
     const report = previewReport(

@@ -3,7 +3,12 @@ import type { Plan } from "../../deploy/guard/plan";
 import { planCost } from "../../deploy/guard/prices";
 import { costChange } from "../../deploy/guard/summary";
 import { resourceLines } from "../../deploy/preview/edits";
-import { isRejected, otherResources, type PreviewEvents } from "../../deploy/preview/events";
+import {
+  isRejected,
+  ownersGroup,
+  type PreviewEvents,
+  providersGroup,
+} from "../../deploy/preview/events";
 import { previewReport } from "../../deploy/preview/report";
 import type { GuardResult } from "../../deploy/up/guard";
 import { costPolicy } from "../../stack/state/engineOutput";
@@ -100,7 +105,9 @@ export function summaryOf({
     block(
       "Resources in our components",
       isLive && !hasFailed
-        ? resourceLines(events.changes.filter(({ group }) => group !== otherResources)).join("\n")
+        ? resourceLines(
+            events.changes.filter(({ group }) => ![ownersGroup, providersGroup].includes(group)),
+          ).join("\n")
         : "",
     ),
   ].join("");

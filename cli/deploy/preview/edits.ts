@@ -18,7 +18,7 @@ import { requestedSize } from "../../stack/cluster/objects";
 import { needsReboot, restartsBy } from "../guard/restarts";
 import {
   type KeyEdit,
-  otherResources,
+  ownersGroup,
   type PreviewedChange,
   type PreviewEvents,
   signs,
@@ -150,9 +150,7 @@ const keyLines = (edits: readonly KeyEdit[]): readonly string[] =>
     ...(note === undefined ? [] : [`         ${note}`]),
   ]);
 
-/** A provider is no object of the cluster or of a vendor. */
-const isOwners = ({ group, type }: PreviewedChange): boolean =>
-  group === otherResources && !type.startsWith("pulumi:providers:");
+const isOwners = ({ group }: PreviewedChange): boolean => group === ownersGroup;
 
 export const resourceLines = (changes: readonly PreviewedChange[]): readonly string[] =>
   changes

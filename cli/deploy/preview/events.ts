@@ -2,6 +2,8 @@ import { type ClusterVersions, deployedVersions } from "../../../config/deployed
 import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { gatewayName } from "../../../config/model/network/gatewayListeners";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { RunFact } from "../../../config/base/pulumi/runFacts";
+import { typeOfUrn } from "../../../config/base/pulumi/urn";
 import { toStrings } from "../../../config/base/values";
 import { groupBy } from "../../base/groupBy";
 import { type VersionChange, versionChanges } from "./versionChanges";
@@ -24,8 +26,9 @@ const titles: Readonly<Record<string, string>> = {
   VaultLogin: "Vault",
 };
 
-/** The group of the resources outside of our components: the owner's, and providers. */
-export const otherResources = "Other resources";
+/** The groups outside of our components. A provider is no object of the cluster or of a vendor. */
+export const providersGroup = "Pulumi providers";
+export const ownersGroup = "Resources outside of hybrid's components";
 
 export const signs = { create: "+", update: "~", replace: "+-", delete: "-" } as const;
 type Operation = keyof typeof signs;
@@ -80,6 +83,8 @@ export interface PreviewEvents {
   readonly versions: readonly VersionChange[];
   readonly findings: readonly PolicyFinding[];
   readonly errors: readonly string[];
+  /** One of the errors is the refusal of a guard of the program. */
+  readonly isRefusedByGuard?: boolean;
   readonly warnings: readonly string[];
   readonly outputs: Json;
   /** Those of the last deployment. */
@@ -111,7 +116,10 @@ function groupOf(
     return `Nodes, ${site}`;
   }
   if (kind === "App") return "Applications";
-  return featureTitles.get(component) ?? titles[kind] ?? (kind || otherResources);
+  if (kind !== "") return featureTitles.get(component) ?? titles[kind] ?? kind;
+  return typeOfUrn(urn).startsWith("pulumi:providers:") || types === resourceType.stack
+    ? providersGroup
+    : ownersGroup;
 }
 
 const ownerKinds = new Map<string, Subject["kind"]>([
@@ -177,8 +185,11 @@ function hostnamesAt(steps: readonly Json[], side: "old" | "new") {
   return { home, routed, listened };
 }
 
-/** @param log event log of the engine: one JSON object a line */
-export function readEvents(log: string): PreviewEvents {
+/**
+ * @param log event log of the engine: one JSON object a line
+ * @param facts those of the same run
+ */
+export function readEvents(log: string, facts: readonly RunFact[] = []): PreviewEvents {
   const events = log
     .split("\n")
     .filter(Boolean)
@@ -234,8 +245,10 @@ export function readEvents(log: string): PreviewEvents {
         .map((event) => textAt(event, "message").trim()),
     ),
   ];
+  const errors = diagnostics("error").filter((message) => message !== "preview failed");
   return {
-    changes,
+    // A program with an error may get no further than its providers, which alone are no plan.
+    changes: changes.filter(({ group }) => errors.length === 0 || group !== providersGroup),
     unchangedCount: steps.filter((step) => textAt(step, "op") === "same").length,
     clusterVersions: deployedVersions(steps.map((step) => step["new"])),
     versions: versionChanges(
@@ -252,7 +265,8 @@ export function readEvents(log: string): PreviewEvents {
         isMandatory: textAt(event, "enforcementLevel") === "mandatory",
         message: textAt(event, "message").trim(),
       })),
-    errors: diagnostics("error").filter((message) => message !== "preview failed"),
+    errors,
+    isRefusedByGuard: facts.some(({ isRefusedByGuard }) => isRefusedByGuard),
     // The output `custom` is undefined if an asynchronous function returns nothing.
     warnings: diagnostics("warning").filter((message) => !message.startsWith("Undefined value (")),
     outputs: objectAt(ofStack, "new", "outputs"),
@@ -269,6 +283,10 @@ export function readEvents(log: string): PreviewEvents {
   };
 }
 
-/** Whether the program or the policy pack rejects the stack. */
-export const isRejected = ({ errors, findings }: PreviewEvents): boolean =>
-  errors.length > 0 || findings.some(({ isMandatory }) => isMandatory);
+/** Whether the policy pack or a guard refuses the stack. Any other error is a failure. */
+export const isRejected = ({ findings, isRefusedByGuard = false }: PreviewEvents): boolean =>
+  isRefusedByGuard || findings.some(({ isMandatory }) => isMandatory);
+
+/** Whether the events have a reason against a deployment. */
+export const isStopped = (events: PreviewEvents): boolean =>
+  events.errors.length > 0 || isRejected(events);

@@ -16,6 +16,7 @@ import { backupLines } from "./backups";
 import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines } from "./edits";
 import {
   isRejected,
+  isStopped,
   type PolicyFinding,
   type PreviewedChange,
   type PreviewEvents,
@@ -199,7 +200,7 @@ export function previewReport(
       ? [`${counts.join(", ") || "no changes"}, ${unchangedCount} unchanged`]
       : []),
     ...(isCompared && !isVerbose ? [changes.length > 0 ? "the plan" : "no changes"] : []),
-    ...(isRejected(preview) ? ["REJECTED, see below"] : []),
+    ...(isStopped(preview) ? [`${isRejected(preview) ? "REJECTED" : "FAILED"}, see below`] : []),
   ];
   return [
     `${stack}: ${headline.join("; ")}`,
@@ -228,7 +229,7 @@ export function previewReport(
       ]),
       ...(settings && impact.size > 0 ? discoveryImpact(settings) : []),
     ]),
-    ...(clusterVersions && settings && (isWhole || changes.length > 0) && !isRejected(preview)
+    ...(clusterVersions && settings && (isWhole || changes.length > 0) && !isStopped(preview)
       ? supportLines(clusterVersions, { stack, hasVps: hasSite(settings, "vps") })
       : []),
     ...section("Advice", findingLines(advisory)),

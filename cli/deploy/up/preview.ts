@@ -10,7 +10,7 @@ import { withTemporaryFolder } from "../../base/files/temporaryFolder";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";
-import { isRejected, type PreviewEvents, readEvents } from "../preview/events";
+import { isStopped, type PreviewEvents, readEvents } from "../preview/events";
 import { previewReport } from "../preview/report";
 import type { UpContext } from "./context";
 import { refreshTargets } from "./refresh";
@@ -19,7 +19,7 @@ export interface Preview {
   readonly events: PreviewEvents;
   /** As `hybrid preview --live` prints it. No decision reads it. */
   readonly report: string;
-  /** Absent if the program or the policy pack rejects the stack. */
+  /** Absent if the preview has failed, or is rejected. */
   readonly plan?: Plan;
   /** Names of the stack outputs that change. */
   readonly changedOutputs: readonly string[];
@@ -78,7 +78,8 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
     closeSync(digest);
   });
   interruption.throwIfAborted();
-  const [events, facts] = [readEvents(read("events")), parseFacts(read("facts"))];
+  const facts = parseFacts(read("facts"));
+  const events = readEvents(read("events"), facts);
   const found = {
     events,
     report: reportOf(context, events),
@@ -88,7 +89,7 @@ async function runPreview(context: UpContext, folder: string): Promise<Preview> 
   };
   if (result.code !== 0) {
     // Without a finding among the events, the engine itself has explained why it stopped.
-    const own = isRejected(events) ? [] : [result.output.trim() || read("digest")];
+    const own = isStopped(events) ? [] : [result.output.trim() || read("digest")];
     return { ...found, report: [found.report, ...own].join("\n").trim(), changedOutputs: [] };
   }
   const savedPlan = JSON.parse(read("plan")) as Json;

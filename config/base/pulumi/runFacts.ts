@@ -15,6 +15,8 @@ export interface RunFact {
   readonly leastEuros?: number;
   /** A node whose VM is on another Proxmox host than the state has. */
   readonly movedVm?: string;
+  /** A guard has compared the program with the state, and refuses the change. */
+  readonly isRefusedByGuard?: true;
 }
 
 export function reportFact(fact: RunFact): void {

@@ -237,6 +237,6 @@ describe("without any edited key", () => {
 
   it("a preview that ends with an error does not say 'no changes'", () => {
     const events = { ...eventsOf(), changes: [], errors: ["the provider has crashed"] };
-    expect(previewReport("prod", events)).toMatch(/^prod: REJECTED, see below\n/);
+    expect(previewReport("prod", events)).toMatch(/^prod: FAILED, see below\n/);
   });
 });

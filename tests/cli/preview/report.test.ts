@@ -113,9 +113,22 @@ describe("the report of a preview", () => {
       "    +-  signing  Job",
       "  Nodes, vps",
       "    ~  cp-0  Server  serverType, labels",
-      "  Other resources",
+      "  Resources outside of hybrid's components",
       "    -  own  Secret",
     ]);
+  });
+
+  it("names the providers, and takes them alone for no plan if the program has failed", () => {
+    const provider = step("create", "pulumi:providers:hcloud", "hetzner");
+    const error = { diagnosticEvent: { severity: "error", message: "a problem" } };
+    expect(reportOf(provider)).toContain("\n  +  Pulumi providers\n");
+    expect(reportOf(provider, error)).toBe("prod: FAILED, see below\n\nErrors\n  a problem");
+  });
+
+  it("calls the error of a guard a rejection", () => {
+    const error = { diagnosticEvent: { severity: "error", message: "cannot change" } };
+    const events = readEvents(JSON.stringify(error), [{ isRefusedByGuard: true }]);
+    expect(previewReport("prod", events)).toMatch(/^prod: REJECTED, see below\n/);
   });
 
   it("counts new resources where there are many", () => {
