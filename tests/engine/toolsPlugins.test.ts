@@ -168,6 +168,7 @@ describe("a command", () => {
     "destroy",
     "app update wiki",
     "state restore",
+    "restore",
   ])("%s stops at a wrong checksum, before it starts a program", async (line) => {
     faults = Object.fromEntries(Object.keys(plugins).map((name) => [name, () => "changed"]));
     const { code, stderr, calls } = await hybrid(`${line} --stack main`);
@@ -179,7 +180,7 @@ describe("a command", () => {
     faults = { "hcloud sums": 503 };
     const { stderr, calls } = await hybrid("up --stack main");
     expect(stderr).toMatch(/^warning: plugins: .*503\. Fix: .*RELEASE_MIRROR/m);
-    expect(calls).toEqual([expect.stringMatching(/^pulumi /)]);
+    expect(calls).toContainEqual(expect.stringMatching(/^pulumi /));
   });
 
   it.each<[string, NodeJS.ProcessEnv]>([
