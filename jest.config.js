@@ -3,6 +3,16 @@ const { hash } = require("node:crypto");
 // Commands quote no logs in CI. The tests give the same result there, and set the variable where they need it.
 delete process.env.CI;
 
+// Jest gives its workers the options of this process. With a larger heap, they collect garbage less often, and each
+// needs about 1.5 GiB.
+const hasSpareMemory = process.availableMemory() >= 10 * 2 ** 30;
+const largeHeap = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--initial-old-space-size=1024",
+];
+if (hasSpareMemory) process.execArgv.push(...largeHeap);
+
 /** Packages that have only ES modules. Jest must transform them. */
 const modules =
   "age-encryption|commander|@noble|@scure|@clack|sisteransi|fast-(string-[a-z-]+|wrap-ansi)";

@@ -7,6 +7,12 @@ jest.mock("@pulumi/pulumi/runtime/debuggable", () => ({
   debuggablePromise: (promise) => promise,
 }));
 
+// It also records one for each resource and invoke. Only the engine reads them.
+jest.mock("@pulumi/pulumi/runtime/stackTrace", () => ({
+  ...jest.requireActual("@pulumi/pulumi/runtime/stackTrace"),
+  getStackTrace: () => [],
+}));
+
 jest.mock("google-protobuf/google/protobuf/struct_pb", () => {
   const actual = jest.requireActual("google-protobuf/google/protobuf/struct_pb");
   require("../../tools/quickStruct.js").speedUpStruct(actual.Struct);
