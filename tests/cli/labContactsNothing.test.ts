@@ -58,7 +58,6 @@ it.each([
 });
 
 it.each([
-  "doctor",
   "doctor --json --only clock",
   "outdated",
   "credentials",
@@ -71,8 +70,17 @@ it.each([
   expect(stderr).toContain("Fix: name another stack, or run 'hybrid status --stack lab'");
 });
 
-/** The offline preview starts Pulumi with a backend of its own. `import` asks about the images of a compose file. */
-const exempt = ["preview", "import"];
+it("runs the checks of the doctor that contact nobody", async () => {
+  const { stdout } = await hybrid("doctor --json --stack lab");
+  const checks = new Set(stdout.match(/(?<="check": ")[\w-]+/g));
+  expect([[...checks], attempts]).toEqual([["versions", "pins"], []]);
+});
+
+/**
+ * The offline preview starts Pulumi with a backend of its own. `import` asks about the images of a compose file, and
+ * `tools` downloads programs.
+ */
+const exempt = ["preview", "import", "tools"];
 
 const lines = commands
   .filter((entry) => isCommand(entry))
@@ -84,6 +92,6 @@ const lines = commands
 
 it.each(lines)("'%s --stack lab' contacts no host, state backend or bucket", async (line) => {
   const { calls } = await hybrid(`${line} --stack lab`);
-  const clients = calls.filter((call) => /^(pulumi|rclone|helm) /.test(call));
+  const clients = calls.filter((call) => /^(pulumi|rclone|helm) (?!version)/.test(call));
   expect([...attempts, ...clients]).toEqual([]);
 });

@@ -11,7 +11,7 @@ export const doctorCommand = defineCommand({
     only: { value: "check", repeats: true, description: "run only this check; may be repeated" },
     json: jsonOption,
   },
-  needs: () => ({ tools: ["pulumi"], passphrase: "optional" }),
+  needs: () => ({ tools: ["pulumi"] }),
   stopsAtOnce: true,
   examples: ["hybrid doctor", "hybrid doctor --json --only copies --only volumes"],
   load: () => import("./run"),

@@ -6,7 +6,7 @@ import { formatJson, formatText } from "../../health/checks/report";
 import { exitCodeOfResults, runChecks } from "../../health/checks/runChecks";
 import { checksFor, coreChecks } from "../../health/doctor";
 import type { Invocation } from "../../stack/command";
-import { refuseLab } from "../../stack/refuseLab";
+import { isOutsideItsLab, refuseLab } from "../../stack/refuseLab";
 
 interface Options {
   readonly json: boolean;
@@ -33,16 +33,24 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
   return checks.filter(({ name }) => only.length === 0 || only.includes(name));
 }
 
+/** The checks that contact nobody. */
+const localChecks: readonly string[] = ["versions", "pins"];
+
 export async function run(context: Invocation<Options>): Promise<number> {
-  const { stack, state, terminal } = context;
-  const { json, only } = context.options;
-  refuseLab(stack);
+  const { stack, state, terminal, options } = context;
+  const { json } = options;
+  const isLab = isOutsideItsLab(stack);
+  if (!isLab) await context.prepare({ tools: [], passphrase: "optional" });
+  const only = isLab && options.only.length === 0 ? localChecks : options.only;
   // One export serves the settings and all checks. Each check that needs it reports its failure.
   if (only.length === 0) await Promise.allSettled([state.decrypted(), state.overview()]);
   const selected = selectChecks(checksFor(context.settings), only);
+  if (selected.some(({ name }) => !localChecks.includes(name))) refuseLab(stack);
+  if (isLab)
+    terminal.note(`this checks only your machine; 'hybrid status --stack ${stack}' checks the lab`);
   if (!json) terminal.note(`running ${selected.length} checks; nothing is changed …`);
   const results = await runChecks(context, selected);
-  const secrets = Object.values(await context.secrets().catch(() => ({})));
+  const secrets = isLab ? [] : Object.values(await context.secrets().catch(() => ({})));
   const report = json ? formatJson(stack, results) : formatText(results);
   terminal.print(maskSecrets(report, secrets).trimEnd());
   return exitCodeOfResults(results);

@@ -5,10 +5,17 @@ import {
   oldestSafeEngine,
 } from "../../../config/base/pulumi/engineVersion";
 import { projectDirectory } from "../../../config/base/root";
-import { isOlder, minorDistance, supportedNode, versionIn } from "../../../config/base/versions";
+import {
+  isOlder,
+  minorDistance,
+  previousTalos,
+  supportedNode,
+  versionIn,
+} from "../../../config/base/versions";
 import { requiredTalosctl } from "../../base/tools/clusterTools";
 import { pathCommand } from "../../base/tools/ensureTools";
 import { nodeAdvisory } from "../../base/tools/nodeAdvisory";
+import { isOutsideItsLab } from "../../stack/refuseLab";
 import { runningVersionsOf } from "../../stack/state/clusterVersions";
 import { type Check, type CheckContext, type Finding, ok, problem, warning } from "../checks/check";
 
@@ -124,7 +131,11 @@ async function checkTool(context: CheckContext, tool: Tool): Promise<Finding> {
 export const versions: Check = {
   name: "versions",
   run: async (context) => {
-    const tools = requiredTools(context, (await runningVersionsOf(context)).talosVersion);
+    // The lab works with the tools that can be built from source.
+    const talos = isOutsideItsLab(context.stack)
+      ? previousTalos
+      : (await runningVersionsOf(context)).talosVersion;
+    const tools = requiredTools(context, talos);
     return Promise.all([
       ...tools.map((tool) => checkTool(context, tool)),
       ...runbookTools(context).map((name) => checkRunbookTool(context, name)),
