@@ -28,6 +28,9 @@ const localUrl = ({ HOME = "" }: NodeJS.ProcessEnv): string =>
 /** A URL without its password and its parameters. */
 const shown = (url: string): string => url.replace(/\/\/[^/]*@/, "//").replace(/\?.*/, "");
 
+/** The parameters of an S3 URL hold no secret, and a login fails without its region or endpoint. */
+const forLogin = (url: string): string => (/^s3:\/\/[^@]*$/.test(url) ? url : shown(url));
+
 /** Asking Pulumi would contact Pulumi Cloud if nobody is logged in. */
 function lastLogin(env: NodeJS.ProcessEnv): string | undefined {
   const { PULUMI_CREDENTIALS_PATH = "" } = env;
@@ -59,7 +62,7 @@ function urlIn(answer: string): string {
   }
   if (/^(file:\/\/[/~]|(s3|gs|azblob|https):\/\/\w)/.test(answer)) return answer;
   throw new InvalidAnswer(
-    `expected local, or a URL such as s3://bucket or file:///folder, got ${formatValue(answer)}`,
+    `expected local, or a URL such as s3://bucket?region=eu-central-1 or file:///folder, got ${formatValue(answer)}`,
   );
 }
 
@@ -130,7 +133,7 @@ export class Stacks {
     const explain = ({ reason }: PulumiError): Error => {
       const cause = reason.replace(/^error: /, "").replaceAll(backend.url, url);
       return new Error(
-        `${url}: ${cause}\nFix: make 'pulumi login ${shellWord(url)}' work, or run 'hybrid init --backend local'`,
+        `${url}: ${cause}\nFix: run 'hybrid init --backend local', or make this work: pulumi login ${shellWord(forLogin(backend.url))}`,
       );
     };
     const env = { ...process.env, ...variables };

@@ -1,6 +1,7 @@
 /** Fixes by a part of the engine's error message. */
 const fixes = (stack: string): Readonly<Record<string, string>> => ({
-  PULUMI_ACCESS_TOKEN: "pulumi login <URL of the state backend>, such as s3://your-bucket",
+  PULUMI_ACCESS_TOKEN:
+    "pulumi login <URL of the state backend>, such as 's3://your-bucket?region=eu-central-1'",
   "no stack named": `pulumi login <URL of the state backend>. For a new stack: pulumi stack init ${stack}`,
   "failed to load checkpoint: EOF": `a killed run has left an incomplete file; run hybrid recover --stack ${stack}`,
   passphrase: "export PULUMI_CONFIG_PASSPHRASE=<passphrase of the stack>",
