@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { runSync } from "../../../config/base/processes";
@@ -126,6 +126,45 @@ describe.each(readdirSync(directory).filter((file) => file.endsWith(".yml")))("%
   ])("installs %s before its first use", (_tool, installation, use) => {
     const first = steps.search(use);
     expect(first === -1 || steps.slice(0, first).search(installation) !== -1).toBe(true);
+  });
+});
+
+describe("the variable that skips checkpoints", () => {
+  /** The lines with a preview that lacks it, and those that give it to anything but one preview. */
+  function faultsIn(text: string): readonly string[] {
+    const ownPreview = /(?<=^[\s-]*|run: |&& )PULUMI_SKIP_CHECKPOINTS=true pulumi preview\b/g;
+    return text
+      .split("\n")
+      .filter((line) => !/^\s*#/.test(line))
+      .filter((line) =>
+        /PULUMI_SKIP_CHECKPOINTS|\bpulumi\b[^&|;]* preview\b/.test(line.replaceAll(ownPreview, "")),
+      );
+  }
+
+  it.each(globSync("{docs/ci,.github/workflows}/*.{yml,yaml}", { cwd: root }))(
+    "is set for each plain preview of %s, and for nothing else",
+    (file) => {
+      expect(faultsIn(readFileSync(path.join(root, file), "utf8"))).toEqual([]);
+    },
+  );
+
+  it("is set in the same way in the page's example", () => {
+    const page = readFileSync(path.join(directory, "README.md"), "utf8");
+    const commands = page.match(/(?<=```sh\n)[^`]+/g)?.join("") ?? "";
+    expect(commands).toContain("pulumi preview");
+    expect(faultsIn(commands)).toEqual([]);
+  });
+
+  it.each([
+    "- run: pulumi preview",
+    "- pulumi --cwd infra preview",
+    '  PULUMI_SKIP_CHECKPOINTS: "true"',
+    "- export PULUMI_SKIP_CHECKPOINTS=true pulumi preview",
+    "- PULUMI_SKIP_CHECKPOINTS=true hybrid up",
+    "- PULUMI_SKIP_CHECKPOINTS=true pulumi preview && PULUMI_SKIP_CHECKPOINTS=true pulumi up",
+    '- run: echo PULUMI_SKIP_CHECKPOINTS=true >> "$GITHUB_ENV"',
+  ])("is wrong in '%s'", (line) => {
+    expect(faultsIn(line)).toEqual([line]);
   });
 });
 
