@@ -98,7 +98,7 @@ it("the aliases in released/ export no new name", () => {
       existsSync(path.join(root, "released", name.replace(/: .*/, ""))),
     );
   const guides = releasesWith("guide.json.gz").map((release) => recorded(release, "guide.json.gz"));
-  const released = new Set([recorded("fe4f3618"), ...guides].flatMap(namesIn));
+  const released = new Set([recorded("50898b88"), ...guides].flatMap(namesIn));
   expect(namesIn(current).filter((name) => !released.has(name))).toEqual([]);
 });
 

@@ -16,7 +16,7 @@ const modules = globSync("**/*.*", { cwd: path.join(root, "released") })
 const hasSource = (name: string): boolean =>
   ["", ".ts", "/index.ts"].some((end) => stat(name + end)?.isFile());
 
-const graphs = globSync("tests/compatibility/{*/guide,fe4f3618/types}.json.gz", { cwd: root }).map(
+const graphs = globSync("tests/compatibility/{*/guide,50898b88/types}.json.gz", { cwd: root }).map(
   (file) => JSON.parse(String(gunzipSync(read(file)))) as TypeGraph,
 );
 
@@ -27,7 +27,7 @@ const recordedExports = (...kinds: readonly ("values" | "types")[]): readonly st
   );
 
 it("released/ has the modules of the package, and each module of a guide that has moved", () => {
-  const ofPackage = String(read("tests/compatibility/fe4f3618/exports.txt")).match(
+  const ofPackage = String(read("tests/compatibility/50898b88/exports.txt")).match(
     /^.+(?=\.ts:)/gm,
   );
   const moved = recordedExports("values", "types")
