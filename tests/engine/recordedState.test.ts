@@ -87,6 +87,9 @@ function expectSamePlaceOfNextcloud(steps: readonly Step[], mountCount = 1): voi
   expect(after).toEqual(before);
 }
 
+const since060: readonly string[] = ["fe4f3618", "50898b88"];
+const since050: readonly string[] = ["b0135dea", ...since060];
+
 const currentIndex = readFileSync(path.join(root, "index.ts"), "utf8");
 
 const cases = [
@@ -146,7 +149,7 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     const lasting = /:Secret::.*(-app-.*-secrets|-grafana-admin|-authentik-variables)$/;
     const passwords = /:Secret::.*(\blogin-|-harbor-generated|database-credentials|-password$)/;
     const changed = preview.steps
-      .filter(({ urn }) => lasting.test(urn) || (release === "fe4f3618" && passwords.test(urn)))
+      .filter(({ urn }) => lasting.test(urn) || (since060.includes(release) && passwords.test(urn)))
       .filter(
         ({ op, detailedDiff }) =>
           !["same", "update", "create"].includes(op) ||
@@ -188,7 +191,7 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     }
   });
 
-  if (["b0135dea", "fe4f3618"].includes(release)) {
+  if (since050.includes(release)) {
     it("changes only the firewall in the machine configs, so no node reboots", () => {
       expect(machineConfigChanges(preview.steps)).toEqual([[], [], [], [], []]);
     });
@@ -224,7 +227,7 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
   });
 });
 
-it.each(["b0135dea", "fe4f3618"])("keeps the machine of %s, and its shares", async (release) => {
+it.each(since050)("keeps the machine of %s, and its shares", async (release) => {
   const preview = await previewRecorded(`${release}-machine`);
   const { code, stdout, stderr, steps } = preview;
   expect(code === 0 ? "" : `${stdout}${stderr}`).toBe("");
