@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # container.sh <absolute directory>
 #
-# Assembles the root directory `container` of a node in container mode, from the programs and the packages in the directory.
+# Assembles the root directory `container` of a node in container mode in the directory.
 set -euo pipefail
 target=$1
-module=$PWD/tools/talos-node
+module=$PWD/tools/talos-node packages=$PWD/.tools/talos-node/container-packages
 work=$target/container.partial
 rm -rf "$work" "$target/container"
 trap 'rm -rf "$work"' EXIT
@@ -15,7 +15,7 @@ mkdir -p "$work/usr/bin"
 cd "$work"
 # Talos searches only /usr/bin. Debian's link to runc there would replace the program.
 ln -s bin usr/sbin
-tar -xf "$target/container-packages/root/layer.tar" --keep-directory-symlink --exclude={./etc,./var,gconv,./usr/bin/runc}
+tar -xf "$packages/root/layer.tar" --keep-directory-symlink --exclude={./etc,./var,gconv,./usr/bin/runc}
 source "$module/skeleton.sh"
 cp "$hack/containerd.toml" etc/containerd/config.toml
 cp "$hack/cri-containerd.toml" etc/cri/containerd.toml

@@ -1,6 +1,7 @@
-# Sourced in the root directory of a node, with `module` as this directory and `target` as that of the built programs.
+# Sourced in the root directory of a node, with `module` as this directory and `target` as that of the assembled node.
 
-hack=$(go -C "$module" list -m -f '{{.Dir}}' github.com/siderolabs/talos)/hack
+programs=${TALOS_PROGRAMS:-$target}
+hack=${TALOS_PROGRAMS:-$(go -C "$module" list -m -f '{{.Dir}}' github.com/siderolabs/talos)}/hack
 
 # The files of the stage `rootfs-base-amd64` in Talos's Dockerfile.
 mkdir -p dev proc sys run tmp var mnt system .extra boot/EFI opt/{cni/bin,containerd/{bin,lib}} \
@@ -11,4 +12,4 @@ touch etc/{extensions.yaml,hosts,machine-id,os-release,resolv.conf,iscsi/initiat
   etc/{selinux/targeted/contexts/files/file_contexts,ssl/certs/ca-certificates.crt}
 cp "$hack/nfsmount.conf" etc
 cp "$hack/lvm.conf" etc/lvm
-cp "$target/machined" usr/bin/init
+cp "$programs/machined" usr/bin/init

@@ -13,8 +13,8 @@ import { chainsOf, runChains } from "./schedule";
 
 /* `make drills`: docs/development/drills.md. `--totals <file>` gets the counts of the last line as JSON. */
 
-/** The committed record has only results with the default plugins. */
-const hasOtherPlugins = Boolean(process.env["PLUGINS"]);
+/** The committed record has only results with the default plugins, and with the Talos of the registries. */
+const hasOtherPrograms = ["PLUGINS", "TALOS_PROGRAMS"].some((name) => Boolean(process.env[name]));
 
 const text = { type: "string", default: "" } as const;
 const options = {
@@ -25,7 +25,7 @@ const options = {
   totals: text,
   record: {
     type: "string",
-    default: hasOtherPlugins ? path.join(root, ".tools", "plugins.tsv") : recordFile,
+    default: hasOtherPrograms ? path.join(root, ".tools", "plugins.tsv") : recordFile,
   },
   "without-long": { type: "boolean" },
 } as const;
@@ -60,7 +60,7 @@ entry(async (interruption) => {
 
   const [rows, head] = [readRecord(values.record), currentCommit()];
   const due = selected.filter(
-    (one) => hasOtherPlugins || named.has(one) || !hasPassedAt(head, rows.get(one.name)),
+    (one) => hasOtherPrograms || named.has(one) || !hasPassedAt(head, rows.get(one.name)),
   );
   console.log(`${due.length} of ${selected.length} drills are due at ${head}`);
   const seen = new Map<string, Outcome>();

@@ -1,9 +1,18 @@
 # The nodes of the drills `talos`, `first-up` and `talos-cluster`. `make setup` leaves them out.
 
 TALOS_NODE := .tools/talos-node
-TALOS_PROGRAMS := $(addprefix $(TALOS_NODE)/,init machined)
 
-$(TALOS_PROGRAMS): $(addprefix tools/talos-node/,go.mod go.sum trim.sh) | go
+# The node of the variable TALOS_PROGRAMS has a folder of its own, and shares Debian's packages.
+TALOS_BUILT := $(TALOS_NODE)$(if $(value TALOS_PROGRAMS),/given)
+talos_programs = $(if $(value TALOS_PROGRAMS),$(TALOS_BUILT)/checksums,$(addprefix $(TALOS_NODE)/,$(1)))
+
+# This file changes only with the given programs, whatever their dates are.
+.PHONY: given-talos
+$(TALOS_NODE)/given/checksums: given-talos
+	@mkdir -p $(@D) && sums=$$(cd $(call argument,TALOS_PROGRAMS) && find -L init machined hack -type f | sort | xargs cksum) && \
+		{ cmp -s $@ <<<"$$sums" || echo "$$sums" >$@; }
+
+$(addprefix $(TALOS_NODE)/,init machined): $(addprefix tools/talos-node/,go.mod go.sum trim.sh) | go
 	@mkdir -p $(@D)
 	@$(STEP) talos-$(@F) "building $(@F) of Talos (minutes, once)" "$(AGAIN)" \
 		$(call go_build,tools/talos-node,-ldflags "-s -w" github.com/siderolabs/talos/internal/app/$(@F))
@@ -11,18 +20,19 @@ $(TALOS_PROGRAMS): $(addprefix tools/talos-node/,go.mod go.sum trim.sh) | go
 $(TALOS_NODE)/packages/kernel: tools/talos-node/packages.sh
 	@$(STEP) talos-packages "unpacking the packages of the Talos node (once)" "$(AGAIN)" $< "$(CURDIR)/$(@D)" vm
 
-$(TALOS_NODE)/initramfs: $(addprefix tools/talos-node/,image.sh skeleton.sh) $(TALOS_NODE)/packages/kernel $(TALOS_PROGRAMS)
+$(TALOS_BUILT)/initramfs: $(addprefix tools/talos-node/,image.sh skeleton.sh) $(TALOS_NODE)/packages/kernel \
+		$(call talos_programs,init machined)
 	@tools/packages.sh talos
 	@$(STEP) talos-image "assembling the Talos node" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
-TOOLS_talos-vm := $(TALOS_NODE)/initramfs
+TOOLS_talos-vm := $(TALOS_BUILT)/initramfs
 
 $(TALOS_NODE)/container-packages/root: tools/talos-node/packages.sh
 	@$(STEP) talos-container-packages "unpacking the packages of the Talos container (once)" "$(AGAIN)" $< "$(CURDIR)/$(@D)" container
 
-$(TALOS_NODE)/container: $(addprefix tools/talos-node/,container.sh skeleton.sh runc.sh) \
-		$(addprefix $(TALOS_NODE)/,container-packages/root machined)
+$(TALOS_BUILT)/container: $(addprefix tools/talos-node/,container.sh skeleton.sh runc.sh) \
+		$(TALOS_NODE)/container-packages/root $(call talos_programs,machined)
 	@tools/packages.sh talos-cluster
 	@$(STEP) talos-container "assembling the Talos container" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
-TOOLS_talos-container := $(TALOS_NODE)/container
+TOOLS_talos-container := $(TALOS_BUILT)/container

@@ -1,4 +1,5 @@
 import { programDrill } from "../../harness/declaration";
+import { missingOfGivenTalos } from "./programs";
 
 export default [
   programDrill({
@@ -8,6 +9,7 @@ export default [
     dueAfter:
       "the volumes, components/machines/own, our client of the Talos API, or the version of Talos",
     tools: ["talos-vm", "talosctl", "etcd", "etcdutl", "pulumi"],
+    missing: missingOfGivenTalos,
     programs: ["drills/nodes/talos/main.ts"],
     isLong: true,
   }),
@@ -16,6 +18,7 @@ export default [
     description: "real Talos under QEMU: disks join a running node, with their files or formatted",
     dueAfter: "'hybrid node add', the disks of shares, or the version of Talos",
     tools: ["talos-vm", "talosctl", "etcd", "etcdutl", "pulumi"],
+    missing: missingOfGivenTalos,
     programs: ["drills/nodes/talos/main.ts --only further-disks"],
   }),
 ];

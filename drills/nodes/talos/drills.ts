@@ -15,8 +15,10 @@ import {
   type Volume,
   volumeOf,
 } from "./checks";
+import { timeRequestCount } from "./lan";
 import { machineDrills } from "./machine";
 import { TalosNode } from "./node";
+import { checkTalos } from "./programs";
 import { Vm } from "./vm";
 
 export const talosNeeds = {
@@ -140,6 +142,7 @@ const scenario = (
     await checkIsolation(context);
     const node = await TalosNode.create(`${nodesDirectory}/${name}`, edit);
     const vm = new Vm(node.directory);
+    const earlierRequests = timeRequestCount();
     await vm.during(async () => {
       await context.step("boot into maintenance mode", async () => {
         await expectEtcd(context, node, "unreachable");
@@ -147,6 +150,12 @@ const scenario = (
         await expectEtcd(context, node, "foreign machine");
       });
       await work(context, node);
+      checkTalos(context, await node.run("talosctl version --short"));
+      context.check(
+        "the node has got the time by plain NTP",
+        timeRequestCount() > earlierRequests,
+        true,
+      );
     });
   },
 });

@@ -17,8 +17,9 @@ import { checkEnd, type Conversation, hybrid, requireEnd, shell } from "../../ha
 import { checkIsolation, type Context, eventually, nodesDirectory } from "./checks";
 import { createDisk } from "../../grounds/qemu/qemu";
 import { installedGiB, installedPartitions } from "./installer";
-import { lease, network } from "../../grounds/qemu/router";
-import { TalosNode } from "./node";
+import { lease } from "../../grounds/qemu/router";
+import { exampleStackFile, TalosNode } from "./node";
+import { checkTalos } from "./programs";
 import { Vm } from "./vm";
 
 const directory = `${nodesDirectory}/further-disks`;
@@ -155,8 +156,7 @@ const formatAndKill = (code: string): Promise<RunResult> =>
 export async function install(context: Context, vm: Vm): Promise<Ground> {
   await createDisks();
   powerOn(vm);
-  const example = readFileSync(path.join(root, "examples", path.basename(stackFile)), "utf8");
-  writeFileSync(stackFile, example.replaceAll("192.168.1", network));
+  writeFileSync(stackFile, exampleStackFile("machine"));
   writeFileSync(`${directory}/package.json`, "{}");
   copyFileSync(path.join(root, "Pulumi.yaml"), `${directory}/Pulumi.yaml`);
   await eventually(
@@ -181,6 +181,7 @@ export async function install(context: Context, vm: Vm): Promise<Ground> {
   await eventually(context, "the volumes are mounted", "/var/mnt/volumes", async () =>
     textAt(await node.get("mountstatus", "u-volumes"), "target"),
   );
+  checkTalos(context, await node.run("talosctl version --short"));
   context.check(
     "kexec is off",
     await node.run("talosctl read /proc/sys/kernel/kexec_load_disabled"),

@@ -1,17 +1,12 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import path from "node:path";
-import { root } from "../../../config/base/root";
 import { run } from "../../grounds/daemons/command";
-import { programOf } from "../../grounds/daemons/prerequisites";
 import { type Image, newImage } from "../../grounds/daemons/registry/image";
 import { openRouter, routerAddress } from "../../grounds/qemu/router";
 import { installerImage } from "./installer";
+import { builtFile, talosTool } from "./programs";
 import { serveRegistry } from "./registry";
-
-/** What `tools/talos-node` builds. */
-export const builtFile = (name: string): string => path.join(root, ".tools", "talos-node", name);
 
 /** The node pulls every image from the drill. */
 export const mirrorDocument = {
@@ -27,7 +22,7 @@ async function serviceImage(hasEtcd: boolean): Promise<Image> {
   const files = "/run/image";
   const programs = `${files}/usr/local/bin`;
   mkdirSync(programs, { recursive: true });
-  if (hasEtcd) copyFileSync(programOf("etcd"), `${programs}/etcd`);
+  if (hasEtcd) copyFileSync(talosTool("etcd"), `${programs}/etcd`);
   copyFileSync(builtFile("busybox"), `${files}/busybox`);
   writeFileSync(`${files}/healthz`, "ok");
   const kubelet = "#!/busybox sh\nexec /busybox httpd -f -p 127.0.0.1:10248 -h /\n";
@@ -36,7 +31,12 @@ async function serviceImage(hasEtcd: boolean): Promise<Image> {
   return newImage(readFileSync(`${files}.tar`));
 }
 
-/** SNTP (RFC 4330). */
+let timeRequests = 0;
+
+/** How often a node has got the time. */
+export const timeRequestCount = (): number => timeRequests;
+
+/** SNTP (RFC 4330), without NTS: as a router that intercepts NTP. */
 async function serveTime(): Promise<void> {
   const millisecondsBefore1970 = 2_208_988_800_000;
   const socket = createSocket("udp4", (request, { port, address }) => {
@@ -47,6 +47,7 @@ async function serveTime(): Promise<void> {
     request.copy(answer, 24, 40, 48);
     for (const at of [16, 32, 40]) answer.writeBigUInt64BE(BigInt.asUintN(64, now), at);
     socket.send(answer, port, address);
+    timeRequests += 1;
   });
   await once(socket.bind(123, routerAddress), "listening");
 }

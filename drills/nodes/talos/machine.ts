@@ -35,7 +35,7 @@ import {
   type Volume,
   volumeOf,
 } from "./checks";
-import { lease, network, routerAddress } from "../../grounds/qemu/router";
+import { lease, routerAddress } from "../../grounds/qemu/router";
 import {
   cores,
   createDisks,
@@ -46,7 +46,8 @@ import {
   powerOn,
   unpluggedMac,
 } from "./machineHardware";
-import { TalosNode } from "./node";
+import { exampleStackFile, TalosNode } from "./node";
+import { checkTalos } from "./programs";
 import { Vm } from "./vm";
 
 const { address } = lease;
@@ -114,8 +115,7 @@ function checkHardware(context: Context, hardware: Hardware): void {
 /** Runs `hybrid node add` in a project with the example `machine`. @returns its exit code, and the stack file */
 async function nodeAdd(directory: string, flags: string): Promise<{ code: number; text: string }> {
   const file = `${directory}/Pulumi.machine.yaml`;
-  const example = readFileSync(path.join(root, "examples", path.basename(file)), "utf8");
-  writeFileSync(file, example.replaceAll("192.168.1", network));
+  writeFileSync(file, exampleStackFile("machine"));
   writeFileSync(`${directory}/package.json`, "{}");
   copyFileSync(path.join(root, "Pulumi.yaml"), `${directory}/Pulumi.yaml`);
   const args = `node add ${address} --stack machine --name home-0 --yes ${flags}`.split(" ");
@@ -204,6 +204,7 @@ async function deploy(context: Context, node: TalosNode): Promise<Volume> {
 
 async function checkNode(context: Context, node: TalosNode): Promise<void> {
   const { machine } = settingsOf(node);
+  checkTalos(context, await node.run("talosctl version --short"));
   const hardware = await hardwareOf(node);
   const link = hardware.links.find(({ mac }) => mac === lease.mac);
   context.check(

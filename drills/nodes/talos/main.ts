@@ -5,6 +5,7 @@ import { nodesDirectory } from "./checks";
 import { drills, talosNeeds } from "./drills";
 import { furtherDisks } from "./furtherDisks";
 import { openLan } from "./lan";
+import { missingOfGivenTalos } from "./programs";
 
 /*
  * `node start.js drills/nodes/talos/main.ts [--only <scenario>] [--release] [--logs <directory>]`: the drill of a real Talos
@@ -13,7 +14,7 @@ import { openLan } from "./lan";
 
 runInside(
   __filename,
-  () => missingPrerequisites(talosNeeds),
+  () => [...missingOfGivenTalos(), ...missingPrerequisites(talosNeeds)],
   async () => {
     const isAlone = options.only === furtherDisks.name;
     await openLan(!isAlone);

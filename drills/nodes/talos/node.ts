@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { parse } from "yaml";
+import { parse, parseDocument } from "yaml";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import {
   clientCertificate,
@@ -20,14 +20,22 @@ import { root } from "../../../config/base/root";
 import type { HomeNodeSettings, Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { generatorContract } from "../../../config/model/nodes/talosLibrary";
-import { toolDirectory } from "../../../simulation/installation";
 import { generateConfiguration, generateSecrets } from "../../../simulation/talos/talosctl";
 import { readyTimeoutSeconds } from "../../grounds/daemons/timeouts";
 import { runCommands } from "../../harness/runbooks/runCommands";
 import { network } from "../../grounds/qemu/router";
 import { mirrorDocument } from "./lan";
+import { talosRelease, talosToolDirectory } from "./programs";
 
 const daySeconds = 86_400;
+
+/** An example's stack file, with the drill's LAN and Talos. */
+export function exampleStackFile(name: string): string {
+  const example = readFileSync(path.join(root, "examples", `Pulumi.${name}.yaml`), "utf8");
+  const file = parseDocument(example.replaceAll("192.168.1", network));
+  file.setIn(["config", "hybrid:cluster", "talosVersion"], talosRelease());
+  return file.toString();
+}
 
 /** The first node of a stack file, by default the example `one-vm`, as its owner and the program reach it. */
 export class TalosNode {
@@ -51,8 +59,7 @@ export class TalosNode {
     directory: string,
     edit = (text: string): string => text,
   ): Promise<TalosNode> {
-    const example = readFileSync(path.join(root, "examples", "Pulumi.one-vm.yaml"), "utf8");
-    const stack = parseSettings(edit(example.replaceAll("192.168.1", network)), "one-vm");
+    const stack = parseSettings(edit(exampleStackFile("one-vm")), "one-vm");
     const secrets = await generateSecrets(generatorContract);
     const certs = objectAt(parse(secrets) as JsonObject, "certs");
     const pair = (name: string) => ({
@@ -100,7 +107,7 @@ export class TalosNode {
   /** Runs commands with the variables of docs/runbooks/etcd.md. */
   public run(commands: string): Promise<string> {
     const variables = {
-      PATH: [toolDirectory, process.env["PATH"]].join(path.delimiter),
+      PATH: [talosToolDirectory, process.env["PATH"]].join(path.delimiter),
       no_proxy: "*",
       NO_PROXY: "*",
       TALOSCONFIG: `${this.directory}/talosconfig`,

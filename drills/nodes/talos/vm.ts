@@ -7,7 +7,7 @@ import { run, until } from "../../grounds/daemons/command";
 import { readyTimeoutSeconds, requestTimeoutSeconds } from "../../grounds/daemons/timeouts";
 import { createDisk, Qemu } from "../../grounds/qemu/qemu";
 import { routerAddress } from "../../grounds/qemu/router";
-import { builtFile } from "./lan";
+import { builtFile } from "./programs";
 
 /** Talos's disk image after it has deleted the unused boot loader. With META, a disk counts as installed. */
 const partitions = `label: gpt

@@ -18,6 +18,7 @@ import type { Lab } from "../../../lab/lab";
 import type { Cgroup } from "../../grounds/realNode/cgroups";
 import type { Confinement } from "../../grounds/realNode/confinedNode";
 import { createBridge, drillAddress } from "../../grounds/realNode/network";
+import { isTalosGiven, talosTool } from "../talos/programs";
 import { serveImages } from "./images";
 import { collectPrograms, TalosContainer, workDirectory } from "./node";
 
@@ -100,6 +101,9 @@ export class TalosCluster implements DaemonStage {
       NO_PROXY: "*",
       no_proxy: "*",
     });
+    // `hybrid` keeps a plain file there, and so downloads no other talosctl.
+    if (isTalosGiven)
+      cpSync(talosTool("talosctl"), `${owner.project}/.tools/bin/talosctl`, { dereference: true });
     return new TalosCluster(nodes, lab, vendors, owner, workers);
   }
 
@@ -122,15 +126,21 @@ export class TalosCluster implements DaemonStage {
   }
 
   public talosctl({ address }: TalosContainer, ...args: readonly string[]): Promise<string> {
-    return this.#command("talosctl", ["--endpoints", address, "--nodes", address, ...args]);
+    return this.#command(talosTool("talosctl"), [
+      "--endpoints",
+      address,
+      "--nodes",
+      address,
+      ...args,
+    ]);
   }
 
   public kubectl(...args: readonly string[]): Promise<string> {
-    return this.#command("kubectl", args);
+    return this.#command(programOf("kubectl"), args);
   }
 
   /** @returns both streams @throws Error if the program fails */
-  async #command(name: string, args: readonly string[]): Promise<string> {
+  async #command(file: string, args: readonly string[]): Promise<string> {
     const { project } = this.owner;
     const env = {
       HOME: workDirectory,
@@ -138,8 +148,8 @@ export class TalosCluster implements DaemonStage {
       TALOSCONFIG: `${project}/talosconfig`,
     };
     const options = { env, timeoutSeconds: requestTimeoutSeconds };
-    const { code, output } = await run(programOf(name), args, options);
-    if (code !== 0) throw new Error(`${name} ${args.join(" ")}: exit code ${code}: ${output}`);
+    const { code, output } = await run(file, args, options);
+    if (code !== 0) throw new Error(`${file} ${args.join(" ")}: exit code ${code}: ${output}`);
     return output.trim();
   }
 

@@ -1,7 +1,12 @@
 import { ownerTools, programDrill } from "../../harness/declaration";
+import { missingOfGivenTalos } from "../talos/programs";
 
 const main = "drills/nodes/talosCluster/main.ts";
-const common = { group: "first-up", tools: [...ownerTools, "talos-container", "wireguard-go"] };
+const common = {
+  group: "first-up",
+  tools: [...ownerTools, "talos-container", "wireguard-go"],
+  missing: missingOfGivenTalos,
+};
 
 export default [
   programDrill({

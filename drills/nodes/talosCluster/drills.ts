@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import type { Needs } from "../../grounds/daemons/prerequisites";
 import type { Drill } from "../../harness/drill";
 import { missingForRealNode } from "../../grounds/realNode/prerequisites";
+import { checkTalos, missingOfGivenTalos } from "../talos/programs";
 import { changes, patch } from "./changes";
 import type { Context } from "./checks";
 import type { TalosCluster } from "./cluster";
@@ -18,10 +19,9 @@ export const talosClusterNeeds = {
 } as const satisfies Needs;
 
 export const missingForTalosCluster = (): string[] => [
+  ...missingOfGivenTalos(),
   ...missingForRealNode(talosClusterNeeds),
-  ...(existsSync(builtRoot)
-    ? []
-    : [".tools/talos-node/container: missing; make drill NAME=first-up"]),
+  ...(existsSync(builtRoot) ? [] : [`${builtRoot}: missing; make drill NAME=first-up`]),
 ];
 
 /** A scenario on the running cluster. If it is the first, it creates the cluster. */
@@ -35,7 +35,12 @@ export const scenariosAfter =
     name,
     description,
     run: async (context) => {
-      if (!context.stage.nodes[0].isRunning) await create(context);
+      const { stage: cluster } = context;
+      const [first] = cluster.nodes;
+      if (!first.isRunning) {
+        await create(context);
+        checkTalos(context, await cluster.talosctl(first, "version", "--short"));
+      }
       await work?.(context);
     },
   });

@@ -7,7 +7,7 @@ import { ConfinedNode, type Confinement } from "../../grounds/realNode/confinedN
 import { layerOf, type Packages } from "../../grounds/realNode/layers";
 import { drillAddress } from "../../grounds/realNode/network";
 import { kubeletPackages } from "../../grounds/realNode/node";
-import { builtFile } from "../talos/lan";
+import { builtFile, talosTool } from "../talos/programs";
 
 /** In the drill's own `/run`, which is in memory and ends with the drill. */
 export const workDirectory = "/run/talos";
@@ -27,8 +27,9 @@ export const condaPrograms: Readonly<Record<string, Packages>> = {
 /** Collects the programs of the images. All nodes share them as `/usr/local/bin`. */
 export async function collectPrograms(): Promise<void> {
   mkdirSync(programs, { recursive: true });
-  for (const name of [...programNames, "talosctl", "wireguard-go"]) {
-    copyFileSync(programOf(name), `${programs}/${name}`);
+  for (const name of [...programNames, "talosctl", "wireguard-go"] as const) {
+    const file = name === "etcd" || name === "talosctl" ? talosTool(name) : programOf(name);
+    copyFileSync(file, `${programs}/${name}`);
   }
   for (const [name, packages] of Object.entries(condaPrograms)) {
     const member = ["--strip-components=4", `./opt/conda/bin/${name}`];
@@ -68,6 +69,17 @@ export class TalosContainer extends ConfinedNode {
   /** Starts the sequence that the power button starts on a VM. */
   public shutDown(): void {
     process.kill(this.init, "SIGTERM");
+  }
+
+  /** Whether the running node sees a file. Since 1.14, Talos mounts other file systems over `/etc`. */
+  public has(file: string): boolean {
+    return existsSync(`/proc/${this.init}/root${file}`);
+  }
+
+  /** Writes a file of the running node atomically. */
+  public async write(file: string, text: string): Promise<void> {
+    const script = 'mkdir -p "${0%/*}" && printf %s "$1" >"$0.new" && mv "$0.new" "$0"';
+    await this.run("sh", "-c", script, file, text);
   }
 
   /** The user of the machine that Talos runs as. */

@@ -4,6 +4,7 @@ import type { Owner } from "../../harness/owner";
 import { drillAddress, nodeAddress } from "../../grounds/realNode/network";
 import { checkEnd, requireEnd } from "../../harness/hybrid";
 import { DrillBucket } from "../../grounds/cluster/bucket";
+import { talosRelease } from "../talos/programs";
 import type { Context } from "./checks";
 import { hetznerToken, proxmoxToken } from "./cluster";
 import { mirrorDocuments } from "./images";
@@ -78,6 +79,7 @@ export async function initWith(
   ].flat();
   const variables = { PROXMOX_VE_API_TOKEN: proxmoxToken, HCLOUD_TOKEN: hetznerToken };
   requireEnd(context, await owner.hybrid(args, { variables }), 0, "hybrid up");
+  set(owner, ["hybrid:cluster", "talosVersion"], talosRelease());
   set(owner, ["talos:imageFactoryUrl"], vendors.variables["HYBRID_IMAGE_FACTORY"]);
   set(owner, ["hybrid:talosPatches", "all"], [...containerPatches, ...patches]);
   set(owner, ["hybrid:policy", "rules", "mirrors-fall-back-to-upstream"], "disabled");

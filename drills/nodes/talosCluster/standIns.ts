@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { administratorCredentials } from "../../../components/certificates/credentials";
 import { kubeconfig } from "../../../components/certificates/kubeconfig";
 import { vaultNamespace } from "../../../components/vault/names";
@@ -36,12 +36,12 @@ const podNetwork = (context: Context, mtuBytes: number): Controller => ({
     const agents = (await client.list("v1", "Pod", { labelSelector: "k8s-app=cilium" })).filter(
       isReady,
     );
-    for (const [index, { name, directory }] of context.stage.nodes.entries()) {
-      const file = `${directory}/etc/cni/net.d/pods.conflist`;
-      if (existsSync(file) || !agents.some((pod) => textAt(pod, "spec", "nodeName") === name))
-        continue;
-      writeFileSync(file, JSON.stringify(cni(index, mtuBytes)));
-      context.measure("pod network", name);
+    const file = "/etc/cni/net.d/pods.conflist";
+    for (const [index, node] of context.stage.nodes.entries()) {
+      const hasAgent = agents.some((pod) => textAt(pod, "spec", "nodeName") === node.name);
+      if (!hasAgent || !node.isRunning || node.has(file)) continue;
+      await node.write(file, JSON.stringify(cni(index, mtuBytes)));
+      context.measure("pod network", node.name);
     }
   },
 });

@@ -1,4 +1,5 @@
 import { ownerTools, programDrill } from "../../harness/declaration";
+import { missingOfGivenTalos } from "../talos/programs";
 
 export default ["hybrid", "entry"].map((shape) =>
   programDrill({
@@ -10,6 +11,7 @@ export default ["hybrid", "entry"].map((shape) =>
         ? "the network or the firewalls of the shape entry, or the version of Talos"
         : undefined,
     tools: [...ownerTools, "talos-container", "wireguard-go"],
+    missing: missingOfGivenTalos,
     programs: [`drills/nodes/twoSites/main.ts --shape ${shape}`],
   }),
 );
