@@ -5,6 +5,8 @@ import { changesOnlyFirewall } from "../../cli/deploy/guard/restarts";
 import { versionChanges } from "../../cli/deploy/preview/versionChanges";
 import { objectAt, objectsAt, textAt } from "../../config/base/json";
 import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { versionKeys } from "../../config/deployed/state/versions";
 import { root } from "../support/engine";
 import {
   type RecordedPreview,
@@ -87,16 +89,29 @@ function expectSamePlaceOfNextcloud(steps: readonly Step[], mountCount = 1): voi
   expect(after).toEqual(before);
 }
 
+function expectSameVersions(steps: readonly Step[]): void {
+  const step = steps.find(({ type }) => type === resourceType.hybridCluster);
+  const [before, after] = [step?.old, step?.new].map((side) =>
+    versionKeys.map((key) => textAt(side?.inputs, "cluster", key)),
+  );
+  expect(before).toEqual([expect.stringMatching(/^v1\.13\./), expect.stringMatching(/^v1\.36\./)]);
+  expect(after).toEqual(before);
+}
+
 const since060: readonly string[] = ["fe4f3618", "50898b88"];
 const since050: readonly string[] = ["b0135dea", ...since060];
 
 const currentIndex = readFileSync(path.join(root, "index.ts"), "utf8");
 
+/** As after an owner has merged `Pulumi.prod.yaml`, which names no Talos any more. */
+const withoutTalosVersion = (stackFile: string): string =>
+  stackFile.replace(/^ +talosVersion: .*\n/m, "");
+
 const cases = [
   ...recordedReleases.map((release) => ({
     release,
-    program: "the current program",
-    run: previewRecorded,
+    program: "the current program and no talosVersion",
+    run: () => previewRecorded(release, withoutTalosVersion),
   })),
   // An owner may have kept the `index.ts` of the release.
   ...recordedReleases
@@ -132,6 +147,10 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
         !hasBucketKey(step) && !isFormerPrometheus(step) && !isMonitoringConfiguration(step),
     );
     expect(losses(steps)).toEqual([]);
+  });
+
+  it("keeps the versions of Talos and Kubernetes", () => {
+    expectSameVersions(preview.steps);
   });
 
   it("takes the key of the bucket from the applications, and keeps their jobs", () => {
@@ -233,6 +252,7 @@ it.each(since050)("keeps the machine of %s, and its shares", async (release) => 
   expect(code === 0 ? "" : `${stdout}${stderr}`).toBe("");
   expect([...losses(steps), ...unprotected(preview)]).toEqual([]);
   expect(machineConfigChanges(steps)).toEqual([[]]);
+  expectSameVersions(steps);
   expectSamePlaceOfNextcloud(steps, release === "b0135dea" ? 1 : 2);
 });
 
