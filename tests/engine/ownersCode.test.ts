@@ -41,7 +41,10 @@ const ownRequests = `import type { Plan } from "./config/features/plan";
   declare module "./config/features/plan" { interface Requests { own: number } }
   export const asks: Plan["asks"] = { own: [1], postgres: [] };`;
 
-/** Checks the types of files in a checkout, as `hybrid preview` does. @returns the compiler's errors */
+/** TypeScript 7 takes a fraction of the time. `releasedTypes.test.ts` uses TypeScript 5, as an owner does. */
+const nativeCompiler = path.join(root, "drills/node_modules/typescript-native/bin/tsc");
+
+/** Checks the types of files in a checkout, with the options of `hybrid preview`. @returns the compiler's errors */
 async function typeErrors(files: Readonly<Record<string, string>>): Promise<string> {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-types-"));
   try {
@@ -57,10 +60,9 @@ async function typeErrors(files: Readonly<Record<string, string>>): Promise<stri
     for (const [name, text] of Object.entries({ ...files, "all.json": JSON.stringify(project) })) {
       writeFileSync(path.join(directory, name), text);
     }
-    const compiler = require.resolve("typescript/bin/tsc");
     const { code, stdout, stderr } = await finished(
       process.execPath,
-      [compiler, "--project", "all.json"],
+      [nativeCompiler, "--project", "all.json"],
       { cwd: directory, env: process.env },
     );
     return code === 0 ? "" : `exit code ${code}: ${stdout}${stderr}`;
