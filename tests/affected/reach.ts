@@ -18,11 +18,13 @@ const listsTree = /(globSync|readdirSync)\((?!\s*(path\.join\(root, )?"\w+[/"])[
 /** The command line starts the lab as a process, for `hybrid lab` and for the stack `lab`. */
 const usesLab = /["` ]lab["` ]/;
 const namesPage = /\.md["'`]|["'`/]docs["'`/]/;
+/** Its report of the types also has the modules of the lab and the drills that a guide names. */
+const startsReport = /tools\/package\/report\.js/;
 
 const namesLayer = (text: string, layer: string): boolean =>
   new RegExp(`(["'\`]|\\}/|\\.\\./)${layer}/|(root|Directory), "${layer}"`).test(text);
 
-/** The tests, the lab and the drills read files of the tree. The product reads none outside of its layers. */
+/** The tests, the lab and the drills read files of the tree. The product reads none outside of its layers, except in `cli/schema`. */
 const isProduct = (file: string): boolean =>
   productLayers.includes(layerOf(file) ?? "") && !file.includes("/tests/");
 
@@ -32,10 +34,13 @@ function ownReach(file: string, text: string): readonly string[] {
   const reach = layer === undefined ? [] : [...withLowerLayers(layer)];
   // The offline engine starts the program and the pack.
   if (layer === "simulation" && startsProcess.test(text)) reach.push(...productLayers);
+  // It writes tables into pages, and gives their paths to the tests.
+  if (file.startsWith("cli/schema/")) reach.push(pages);
   if (isProduct(file)) return reach;
 
   if (startsProcess.test(text)) reach.push(...productLayers);
   if (isTest(file) && usesLab.test(text)) reach.push("lab");
+  if (startsReport.test(text)) reach.push(...layerNames);
   // The drills list only their own files, and pages.
   const readsTree = layer !== "drills" && listsTree.test(text);
   if (readsTree || file.startsWith("tests/tools/")) reach.push(wholeTree);
