@@ -148,8 +148,8 @@ describe("the variable that skips checkpoints", () => {
     },
   );
 
-  it("is set in the same way in the page's example", () => {
-    const page = readFileSync(path.join(directory, "README.md"), "utf8");
+  it.each(["README.md", "../plan-guard.md"])("is set in the same way in %s", (file) => {
+    const page = readFileSync(path.join(directory, file), "utf8");
     const commands = page.match(/(?<=```sh\n)[^`]+/g)?.join("") ?? "";
     expect(commands).toContain("pulumi preview");
     expect(faultsIn(commands)).toEqual([]);
