@@ -18,8 +18,8 @@ const listsTree = /(globSync|readdirSync)\((?!\s*(path\.join\(root, )?"\w+[/"])[
 /** The command line starts the lab as a process, for `hybrid lab` and for the stack `lab`. */
 const usesLab = /["` ]lab["` ]/;
 const namesPage = /\.md["'`]|["'`/]docs["'`/]/;
-/** Its report of the types also has the modules of the lab and the drills that a guide names. */
-const startsReport = /tools\/package\/report\.js/;
+/** It also reads the modules of the lab and the drills that a guide names. */
+const typeReport = "tools/package/report.js";
 
 const namesLayer = (text: string, layer: string): boolean =>
   new RegExp(`(["'\`]|\\}/|\\.\\./)${layer}/|(root|Directory), "${layer}"`).test(text);
@@ -40,7 +40,7 @@ function ownReach(file: string, text: string): readonly string[] {
 
   if (startsProcess.test(text)) reach.push(...productLayers);
   if (isTest(file) && usesLab.test(text)) reach.push("lab");
-  if (startsReport.test(text)) reach.push(...layerNames);
+  if (text.includes(typeReport)) reach.push(...layerNames);
   // The drills list only their own files, and pages.
   const readsTree = layer !== "drills" && listsTree.test(text);
   if (readsTree || file.startsWith("tests/tools/")) reach.push(wholeTree);
