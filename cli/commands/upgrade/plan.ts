@@ -1,6 +1,7 @@
 import { nodeDocuments } from "../../../components/talos/machineDocuments";
 import type { Json } from "../../../config/base/json";
 import { patchesOf } from "../../../config/deployed/state/nodes";
+import { deployedVersions } from "../../../config/deployed/state/versions";
 import { clusterMtu } from "../../../config/model/network/mtuChain";
 import { needsReboot } from "../../deploy/guard/restarts";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -9,7 +10,7 @@ import { machineOf } from "../../deploy/nodes/machine";
 import { soldOut } from "../../deploy/nodes/newMachines";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
 import { pulumiOf } from "../../deploy/nodes/programs";
-import type { UpgradeStep } from "../../deploy/nodes/upgradeSteps";
+import type { UpgradeStep, UpgradeTarget } from "../../deploy/nodes/upgradeSteps";
 import { policyPack } from "../../stack/state/runEngine";
 import { deprecatedApisIn } from "./deprecatedApis";
 import { type DrainForecast, forecastDrain, readDrainObjects } from "./drainForecast";
@@ -73,8 +74,11 @@ export function rescaleRefusals(context: NodeContext): Promise<readonly string[]
 }
 
 /** The nodes that the last step reboots, such as for their first device. */
-export function lastReboots(context: NodeContext): readonly string[] {
-  const { settings, resources } = context;
+export function lastReboots(context: NodeContext, target: UpgradeTarget): readonly string[] {
+  const { resources } = context;
+  // Without a version in the stack file, the settings have that of a new cluster.
+  const cluster = { ...context.settings.cluster, ...deployedVersions(resources), ...target };
+  const settings = { ...context.settings, cluster };
   return settings.nodes.flatMap((node) => {
     const urn = configurationUrn(context, node.name);
     const old = patchesOf((resources.find((one) => one.urn === urn)?.inputs ?? {}) as Json);

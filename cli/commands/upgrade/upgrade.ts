@@ -113,7 +113,7 @@ export async function upgrade(
   }
   const goal = describeTarget(target, steps);
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);
-  terminal.print(`\n${planText(settings, steps, drains, lastReboots(context))}\n`);
+  terminal.print(`\n${planText(settings, steps, drains, lastReboots(context, target))}\n`);
   if (isNew) await showDeprecatedApis(context, steps);
   refuseUpgrade(refusals);
 

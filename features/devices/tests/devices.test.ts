@@ -6,12 +6,13 @@ import { features } from "../..";
 import { lastReboots } from "../../../cli/commands/upgrade/plan";
 import { planText } from "../../../cli/commands/upgrade/planText";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
+import type { UpgradeTarget } from "../../../cli/deploy/nodes/upgradeSteps";
 import { restartLines } from "../../../cli/deploy/preview/edits";
 import type { PreviewEvents } from "../../../cli/deploy/preview/events";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { type Json, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { previousTalos } from "../../../config/base/versions";
+import { newestTalos, previousTalos } from "../../../config/base/versions";
 import { validate } from "../../../config/validate";
 import { packViolations } from "../../../tests/features/packViolations";
 import { planFaults } from "../../../tests/features/planFaults";
@@ -275,18 +276,24 @@ describe("a cluster in which two applications on one VM ask for devices", () => 
   });
 
   it("names the reboot in the plan of the upgrade that installs the driver", () => {
-    const rebootsFrom = (requests: readonly Request[]) => {
-      const resources = ["home-0", "home-1", "home-2"].map((node) => ({
+    const rebootsFrom = (requests: readonly Request[], target: UpgradeTarget = {}) => {
+      const configurations = ["home-0", "home-1", "home-2"].map((node) => ({
         urn: `${resourceType.configurationApply}::${node}`,
         inputs: patchesOf(requests, node),
       }));
+      const cluster = { talosVersion: previousTalos, kubernetesVersion: "v1.36.3" };
       const context = {
-        settings: validate(sections, features).settings,
-        resources,
+        settings: validate({ ...sections, cluster: { name: "main", ...target } }, features)
+          .settings,
+        resources: [
+          ...configurations,
+          { urn: "main", type: resourceType.hybridCluster, inputs: { cluster } },
+        ],
       } as unknown as NodeContext;
-      return planText(context.settings, [], [], lastReboots(context)).match(/\S+ reboots/g);
+      return planText(context.settings, [], [], lastReboots(context, target)).match(/\S+ reboots/g);
     };
     expect([rebootsFrom(before), rebootsFrom(after)]).toEqual([["home-1 reboots"], null]);
+    expect(rebootsFrom(before, { talosVersion: newestTalos })).toBeNull();
   });
 
   it("names the reboot in the plan, also for the removal, until Talos 1.14", () => {
