@@ -1,10 +1,8 @@
-import { lstatSync } from "node:fs";
 import path from "node:path";
-import { replaceFile } from "../../base/files/newFile";
-import { tryRead } from "../../base/files/tryRead";
+import { isTaken, replaceFile } from "../../base/files/newFile";
 import type { StackContext } from "../../stack/context";
 import { privateMode } from "../../stack/keysFolder";
-import { npmrcName, withMissingSettings } from "../../stack/project/npmrc";
+import { editableNpmrc, npmrcName, withMissingSettings } from "../../stack/project/npmrc";
 import type { Archive } from "./archive";
 
 /**
@@ -19,16 +17,14 @@ export function restoreNpmrc(
   if (savedFile === undefined) return;
   const saved = Buffer.from(savedFile.base64, "base64");
   const file = path.join(directory, npmrcName);
-  const status = lstatSync(file, { throwIfNoEntry: false });
-  if (status === undefined) {
+  if (!isTaken(file)) {
     replaceFile(file, saved, privateMode);
     return;
   }
-  // A link can lead to the settings of other projects.
-  const own = status.isFile() ? tryRead(file) : undefined;
+  const own = editableNpmrc(directory);
   if (own === undefined) {
     terminal.print(
-      `${npmrcName}: is a link or unreadable, so it is kept, without the settings of the backup`,
+      `${npmrcName}: is a link, unreadable or not UTF-8, so it is kept, without the settings of the backup`,
     );
     return;
   }

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { packageDirectory, projectDirectory } from "../../../config/base/root";
 import { parseYaml } from "../../../config/file/yamlText";
@@ -9,6 +9,7 @@ import { createFile, isTaken, rewriteFile } from "../../base/files/newFile";
 import {
   allowedGit,
   allowGitSetting,
+  editableNpmrc,
   npmrcName,
   withMissingSettings,
 } from "../../stack/project/npmrc";
@@ -54,7 +55,7 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
     return ["root", "all"].includes(allowedGit(directory) ?? "")
       ? []
       : [
-          `${name} was kept. For 'npm ci' to install hybrid from Git, set ${allowGitSetting} in it.`,
+          `${name} was kept. For 'npm ci' to install hybrid from Git, set ${allowGitSetting} in it, and save it as UTF-8.`,
         ];
   }
   const file = path.join(directory, name);
@@ -76,10 +77,10 @@ function todoFor(directory: string, name: string, wanted: string): readonly stri
 
 /** Adds our setting to an owner's `.npmrc` that lacks its key. @returns whether it was written */
 function completeNpmrc(directory: string): boolean {
-  const file = path.join(directory, npmrcName);
-  // A link can lead to the settings of other projects.
-  if (!lstatSync(file).isFile() || allowedGit(directory) !== undefined) return false;
-  rewriteFile(file, withMissingSettings(readFileSync(file), Buffer.from(allowGitSetting)));
+  const own = editableNpmrc(directory);
+  if (own === undefined || allowedGit(directory) !== undefined) return false;
+  const completed = withMissingSettings(own, Buffer.from(allowGitSetting));
+  rewriteFile(path.join(directory, npmrcName), completed);
   return true;
 }
 

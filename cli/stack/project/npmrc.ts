@@ -1,3 +1,4 @@
+import { lstatSync } from "node:fs";
 import path from "node:path";
 import { tryRead } from "../../base/files/tryRead";
 
@@ -21,7 +22,11 @@ interface Setting {
 
 const unquoted = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/, "$2");
 
+/** npm reads only UTF-8, so it finds no setting in such a file. */
+const isUtf16 = (npmrc: Buffer): boolean => npmrc.includes(0);
+
 function settingsIn(npmrc: Buffer): readonly Setting[] {
+  if (isUtf16(npmrc)) return [];
   const lines = npmrc.toString().split(/[\r\n]+/);
   return lines.flatMap((line) => {
     const [, key, value = ""] = /^\s*([^\s;#=][^;#=]*)(?:=([^;#]*))?/.exec(line) ?? [];
@@ -29,6 +34,13 @@ function settingsIn(npmrc: Buffer): readonly Setting[] {
     // `key[]` adds a value to the list `key`.
     return [{ key: unquoted(key).replace(/\[\]$/, ""), value: unquoted(value), line: line.trim() }];
   });
+}
+
+/** The project's file, if a command may add lines to it. A link can lead to the settings of other projects. */
+export function editableNpmrc(directory: string): Buffer | undefined {
+  const file = path.join(directory, npmrcName);
+  const npmrc = lstatSync(file, { throwIfNoEntry: false })?.isFile() ? tryRead(file) : undefined;
+  return npmrc === undefined || isUtf16(npmrc) ? undefined : npmrc;
 }
 
 /** Appends the lines of `offered` whose keys `own` does not set, with the line ends of `own`. */

@@ -15,7 +15,7 @@ import type { Archive } from "../../../cli/backups/state/archive";
 import { writeFetchedProject } from "../../../cli/backups/state/fetchProject";
 import { replaceProject } from "../../../cli/backups/state/restoreProject";
 import { writeProjectFiles } from "../../../cli/deploy/interview/project";
-import { installCommand } from "../../../cli/stack/project/npmrc";
+import { installCommand, withMissingSettings } from "../../../cli/stack/project/npmrc";
 import { runSync } from "../../../config/base/processes";
 import { fakeContext, fakeMachine } from "../../support/runHybrid";
 
@@ -33,6 +33,8 @@ afterEach(() => {
 const text = (): string => readFileSync(npmrc, "utf8");
 const mode = (): number => statSync(npmrc).mode & 0o777;
 const sheet = { project: "hybrid", stack: "main", identity: "AGE-SECRET-KEY-1" };
+
+const inUtf16 = Buffer.from("\ufefffund=false\r\n", "utf16le");
 
 function linkToUsersFile(): void {
   writeFileSync(path.join(home, "user.npmrc"), "fund=false\n");
@@ -71,6 +73,12 @@ describe("'hybrid init'", () => {
     linkToUsersFile();
     const { todos } = writeProjectFiles(directory);
     expect([text(), todos]).toEqual(["fund=false\n", [expect.stringContaining("allow-git=root")]]);
+  });
+
+  it("adds no UTF-8 to a file in UTF-16, and names the encoding", () => {
+    writeFileSync(npmrc, inUtf16);
+    const { todos } = writeProjectFiles(directory);
+    expect([readFileSync(npmrc), todos]).toEqual([inUtf16, [expect.stringContaining("as UTF-8")]]);
   });
 });
 
@@ -125,6 +133,18 @@ describe.each<readonly [string, (context: Context) => unknown]>([
     expect(restore()).toContain(".npmrc: is a link");
     expect(text()).toBe("fund=false\n");
   });
+
+  it("adds no UTF-8 to a file in UTF-16", () => {
+    writeFileSync(npmrc, inUtf16);
+    expect(restore()).toContain("not UTF-8");
+    expect(readFileSync(npmrc)).toEqual(inUtf16);
+  });
+});
+
+it("takes no line from an .npmrc in UTF-16", () => {
+  expect(withMissingSettings(Buffer.from("audit=false\n"), inUtf16).toString()).toBe(
+    "audit=false\n",
+  );
 });
 
 it.each([
