@@ -6,6 +6,7 @@ import { refuseSeveral, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import type { StackContext } from "../../stack/context";
 import { mayBeDeployed } from "../../stack/selectStack";
+import { namedVersions } from "../../stack/state/clusterVersions";
 import type { ClusterObjects } from "./livePlacement";
 import type { ClusterMap } from "./model";
 import { clusterMap, mapPage } from "./page";
@@ -24,14 +25,22 @@ async function deployedObjects(context: StackContext): Promise<ClusterObjects | 
   return readCluster((await context.administrator()).cluster.impatient);
 }
 
+/** For a stack that may be deployed, but was not read. */
+function versionNotes(context: StackContext): readonly string[] {
+  if (namedVersions(context).talosVersion !== undefined) return [];
+  return [
+    "The stack file has no talosVersion, so this page names the Talos of a new cluster. A deployed one keeps its own.",
+  ];
+}
+
 async function mapOf(context: Invocation<Options>): Promise<ClusterMap> {
   const { directory, stack, options, settings, terminal } = context;
   if (options.kubeconfig !== undefined) {
     process.env["KUBECONFIG"] = options.kubeconfig;
     return clusterMap(settings, await readCluster(context.cluster));
   }
-  if (options.offline || !mayBeDeployed(readStackFile(directory, stack)))
-    return clusterMap(settings);
+  if (!mayBeDeployed(readStackFile(directory, stack))) return clusterMap(settings);
+  if (options.offline) return clusterMap(settings, undefined, versionNotes(context));
   terminal.note("reading the cluster; --offline skips it …");
   try {
     return clusterMap(settings, await deployedObjects(context));
@@ -40,6 +49,7 @@ async function mapOf(context: Invocation<Options>): Promise<ClusterMap> {
     terminal.warn(`the map shows only the stack file: ${messageOf(error)}`);
     return clusterMap(settings, undefined, [
       "The cluster could not be read. This page shows the plan of the stack file, not what runs now.",
+      ...versionNotes(context),
     ]);
   }
 }

@@ -56,6 +56,14 @@ it("warns and draws the stack file if the cluster cannot be read, and skips it w
   expect(page()).toContain("could not be read");
 });
 
+it("does not pass the Talos of a new cluster off as that of an unread one", async () => {
+  const note = "names the Talos of a new cluster";
+  await map();
+  expect(page()).not.toContain(note);
+  await map("--offline");
+  expect(page()).toContain(note);
+});
+
 it.each([
   ["--output Pulumi.main.yaml", "--output: expected a file name that ends in .html"],
   ["--offline --output Pulumi.main.yaml/a.html", "cannot be written"],
