@@ -8,7 +8,7 @@ export function withDefaultTalos(sections: Sections): Sections {
   const { cluster } = sections;
   if (!isRecord(cluster)) return sections;
   const { talosVersion: named, kubernetesVersion } = cluster;
-  if ((named ?? undefined) !== undefined || typeof kubernetesVersion !== "string") return sections;
+  if (named !== undefined || typeof kubernetesVersion !== "string") return sections;
   const talosVersion = defaultTalosFor(kubernetesVersion);
   if (talosVersion === newestTalos) return sections;
   return { ...sections, cluster: { ...cluster, talosVersion } };

@@ -17,6 +17,17 @@ it.each([
   expect(validate(settingsInput({ cluster })).settings?.cluster.talosVersion).toBe(talosVersion);
 });
 
+// In a deployed cluster, null hides the version of the state.
+it.each(["v1.32.9", "v1.36.8"])(
+  "refuses null as the Talos for Kubernetes %s",
+  (kubernetesVersion) => {
+    const { problems } = validate(
+      settingsInput({ cluster: { talosVersion: null, kubernetesVersion } }),
+    );
+    expect(problems.map(({ path }) => path)).toEqual(["cluster.talosVersion"]);
+  },
+);
+
 it.each([
   ["a deployed cluster", {}, state, deployed, 0],
   [
