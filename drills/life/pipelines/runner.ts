@@ -64,7 +64,7 @@ export class Runner {
   #writePrograms(): void {
     const scripts = {
       npm: `env | grep -qE '^(PULUMI_CONFIG_PASSPHRASE|NOTES_TOKEN|RCLONE.*TOKEN)=' && echo ${secretAtInstall}
-        test "$*" = "ci --allow-git=root" && ln -s ${shellWord(path.join(root, "node_modules"))} .`,
+        [[ $* =~ ^ci( --allow-git=root)?$ ]] && ln -s ${shellWord(path.join(root, "node_modules"))} .`,
       gh: 'echo "gh $*" && cat "${@: -1}"',
     };
     mkdirSync(this.at("bin"));
