@@ -176,6 +176,13 @@ describe("a command", () => {
     expect(stderr).toMatch(/^plugin talos .*checksum is not the published one.*Fix: /m);
   });
 
+  it("installs no plugin without a published checksum, warns, and goes on", async () => {
+    faults = { "talos sums": () => "<html>Log in</html>" };
+    const { stderr, calls } = await hybrid("up --stack main");
+    expect(stderr).toMatch(/^warning: plugin talos .*has no checksum/m);
+    expect(calls).toContainEqual(expect.stringMatching(/^pulumi /));
+  });
+
   it("warns of a failed download, and goes on", async () => {
     faults = { "hcloud sums": 503 };
     const { stderr, calls } = await hybrid("up --stack main");

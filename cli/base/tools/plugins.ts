@@ -28,7 +28,7 @@ class ChecksumError extends Error {}
  * Downloads the file that the engine would find through GitHub's API, which limits anonymous callers.
  *
  * @returns its path
- * @throws ChecksumError unless it has the published checksum
+ * @throws ChecksumError if it has another checksum than the published one
  */
 async function fetchPlugin(
   name: string,
@@ -48,11 +48,14 @@ async function fetchPlugin(
   const [file, sha256] = [path.join(directory, archive), await download(archive)];
   // The releases of hcloud, random and talos have only SHA-1.
   const expected = publishedSum(list, archive) ?? publishedSum(list, archive, 40);
+  // Unlike another checksum, this is no sign of a changed file.
+  if (expected === undefined)
+    throw new Error(`${archive}: has no checksum, expected one in ${sums}`);
   const found =
-    expected?.length === 40 ? createHash("sha1").update(readFileSync(file)).digest("hex") : sha256;
+    expected.length === 40 ? createHash("sha1").update(readFileSync(file)).digest("hex") : sha256;
   if (found === expected) return file;
   throw new ChecksumError(
-    `${archive}: its checksum is not the published one, got ${found}, expected ${expected ?? `one in ${sums}`}`,
+    `${archive}: its checksum is not the published one, got ${found}, expected ${expected}`,
   );
 }
 
