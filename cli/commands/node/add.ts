@@ -171,7 +171,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   if (args[0] === undefined) {
     // The image must have the release that a deployed cluster runs.
     if (mayBeDeployed(text)) await invocation.prepare({ tools: ["pulumi"] });
-    const [talosVersion] = await talosVersionsOf(invocation);
+    const [talosVersion] = await talosVersionsOf(invocation, terminal.warn);
     const steps = bootSteps(talosVersion);
     terminal.print([...steps, `Next: hybrid node add <address> --stack ${stack}`].join("\n"));
     return exitCodes.success;

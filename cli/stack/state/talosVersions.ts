@@ -28,12 +28,12 @@ function writtenVersions({ directory, stack }: Context): Written | undefined {
   }
 }
 
-/** Empty before the first deployment, and if the state cannot be read. */
-async function deployedTalos({ pulumi }: Context): Promise<string> {
+/** Empty before the first deployment. Undefined if the state cannot be read. */
+async function deployedTalos({ pulumi }: Context): Promise<string | undefined> {
   try {
     return deployedVersions((await pulumi.state()).deployment.resources)?.talosVersion ?? "";
   } catch (error) {
-    if (error instanceof UnavailableError) return "";
+    if (error instanceof UnavailableError) return undefined;
     throw error;
   }
 }
@@ -41,13 +41,24 @@ async function deployedTalos({ pulumi }: Context): Promise<string> {
 /**
  * The Talos that a stack plans, then the deployed one if that is known. Unlike `plannedSettings`, this also takes a
  * stack file with problems.
+ *
+ * @param warn gets a line if neither the stack file nor a readable state has the release
  */
-export async function talosVersionsOf(context: Context): Promise<readonly [string, ...string[]]> {
+export async function talosVersionsOf(
+  context: Context,
+  warn?: (line: string) => void,
+): Promise<readonly [string, ...string[]]> {
   // Its simulated nodes get the tools that can be built from source.
   if (context.stack === labStack) return [previousTalos];
   const written = writtenVersions(context);
   if (written === undefined) return [newestTalos];
   const deployed = written.mayHaveState ? await deployedTalos(context) : "";
   const planned = written.talosVersion || deployed || defaultTalosFor(written.kubernetesVersion);
-  return deployed === "" ? [planned] : [planned, deployed];
+  if (deployed === undefined && written.talosVersion === "") {
+    warn?.(
+      `hybrid:cluster.talosVersion: is not set, and the state cannot be read, so this assumes ${planned}. ` +
+        "Fix: if the cluster is deployed, log in to its state backend, or set the release that it runs",
+    );
+  }
+  return deployed ? [planned, deployed] : [planned];
 }
