@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import path from "node:path";
 import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { parse } from "yaml";
+import { trialSummaryOf } from "../../../cli/commands/init/summary";
 import { decrypt, encrypt, readIdentities } from "../../../cli/backups/state/encryption";
 import { loadBackupSettings } from "../../../cli/backups/state/settings";
 import { optionWords } from "../../../cli/commandLine/alias";
@@ -222,8 +223,16 @@ it("writes a trial without a vendor, a tool or a key, and keeps the files that e
   );
   expect(files()).toMatchObject(own);
   expect(read("Pulumi.trial.yaml")).toContain("ns1.mine.test");
-  expect(printed).toMatch(/no security updates[^]*never run[^]*no way back[^]*before 'hybrid up'/);
+  expect(printed).not.toContain("security updates");
   expect([world().requests, existsSync(at("keys"))]).toEqual([[], false]);
+});
+
+it("names the versions without security updates in a trial that exists", async () => {
+  const cluster = "{ name: trial, kubernetesVersion: v1.32.9 }";
+  writeFileSync(at("Pulumi.trial.yaml"), `config:\n  hybrid:cluster: ${cluster}\n`);
+  expect(trialSummaryOf(at("."), "trial", []).join("\n")).toMatch(
+    /Talos 1\.13 gets no security updates[^]*no way back[^]*before 'hybrid up'[^]*Kubernetes 1\.32 gets no/,
+  );
 });
 
 it("adds only the files of a project to a stack file that was copied", async () => {
