@@ -306,10 +306,12 @@ async function powerFailure(ground: Ground): Promise<void> {
     textAt(await node.get("volumestatus", `e-disk-${uuids.photos}`), "phase"),
     "missing",
   );
+  // talosctl 1.14 prints no header for one node.
+  const listing = await node.run(`talosctl list ${photosPath} 2>&1 || true`);
   context.check(
     "its mount point is an empty directory",
-    (await node.run(`talosctl list ${photosPath} 2>&1 || true`)).match(/\S+$/gm),
-    ["NAME", "."],
+    listing.replace(/^NODE +NAME\n/, "").match(/\S+$/gm),
+    ["."],
   );
   await plug(ground, "photos", 3);
   await expectMount(ground, uuids.photos);
