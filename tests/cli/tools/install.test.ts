@@ -22,13 +22,7 @@ import { runOn } from "../../support/otherMachine";
 import { fillToolCache } from "../../support/toolCache";
 
 const arch = process.arch === "arm64" ? "arm64" : "amd64";
-const pluginList = JSON.stringify(
-  Object.entries(plugins).map(([name, { version }]) => ({ name, version })),
-);
-/** As Pulumi, it has every plugin. */
-const program = Buffer.from(
-  `#!/bin/sh\n[ "$1" = plugin ] && echo '${pluginList}' || echo released\n`,
-);
+const program = Buffer.from("#!/bin/sh\necho released\n");
 const sha256 = (data: Buffer): string => createHash("sha256").update(data).digest("hex");
 const temporary = mkdtempSync(path.join(tmpdir(), "hybrid tools-"));
 const newDirectory = (): string => mkdtempSync(path.join(temporary, "d-"));
@@ -296,7 +290,13 @@ describe("'hybrid tools' on a Mac", () => {
   const hybridTools = (...options: readonly string[]) =>
     runOn("darwin-arm64", ["cli/main.ts", "tools", ...options], {
       cwd: directory,
-      env: { PATH: bin, HYBRID_CACHE: cache, RELEASE_MIRROR: mirror },
+      env: { PATH: bin, HYBRID_CACHE: cache, RELEASE_MIRROR: mirror, PULUMI_HOME: pulumiHome },
+    });
+  /** It has every plugin. */
+  const pulumiHome = newDirectory();
+  for (const [name, { version }] of Object.entries(plugins))
+    mkdirSync(path.join(pulumiHome, "plugins", `resource-${name}-v${version}`), {
+      recursive: true,
     });
 
   beforeEach(() => {
@@ -358,10 +358,7 @@ describe("'hybrid tools' on a Mac", () => {
       if (deployed === "") return;
       const inputs = { cluster: { talosVersion: deployed, kubernetesVersion: "v1.36.8" } };
       const state = stateText([{ urn: "cluster", type: resourceType.hybridCluster, inputs }]);
-      script(
-        "pulumi",
-        `case "$*" in *export*) echo '${state}' ;; plugin*) echo '${pluginList}' ;; *) echo v9.0.0 ;; esac`,
-      );
+      script("pulumi", `case "$*" in *export*) echo '${state}' ;; *) echo v9.0.0 ;; esac`);
       script("pulumi-language-nodejs", "");
     }
 
