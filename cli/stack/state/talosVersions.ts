@@ -53,7 +53,8 @@ export async function talosVersionsOf(
   const written = writtenVersions(context);
   if (written === undefined) return [newestTalos];
   const deployed = written.mayHaveState ? await deployedTalos(context) : "";
-  const planned = written.talosVersion || deployed || defaultTalosFor(written.kubernetesVersion);
+  const known = [written.talosVersion, deployed].find(Boolean);
+  const planned = known ?? defaultTalosFor(written.kubernetesVersion);
   if (deployed === undefined && written.talosVersion === "") {
     warn?.(
       `hybrid:cluster.talosVersion: is not set, and the state cannot be read, so this assumes ${planned}. ` +

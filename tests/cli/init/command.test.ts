@@ -227,7 +227,7 @@ it("writes a trial without a vendor, a tool or a key, and keeps the files that e
   expect([world().requests, existsSync(at("keys"))]).toEqual([[], false]);
 });
 
-it("names the versions without security updates in a trial that exists", async () => {
+it("names the versions without security updates in a trial that exists", () => {
   const cluster = "{ name: trial, kubernetesVersion: v1.32.9 }";
   writeFileSync(at("Pulumi.trial.yaml"), `config:\n  hybrid:cluster: ${cluster}\n`);
   expect(trialSummaryOf(at("."), "trial", []).join("\n")).toMatch(
