@@ -55,6 +55,12 @@ export function edited(stackFile: string, edit: (sections: Sections) => void): s
   return stringify(file);
 }
 
+/** The stack file of the lab names no Talos, so the key is added before that of Kubernetes. */
+function withTalosKey(stackFile: string): string {
+  if (stackFile.includes("talosVersion: ")) return stackFile;
+  return stackFile.replace(/^( +)kubernetesVersion: /m, "$1talosVersion: unset\n$&");
+}
+
 /** A stack file with other values; `undefined` removes a key. */
 export const withValues = (
   stackFile: string,
@@ -63,5 +69,5 @@ export const withValues = (
   Object.entries(values).reduce(
     (text, [key, value]) =>
       text.replace(new RegExp(`${key}: .*`), value === undefined ? "" : `${key}: ${value}`),
-    stackFile,
+    "talosVersion" in values ? withTalosKey(stackFile) : stackFile,
   );
