@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { createInterface } from "node:readline";
-import { parse, stringify } from "yaml";
+import { parse, parseDocument, stringify } from "yaml";
 import type { Stage } from "../../grounds/cluster/stage";
 import type { Finished } from "../../../lab/lab";
 
@@ -55,19 +55,16 @@ export function edited(stackFile: string, edit: (sections: Sections) => void): s
   return stringify(file);
 }
 
-/** The stack file of the lab names no Talos, so the key is added before that of Kubernetes. */
-function withTalosKey(stackFile: string): string {
-  if (stackFile.includes("talosVersion: ")) return stackFile;
-  return stackFile.replace(/^( +)kubernetesVersion: /m, "$1talosVersion: unset\n$&");
-}
-
-/** A stack file with other values; `undefined` removes a key. */
-export const withValues = (
+/** A stack file with other values in `hybrid:cluster`, by keys such as `gate.timeoutSeconds`; `undefined` removes a key. */
+export function withValues(
   stackFile: string,
-  values: Readonly<Record<string, string | undefined>>,
-): string =>
-  Object.entries(values).reduce(
-    (text, [key, value]) =>
-      text.replace(new RegExp(`${key}: .*`), value === undefined ? "" : `${key}: ${value}`),
-    "talosVersion" in values ? withTalosKey(stackFile) : stackFile,
-  );
+  values: Readonly<Record<string, string | number | undefined>>,
+): string {
+  const document = parseDocument(stackFile);
+  for (const [key, value] of Object.entries(values)) {
+    const keys = ["config", "hybrid:cluster", ...key.split(".")];
+    if (value === undefined) document.deleteIn(keys);
+    else document.setIn(keys, value);
+  }
+  return document.toString();
+}

@@ -59,7 +59,7 @@ async function runInto(
   machine: string,
 ): Promise<Finished> {
   const faults = new TalosFaults(context.stage.lab.world);
-  configure(context, { timeoutSeconds: "10" });
+  configure(context, { "gate.timeoutSeconds": 10 });
   faults.inject({ kind, machine, times: 1 });
   let finished: Finished = { code: 0, output: "" };
   await context.eventually(
