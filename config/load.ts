@@ -5,7 +5,6 @@ import { loadedFeatures } from "./model/apps/inCode";
 import { withKeptVersions } from "./deployed/apps/keptVersions";
 import { restoredImages } from "./base/pulumi/restoreRun";
 import { storedSecretKeys } from "./model/apps/storedSecrets";
-import { appStorageBudget } from "./checks/applications/storageBudget";
 import type { PartialSettings } from "./checks/common/check";
 import { dnsTokenProblems } from "./checks/dns/provider";
 import { toleranceOfRun } from "./checks/common/tolerance";
@@ -213,7 +212,7 @@ function readConfig(
   );
   if (settings === undefined || problems.length > 0) {
     onRejected?.(valid);
-    throw new ConfigError([...problems, ...appStorageBudget(valid)], stack, file);
+    throw new ConfigError(problems, stack, file);
   }
   // Applications in TypeScript can read each of them.
   const storedKeys = Object.keys(pulumi.runtime.allConfig()).flatMap(

@@ -3,7 +3,6 @@ import type { AppSettings } from "../../config/sections/app";
 import { isRestore } from "../../config/base/pulumi/restoreRun";
 import { checks } from "../../config/checks";
 import { completeAppsOf, duplicates } from "../../config/checks/common/appEntries";
-import { appStorageBudget } from "../../config/checks/applications/storageBudget";
 import type { PartialSettings } from "../../config/checks/common/check";
 import { toleranceOfRun, withTolerance } from "../../config/checks/common/tolerance";
 import { ConfigError, formatProblem } from "../../config/problems/configError";
@@ -148,7 +147,7 @@ async function checkApps(settings: Settings, refusesOnlyData = false): Promise<v
   ];
   for (const warning of warnings) await warn(warning);
   if (refused.length === 0) return;
-  const error = new ConfigError([...refused, ...appStorageBudget(all)], pulumi.getStack());
+  const error = new ConfigError(refused, pulumi.getStack());
   if (ofData.length > 0) asGuardRefusal(error);
   throw error;
 }

@@ -149,7 +149,6 @@ describe("applications that 3ec78f5 deployed", () => {
     expect(code).not.toBe(0);
     for (const problem of [
       "only one pod can write to a volume",
-      "storage budget of 2 EUR a month",
       "which hybrid:apps[0].hostname has too",
       "no certificates below .lan",
       "got 70000",
