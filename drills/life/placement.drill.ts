@@ -48,8 +48,8 @@ function stackFile(): string {
 
 /** The messages of some rules about the subjects that contain a name. */
 const findings = (summary: string, rule: string, name: string): readonly string[] =>
-  [...summary.matchAll(new RegExp(`^ {4}(?:${rule})\\n {6}(.*)`, "gm"))]
-    .map(([, message = ""]) => message)
+  [...summary.matchAll(new RegExp(`^ {4}(?:${rule}): .*\\n((?: {6}.*\\n)+)`, "gm"))]
+    .flatMap(([, lines = ""]) => lines.match(/(?<=^ {6})(?!Fix: |To allow it).+/gm) ?? [])
     .filter((message) => message.split(": ")[0]?.includes(name));
 
 const namedNodes = (summary: string, name: string): readonly string[] =>

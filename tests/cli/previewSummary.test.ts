@@ -37,10 +37,36 @@ describe("the summary of a preview", () => {
       { isAccepted: false },
     );
     expect(text).toMatch(
-      /^## Stack `main`: refused\n\n### Violations\n\n +a-rule\n +port: is open/,
+      /^## Stack `main`: refused\n\n### Violations\n\n +a-rule: Its description.\n +port: is open/,
     );
     expect(text).toContain(offer);
-    expect(text).toMatch(/### Advisories\n\n +a-rule\n +wiki: is old\n/);
+    expect(text).toMatch(/### Advisories\n\n +a-rule: Its description.\n +wiki: is old\n/);
+  });
+
+  it("has a fix of several violations once, and each of their settings", () => {
+    const offer = (port: number): string =>
+      `To allow it, write in the stack file: hybrid:policy: {"openPorts":["${port}/tcp"]}`;
+    const findings = [1, 2, 2].map((port, index) =>
+      finding(`rule ${index}: is open. Fix: close it\n${offer(port)}`, true),
+    );
+    const [, violations = ""] = summary({ findings }).split("\n\n### ");
+    expect(violations.split(/\n\s*/).slice(2)).toEqual([
+      ...[0, 1, 2].map((index) => `rule ${index}: is open.`),
+      "Fix: close it",
+      offer(1),
+      offer(2),
+    ]);
+  });
+
+  it("names another pack and its resource, and hides each value that it quotes", () => {
+    const foreign = { pack: "own", resource: "own:index:Disk mail" };
+    const message = 'Not "of-a".\nhas "of-b". Fix: drop "of-c" or hybrid:policy: {"a":"of-d"}';
+    const findings = [{ policy: "monthly-cost-is-shown", isMandatory: true, message, foreign }];
+    const text = summary({ findings });
+    expect(text).toMatch(
+      /### Violations\n\n +monthly-cost-is-shown \(pack own\): .*\n +own:index:Disk mail: has \[hidden]/,
+    );
+    expect(text).not.toMatch(/of-|### Cost/);
   });
 
   it("keeps users' text in its code block", () => {

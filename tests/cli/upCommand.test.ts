@@ -49,7 +49,11 @@ function preview(args: readonly string[], { env, stdio }: RunOptions, engine: En
   const lines = (values: readonly object[]): string =>
     values.map((value) => `${JSON.stringify(value)}\n`).join("");
   const diagnostics = (engine.warnings ?? []).map((message) => ({ severity: "warning", message }));
-  const cost = { policyName: "monthly-cost-is-shown", message: `Cost.\n${engine.cost ?? ""}` };
+  const cost = {
+    policyPackName: "hybrid-cluster",
+    policyName: "monthly-cost-is-shown",
+    message: `Cost.\n${engine.cost ?? ""}`,
+  };
   const events = [
     { resourcePreEvent: { metadata: { op: "create", type: added.type, urn: "a::b::c::new" } } },
     { policyEvent: cost },

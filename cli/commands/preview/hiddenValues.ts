@@ -40,6 +40,7 @@ export function valueHider(
         /"(?:\\.|[^"\\])*"(:(?! ))?/g,
         (text, ofKey?: string) => (!ofKey && hidesQuoted ? mask : text),
       );
+    if (isForeign) return message.split("\n").map(hideFound).join("\n");
     // The offered settings stay ready to paste.
     return message.replaceAll(
       /^(.*?)((?:\b[Ff]ix: |To allow it, ).*?|)(?=hybrid:policy: \{|$)/gm,

@@ -9,9 +9,9 @@ import {
   type PreviewEvents,
   providersGroup,
 } from "../../deploy/preview/events";
+import { detailsOf, findingLines, isCostReport } from "../../deploy/preview/findings";
 import { previewReport } from "../../deploy/preview/report";
 import type { GuardResult } from "../../deploy/up/guard";
-import { costPolicy } from "../../stack/state/engineOutput";
 import { valueHider } from "./hiddenValues";
 import { withoutDecrypted } from "../../../config/problems/decrypted";
 
@@ -71,18 +71,15 @@ export function summaryOf({
   guarded,
 }: Verdict): string {
   const hide = valueHider(sections, hasEncrypted);
-  const messages = (isShown: (policy: string, isMandatory: boolean) => boolean) =>
-    events.findings
-      .filter(({ policy, isMandatory }) => isShown(policy, isMandatory))
-      // The first line is the description of the policy.
-      .map(({ policy, message }) => ({ policy, text: message.replace(/^.*\n/, "") }));
+  const others = events.findings.filter((finding) => !isCostReport(finding));
   const findings = (level: boolean): string =>
-    messages((policy, isMandatory) => policy !== costPolicy && isMandatory === level)
-      .map(({ policy, text }) => `${policy}\n${hide(text).replaceAll(/^/gm, "  ")}`)
-      .join("\n");
+    findingLines(
+      others.filter(({ isMandatory }) => isMandatory === level),
+      hide,
+    ).join("\n");
   const cost = [
     ...(guarded ? [costChange(planCost(guarded.plan, guarded.today))] : []),
-    ...messages((policy) => policy === costPolicy).map(({ text }) => text),
+    ...events.findings.filter(isCostReport).map(detailsOf),
   ];
   const hasFailed = events.errors.length > 0 || (!isAccepted && !guarded && !isRejected(events));
   const warnings = events.warnings.map((one) => hide(one, !ownWarning.test(one)));

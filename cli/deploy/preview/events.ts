@@ -3,9 +3,10 @@ import { type Json, objectAt, objectsAt, textAt, valueAt } from "../../../config
 import { gatewayName } from "../../../config/model/network/gatewayListeners";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { RunFact } from "../../../config/base/pulumi/runFacts";
-import { typeOfUrn } from "../../../config/base/pulumi/urn";
+import { nameOfUrn, typeOfUrn } from "../../../config/base/pulumi/urn";
 import { toStrings } from "../../../config/base/values";
 import { groupBy } from "../../base/groupBy";
+import { ownPack } from "../../stack/state/engineOutput";
 import { type VersionChange, versionChanges } from "./versionChanges";
 
 /** Titles of components, by the last part of their type. */
@@ -69,7 +70,10 @@ export interface KeyEdit extends Pick<Subject, "kind" | "name"> {
 export interface PolicyFinding {
   readonly policy: string;
   readonly isMandatory: boolean;
+  /** Its first line is the description of the policy. */
   readonly message: string;
+  /** Only for another pack than ours, whose message need not name the resource, and has no known form. */
+  readonly foreign?: { readonly pack: string; readonly resource: string };
 }
 
 /** What the engine reported of one preview. */
@@ -185,6 +189,20 @@ function hostnamesAt(steps: readonly Json[], side: "old" | "new") {
   return { home, routed, listened };
 }
 
+function findingOf(event: Json): PolicyFinding {
+  const finding = {
+    policy: textAt(event, "policyName"),
+    isMandatory: textAt(event, "enforcementLevel") === "mandatory",
+    message: textAt(event, "message").trim(),
+  };
+  const [pack, urn] = [textAt(event, "policyPackName"), textAt(event, "resourceUrn")];
+  if (pack === ownPack) return finding;
+  // The engine puts the stack in the place of a missing or unknown resource.
+  const isOfStack = urn === "" || typeOfUrn(urn) === resourceType.stack;
+  const resource = isOfStack ? "the stack" : `${typeOfUrn(urn)} ${nameOfUrn(urn)}`;
+  return { ...finding, foreign: { pack, resource } };
+}
+
 /**
  * @param log event log of the engine: one JSON object a line
  * @param facts those of the same run
@@ -260,11 +278,7 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
     ),
     findings: eventsAt("policyEvent")
       .filter((event) => textAt(event, "policyName") !== "")
-      .map((event) => ({
-        policy: textAt(event, "policyName"),
-        isMandatory: textAt(event, "enforcementLevel") === "mandatory",
-        message: textAt(event, "message").trim(),
-      })),
+      .map(findingOf),
     errors,
     isRefusedByGuard: facts.some(({ isRefusedByGuard }) => isRefusedByGuard),
     // The output `custom` is undefined if an asynchronous function returns nothing.

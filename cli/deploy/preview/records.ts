@@ -10,9 +10,11 @@ import {
 import { recordTargets, scopeOf } from "../../../config/model/dns/recordTargets";
 import { providerZones } from "../../../config/model/dns/managedZones";
 import { isWithin } from "../../../config/sections/values/dnsNames";
-import { parseZones, zoneOf } from "../../../config/model/dns/parseZones";
+import { type ParsedRecord, parseZones, zoneOf } from "../../../config/model/dns/parseZones";
+import { isDecrypted, secretMask } from "../../../config/problems/decrypted";
 import type { Settings } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
+import { table } from "../../base/terminal/table";
 
 export const deployedAddresses = (outputs: Json): ReadonlyMap<string, string> =>
   new Map(
@@ -53,6 +55,29 @@ export function recordLines(
   );
 }
 
+/** A parsed record is spelt in another way than its setting, so `withoutDecrypted` can miss it. */
+const unlessEncrypted = (path: string, text: string): string =>
+  isDecrypted(path) ? secretMask : text;
+
+const valuesOf = ({ values }: ParsedRecord): readonly string[] =>
+  values.map(({ path, content }) => unlessEncrypted(path, content));
+
+/** The records of `hybrid:dns.zones` and of their zone files, as lines of a zone file. */
+export function staticLines(
+  settings: Settings,
+  isShown: (record: ParsedRecord) => boolean,
+): readonly string[] {
+  const records = parseZones(settings.dns).zones.flatMap((zone) => zone.records.filter(isShown));
+  const rows = records.flatMap((record) => {
+    const name = unlessEncrypted(`${record.path}.name`, `${record.name}.`);
+    return valuesOf(record).map((value) => [name, String(record.ttlSeconds), record.type, value]);
+  });
+  if (rows.length === 0) return [];
+  return table(rows)
+    .split("\n")
+    .map((line) => line.trim());
+}
+
 /** Names on indented lines of at most 100 characters. */
 const nameLines = (names: readonly string[]): readonly string[] =>
   (names.join(", ").match(/\S.{0,95}(?= |$)|\S+/g) ?? []).map((line) => `  ${line}`);
@@ -79,7 +104,7 @@ export function managedLines(
     // ExternalDNS leaves these records as they are.
     const written = (zone?.records ?? [])
       .filter((one) => one.name === name && ["A", "AAAA", "CNAME"].includes(one.type))
-      .map((one) => `${one.type} ${one.values.map(({ content }) => content).join(", ")}`);
+      .map((one) => `${one.type} ${valuesOf(one).join(", ")}`);
     if (written.length > 0) return `${written.join(", ")} (a record in hybrid:dns.zones)`;
     const place = zone ? "on its name servers" : `at ${provider}`;
     return `${type} ${values.join(", ")} (${place}${withRoute.includes(name) ? "" : ", once a route has the name"})`;

@@ -11,19 +11,12 @@ import type { Settings } from "../../../config/sections/settings";
 import { splitOffer } from "../../../policies/engine/stackFileLine";
 import { groupBy } from "../../base/groupBy";
 import { table } from "../../base/terminal/table";
-import { costPolicy } from "../../stack/state/engineOutput";
 import { backupLines } from "./backups";
 import { accessLines, editLines, lanLines, publicLines, restartLines, riskLines } from "./edits";
-import {
-  isRejected,
-  isStopped,
-  type PolicyFinding,
-  type PreviewedChange,
-  type PreviewEvents,
-  signs,
-} from "./events";
-import { fixesIn, offeredSection } from "./fixes";
-import { entryNodeLines, homeLines, managedLines, recordLines } from "./records";
+import { isRejected, isStopped, type PreviewedChange, type PreviewEvents, signs } from "./events";
+import { detailsOf, findingLines, isCostReport } from "./findings";
+import { offeredSection } from "./offers";
+import { entryNodeLines, homeLines, managedLines, recordLines, staticLines } from "./records";
 import { supportLines } from "./support";
 import { downgradeWarnings } from "./versionChanges";
 import { withoutDecrypted } from "../../../config/problems/decrypted";
@@ -85,6 +78,23 @@ function hostnameSections(
   ];
 }
 
+/** The records of `hybrid:dns.zones` that are new or change. The edited keys lack those of a zone file. */
+function staticRecordSection(
+  settings: Settings,
+  { changes }: PreviewEvents,
+  isWhole: boolean,
+): readonly string[] {
+  const written = new Set(
+    changes
+      .filter(({ kind }) => kind === "ClusterRRset")
+      .map(({ after }) => `${textAt(after, "spec", "name")} ${textAt(after, "spec", "type")}`),
+  );
+  return section(
+    "Static DNS records",
+    staticLines(settings, ({ name, type }) => isWhole || written.has(`${name}. ${type}`)),
+  );
+}
+
 /** All backups if their platform changes, or else those of the applications whose data does. */
 function backupSection(
   settings: Settings,
@@ -109,14 +119,9 @@ function backupSection(
   return section("Backups", backupLines(settings, isAll ? undefined : apps));
 }
 
-/** Findings below the name of their policy. The engine starts each message with the policy's description. */
-const findingLines = (findings: readonly PolicyFinding[]): readonly string[] =>
-  [...groupBy(findings, ({ policy }) => policy)].flatMap(([name, own]) =>
-    own.flatMap(({ message }, index) => {
-      const [description = "", ...lines] = splitOffer(message).text.split("\n");
-      return [...(index === 0 ? [`${name}: ${description}`] : []), ...lines.map(indented)];
-    }),
-  );
+/** The report ends with all offers in one section. */
+const withoutOffer = (text: string, isForeign: boolean): string =>
+  isForeign ? text : splitOffer(text).text;
 
 /** Rewords a value of the stack output `survival`, which must itself stay unchanged. */
 const explainImpact = (impact: string, members: readonly string[]): string =>
@@ -168,10 +173,7 @@ export function previewReport(
     const count = changes.filter((change) => change.operation === operation).length;
     return count === 0 ? [] : [`${count} to ${operation}`];
   });
-  const cost = findings
-    .find(({ policy }) => policy === costPolicy)
-    ?.message.split("\n")
-    .slice(1);
+  const cost = findings.filter(isCostReport).map(detailsOf);
   const hasRaft =
     textAt(outputs, "fixedSettings", "vault.storage.backend") !== "postgresql" &&
     !settings?.vault.external;
@@ -184,12 +186,11 @@ export function previewReport(
   const canCost = ({ type, kind }: PreviewedChange): boolean =>
     /^hcloud:(?!.*Firewall)/.test(type) ||
     ["PersistentVolumeClaim", "Cluster", "Release", "StatefulSet"].includes(kind);
-  const others = findings.filter(({ policy }) => policy !== costPolicy);
+  const others = findings.filter((finding) => !isCostReport(finding));
   const mandatory = others.filter(({ isMandatory }) => isMandatory);
   const advisory = others.filter(({ isMandatory }) => !isMandatory);
-  const fixes = fixesIn([...errors, ...mandatory.map(({ message }) => message)]);
   const offered = offeredSection(
-    mandatory.map(({ message }) => message),
+    mandatory.filter(({ foreign }) => !foreign).map(({ message }) => message),
     policySection,
   );
   // An error ends the run before it has compared everything.
@@ -219,9 +220,10 @@ export function previewReport(
     ...features
       .filter(({ title }) => isWhole || groups.has(title))
       .flatMap(({ title, plan }) => section(title, plan.summary ?? [])),
+    ...(settings ? staticRecordSection(settings, preview, isWhole) : []),
     ...(settings ? hostnameSections(settings, preview, isWhole) : []),
     ...(settings ? backupSection(settings, preview, isWhole) : []),
-    ...section("Cost", isWhole || changes.some(canCost) ? (cost ?? []) : []),
+    ...section("Cost", isWhole || changes.some(canCost) ? cost : []),
     ...section("Failure impact", [
       ...[...impact].flatMap(([effect, causes]) => [
         `if ${causes.join(" or ")} fails:`,
@@ -232,11 +234,10 @@ export function previewReport(
     ...(clusterVersions && settings && (isWhole || changes.length > 0) && !isStopped(preview)
       ? supportLines(clusterVersions, { stack, hasVps: hasSite(settings, "vps") })
       : []),
-    ...section("Advice", findingLines(advisory)),
+    ...section("Advice", findingLines(advisory, withoutOffer)),
     ...section("Warnings", [...warnings, ...downgradeWarnings(preview.versions)]),
     ...section("Errors", errors),
-    ...section("Rejected by the policy pack", findingLines(mandatory)),
-    ...section("Fixes", fixes),
+    ...section("Rejected by the policy pack", findingLines(mandatory, withoutOffer)),
     ...section(
       `To allow it instead, ${Object.keys(policySection).length === 0 ? "add this section to" : "replace this section of"} Pulumi.${stack}.yaml`,
       offered === "" ? [] : [offered],

@@ -85,8 +85,30 @@ export class EngineSteps {
 const section = (output: string, heading: string): string =>
   new RegExp(`^${heading}:\\n(?:(?: .*)?\\n)*`, "m").exec(`${output}\n`)?.[0].trimEnd() ?? "";
 
-/** This advisory is a report in every preview, and no finding. */
+/** The name under which `policies/` serves its rules. */
+export const ownPack = "hybrid-cluster";
+
+/** This advisory of our pack is a report in every preview, and no finding. */
 export const costPolicy = "monthly-cost-is-shown";
+
+/** Follows the name of a rule of another pack. */
+export const packNote = (pack: string): string => `(pack ${pack})`;
+
+/** Each violation with its message. The engine names the resource in its first line, and the pack only in a heading. */
+function violationsOf(output: string): readonly string[] {
+  const ofPacks = section(output, "Policies").split(/^(?= {4}\S)/m);
+  return ofPacks.flatMap((ofPack) => {
+    const [, pack = ""] = /^ {4}\S+ (.+?)@v/.exec(ofPack) ?? [];
+    const violations = (ofPack.match(/^ {8}- \[.*(\n( {10}.*)?$)*/gm) ?? []).map((violation) =>
+      violation.replace(/^ {8}(- )?/gm, ""),
+    );
+    return pack === ownPack
+      ? violations.filter((violation) => !violation.includes(` ${costPolicy} `))
+      : violations.map((violation) =>
+          violation.replace(/.*/, (line) => `${line}  ${packNote(pack)}`),
+        );
+  });
+}
 
 const lastRunOf = (output: string): string =>
   output.slice(Math.max(0, output.search(/^Updating \(/m)));
@@ -94,12 +116,9 @@ const lastRunOf = (output: string): string =>
 /** The violations and the diagnostics with a warning or an error, of the last run in the output. */
 export function findingsOf(output: string): string {
   const lastRun = lastRunOf(output);
-  const violations = section(lastRun, "Policies").match(/^ {8}- \[.*(\n( {10}.*)?$)*/gm) ?? [];
   const diagnostics = section(lastRun, "Diagnostics").split(/^(?= {2}\S)/m);
   return [
-    ...violations
-      .filter((one) => !one.includes(` ${costPolicy} `))
-      .map((one) => one.replace(/^ {8}(- )?/gm, "")),
+    ...violationsOf(lastRun),
     ...diagnostics
       .filter((one) => /^ {4}(warning|error): /m.test(one))
       .map((one) => one.replace(/^ {2}/gm, "")),
@@ -109,10 +128,12 @@ export function findingsOf(output: string): string {
 }
 
 /** The first line of each warning and advisory violation, each once. */
-export const warningsOf = (output: string): readonly string[] =>
-  [...new Set(output.match(/(?<=^ {4})warning: .*|(?<=^ {8}- )\[advisory\].*/gm))].filter(
-    (line) => !line.includes(` ${costPolicy} `),
+export function warningsOf(output: string): readonly string[] {
+  const advisories = violationsOf(output).flatMap(
+    (violation) => /^\[advisory\].*/.exec(violation) ?? [],
   );
+  return [...new Set([...advisories, ...(output.match(/(?<=^ {4})warning: .*/gm) ?? [])])];
+}
 
 /** If a hook has explained the failure of a node: each error of the run once, and then the explanations. */
 function nodeFailureOf(output: string): string | undefined {

@@ -1,5 +1,6 @@
 import { readEvents } from "../../../cli/deploy/preview/events";
 import { previewReport } from "../../../cli/deploy/preview/report";
+import { noteDecrypted } from "../../../config/problems/decrypted";
 import { validate } from "../../../config/validate";
 import { exampleInput } from "../../support/examples";
 import type { Sections } from "../../support/featureExamples";
@@ -28,7 +29,8 @@ function linesOf(
   const lines = previewReport("prod", readEvents(log.join("\n")), {}, [], settings, true).split(
     /\n\s*/,
   );
-  return lines.slice(lines[1] === "Becomes public" ? 3 : 1, lines.indexOf("Backups"));
+  const start = lines.findIndex((line) => [managed, manual, "Backups"].includes(line));
+  return lines.slice(start, lines.indexOf("Backups"));
 }
 
 it.each<readonly [string, string, object, readonly unknown[]]>([
@@ -104,4 +106,51 @@ it("prints no CNAME from the name of dynamic DNS to itself", () => {
   expect(lines.filter((line) => line.includes("CNAME"))).toEqual([
     `${www}.  CNAME  me.example.net.`,
   ]);
+});
+
+describe("the static records", () => {
+  const records = [
+    { name: "@", type: "MX", ttlSeconds: 3_600, values: ["10 mail", "20 mail.example.net."] },
+    { name: "@", type: "TXT", values: ["v=spf1 mx -all"] },
+    { name: "NAS", type: "CNAME", values: ["Box.Example.net."] },
+  ];
+  const input = merged(exampleInput("hybrid"), {
+    dns: { zones: [{ name: "example.org", records }] },
+  });
+  const step = (op: string, name: string, recordType: string): string => {
+    const type = "kubernetes:dns.cav.enablers.ob/v1alpha2:ClusterRRset";
+    const inputs = { spec: { name, type: recordType } };
+    return JSON.stringify({ resourcePreEvent: { metadata: { op, type, new: { inputs } } } });
+  };
+
+  function staticLinesOf(...log: readonly string[]): readonly string[] | undefined {
+    const { settings } = validate(input as Sections);
+    const report = previewReport("prod", readEvents(log.join("\n")), {}, [], settings);
+    return /(?<=^Static DNS records\n)(.+\n?)+/m.exec(report)?.[0].trim().split(/\n */);
+  }
+
+  it("are all listed without a state", () => {
+    expect(staticLinesOf(step("create", "example.org.", "MX"))).toEqual([
+      "example.org.      3600  MX     10 mail.example.org.",
+      "example.org.      3600  MX     20 mail.example.net.",
+      'example.org.      300   TXT    "v=spf1 mx -all"',
+      "nas.example.org.  300   CNAME  box.example.net.",
+    ]);
+  });
+
+  it("are listed for a deployed stack only if they change", () => {
+    const unchanged = step("same", "example.org.", "MX");
+    expect(staticLinesOf(unchanged)).toBeUndefined();
+    expect(staticLinesOf(unchanged, step("update", "example.org.", "TXT"))).toEqual([
+      'example.org.  300  TXT  "v=spf1 mx -all"',
+    ]);
+  });
+
+  // The values stay secret until the process ends, so this test is the last.
+  it("show no encrypted name or value, also in another spelling", () => {
+    noteDecrypted("dns.zones[0].records[2].name", "NAS");
+    noteDecrypted("dns.zones[0].records[2].values[0]", "Box.Example.net.");
+    const lines = staticLinesOf(step("create", "example.org.", "MX"));
+    expect(lines?.at(-1)).toMatch(/^\[secret] +300 +CNAME +\[secret]$/);
+  });
 });

@@ -13,8 +13,13 @@ const step = (op: string, types: string, name: string, more: object = {}) => ({
     metadata: { op, urn: `${stack}${types}::${name}`, type: types.split("$").at(-1), ...more },
   },
 });
-const finding = (policyName: string, enforcementLevel: string, message: string) => ({
-  policyEvent: { policyName, enforcementLevel, message },
+const finding = (
+  policyName: string,
+  enforcementLevel: string,
+  message: string,
+  more: object = {},
+) => ({
+  policyEvent: { policyPackName: "hybrid-cluster", policyName, enforcementLevel, message, ...more },
 });
 const eventsOf = (events: readonly object[]) =>
   readEvents(events.map((event) => JSON.stringify(event)).join("\n"));
@@ -138,21 +143,66 @@ describe("the report of a preview", () => {
     expect(reportOf(...secrets)).toContain("  Vault: 4 new resources");
   });
 
-  it("ends with the rejected findings, and with each fix once", () => {
-    const fix = "Fix: set hybrid:policy.budgetEuros to 200.";
+  it("ends with the rejected findings, and prints each fix once", () => {
     const report = reportOf(
-      finding("images-are-pinned", "advisory", "An image.\nuses a branch"),
-      finding("budget", "mandatory", `The cost.\nmonthly cost is 190. ${fix}`),
-      finding("site-budget", "mandatory", `The cost of a site.\nis 190. ${fix}`),
+      finding("pinned", "advisory", "An image.\nweb: uses a branch. Fix: pin it"),
+      finding("ports", "mandatory", "A port.\nport 1: is open. Fix: close it"),
+      finding("ports", "mandatory", "A port.\nport 2: is open. Fix: limit it"),
+      finding("ports", "mandatory", "A port.\nport 3: is open. Fix: close it"),
       {
         diagnosticEvent: { severity: "error", message: "a problem\n  fix: pulumi config set a b" },
       },
     );
-    expect(report).toContain("REJECTED, see below");
-    expect(report.indexOf("Advice")).toBeLessThan(report.indexOf("Rejected by the policy pack"));
-    expect(report.split("\nFixes\n")[1]?.split("\n")).toEqual([
-      "  pulumi config set a b",
-      "  # set hybrid:policy.budgetEuros to 200.",
+    expect(report.split(/\n+/)).toEqual([
+      "prod: REJECTED, see below",
+      "Advice",
+      "  pinned: An image.",
+      "    web: uses a branch. Fix: pin it",
+      "Errors",
+      "  a problem",
+      "    fix: pulumi config set a b",
+      "Rejected by the policy pack",
+      "  ports: A port.",
+      "    port 1: is open.",
+      "    port 3: is open.",
+      "    Fix: close it",
+      "    port 2: is open. Fix: limit it",
+    ]);
+  });
+
+  it("names the pack and the resource of another pack's findings, and takes their text as text", () => {
+    const of = (policyPackName: string, resource?: string) => ({
+      policyPackName,
+      resourceUrn: resource && stack + resource,
+    });
+    const server = `${nodeType}$hcloud:index/server:Server::cp::0`;
+    const offer = toAllow("ports", { allowed: ["a"] });
+    const report = reportOf(
+      finding("monthly-cost-is-shown", "advisory", "Mine.\n9 EUR", of("own")),
+      finding("ports", "advisory", "can't run policy 'ports'", of("own", server)),
+      finding("ports", "mandatory", "A port.\nport 1: is open"),
+      finding("ports", "mandatory", `A port.\nis open${offer}`, of("own", server)),
+      finding(
+        "ports",
+        "mandatory",
+        "A port.\nnone",
+        of("other", "pulumi:pulumi:Stack::hybrid-prod"),
+      ),
+    );
+    expect(report.split(/\n+/).slice(1)).toEqual([
+      "Advice",
+      "  monthly-cost-is-shown (pack own): Mine.",
+      "    the stack: 9 EUR",
+      "  ports (pack own): can't run policy 'ports'",
+      "    hcloud:index/server:Server cp::0",
+      "Rejected by the policy pack",
+      "  ports: A port.",
+      "    port 1: is open",
+      "  ports (pack own): A port.",
+      "    hcloud:index/server:Server cp::0: is open",
+      `      ${offer.trim()}`,
+      "  ports (pack other): A port.",
+      "    the stack: none",
     ]);
   });
 

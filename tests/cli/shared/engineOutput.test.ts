@@ -85,6 +85,14 @@ it("reports the violations of a preview, without the cost report", () => {
   expect(warningsOf(preview + failure + failure)).toEqual([advice, "warning: slow"]);
 });
 
+it("names another pack, whose rule can have the name of our cost report", () => {
+  const advice = "[advisory]  monthly-cost-is-shown  (hcloud:index:Server: vps-0)";
+  const ofOther = `    ⚠️ own@v1.0.0\n        - ${advice}\n          Mine.\n`;
+  const output = preview.replace("Policies:\n", `$&${ofOther}`);
+  expect(findingsOf(output)).toBe(`${advice}  (pack own)\n  Mine.\n\n${findingsOf(preview)}`);
+  expect(warningsOf(output)).toEqual([`${advice}  (pack own)`, ...warningsOf(preview)]);
+});
+
 it.each([
   [
     "Updating (lab):\nerror: the stack is locked\n  by bob\n",
