@@ -3,6 +3,9 @@ const { hash } = require("node:crypto");
 // Commands quote no logs in CI. The tests give the same result there, and set the variable where they need it.
 delete process.env.CI;
 
+// The tests name the repositories of real charts, and must not contact them.
+process.env.HYBRID_CHART_DOWNLOADS = "local";
+
 // Jest gives its workers the options of this process. With a larger heap, they collect garbage less often, and each
 // needs about 1.5 GiB.
 const hasSpareMemory = process.availableMemory() >= 10 * 2 ** 30;

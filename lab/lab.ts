@@ -24,6 +24,7 @@ import {
 } from "../simulation/engine/dummyStack";
 import { encryptSecrets } from "../simulation/engine/encryptSecrets";
 import { initArguments, makeStack } from "../simulation/engine/makeStack";
+import { downloadsVariable } from "../config/base/render/downloads";
 import { offlineEnvironment } from "../simulation/engine/offlineEnvironment";
 import { publicCidrSetting } from "../simulation/hetzner/addresses";
 import { HetznerCloud } from "../simulation/hetzner/cloud";
@@ -125,7 +126,10 @@ export class Lab {
       mkdirSync(one, { recursive: true, mode: 0o700 });
     }
     installPlugins({ home, world: directory, plugins: "lab/plugins/main.ts" });
-    this.#env = offlineEnvironment(root, { home, state: this.#stateDirectory }, process.env);
+    this.#env = {
+      [downloadsVariable]: "local",
+      ...offlineEnvironment(root, { home, state: this.#stateDirectory }, process.env),
+    };
     this.world = new Store(directory);
     changeSetting(this.world, publicCidrSetting, `${networks.publicPrefix}.0/24`);
   }

@@ -55,11 +55,13 @@ const installation: Readonly<Record<string, string>> = {
 
 export class MissingProgramError extends Error {
   public readonly fix: string;
+  public readonly program: string;
 
   public constructor(program: string) {
     const fix = installation[program] ?? `install ${program}`;
     super(`${program} is not installed. Fix: ${fix}`);
     this.fix = fix;
+    this.program = program;
   }
 }
 

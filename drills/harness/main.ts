@@ -1,4 +1,5 @@
 import { table } from "../../cli/base/terminal/table";
+import { downloadsVariable } from "../../config/base/render/downloads";
 import { program } from "../../config/base/root";
 import { formatTiming } from "../../lab/controlPlane/timing";
 import { runDrills } from "../grounds/daemons/run";
@@ -9,6 +10,9 @@ import { prepareTools } from "./tools";
 import { hasMountNamespace, mountNamespaceCommand, withDeclaredTools } from "./declaredTools";
 
 /* `make drill [NAME=<name>]`: lists the drills, or runs one on a lab of its own. It records nothing. */
+
+// The manual's examples name real charts.
+process.env[downloadsVariable] ??= "local";
 
 entry(async (signal) => {
   const [, , name] = process.argv;

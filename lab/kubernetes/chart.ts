@@ -1,11 +1,12 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parseAllDocuments } from "yaml";
-import { hasExternalSchema } from "../../cli/base/tools/helmSchema";
+import { defaultVersions } from "../../catalog/images";
 import type { JsonObject } from "../../config/base/json";
 import { messageOf } from "../../config/base/messageOf";
-import { run } from "../../config/base/processes";
+import { fetchChart } from "../../config/base/render/fetchChart";
+import { manifestsIn } from "../../config/base/render/manifests";
+import { hasExternalSchema, renderChart } from "../../config/base/render/renderChart";
+import { withTemporaryFolder } from "../../config/base/temporaryFolder";
 import { annotationOf, type ApiObject } from "./apiObject";
 import { chartModel } from "./models";
 import { renderModel } from "./models/render";
@@ -29,9 +30,7 @@ export const notSimulatedLabel = "lab.hybrid.cluster/not-simulated";
 const downloadSeconds = 20;
 
 const objectsIn = (text: string): readonly ApiObject[] =>
-  parseAllDocuments(text)
-    .map((document) => document.toJS() as ApiObject | null)
-    .filter((object) => object !== null);
+  manifestsIn(text) as unknown as readonly ApiObject[];
 
 /** The manifests of a chart without templates, which need no Helm; undefined for other charts. */
 function plainManifests(chart: string): readonly ApiObject[] | undefined {
@@ -43,46 +42,23 @@ function plainManifests(chart: string): readonly ApiObject[] | undefined {
   return text.includes("{{") ? undefined : objectsIn(text);
 }
 
-/** Renders a chart with the real Helm, which downloads it if it is not a directory. */
-async function withHelm(
-  request: ReleaseRequest,
-  skipsSchema = false,
-): Promise<readonly ApiObject[]> {
-  const { name, namespace, chart, repository, version, values } = request;
-  const directory = mkdtempSync(path.join(tmpdir(), "hybrid-helm-"));
-  try {
-    const file = path.join(directory, "values.json");
-    writeFileSync(file, JSON.stringify(values), { mode: 0o600 });
-    const { code, stdout, stderr, isTimedOut } = await run(
-      "helm",
-      [
-        "template",
-        name,
-        chart,
-        "--namespace",
-        namespace,
-        "--values",
-        file,
-        "--include-crds",
-        ...(skipsSchema ? ["--skip-schema-validation"] : []),
-        ...(repository === undefined ? [] : ["--repo", repository]),
-        ...(version === "" ? [] : ["--version", version]),
-      ],
-      { timeoutSeconds: downloadSeconds },
-    );
-    if (isTimedOut) throw new Error(`no answer within ${downloadSeconds} seconds`);
-    if (code === 0) return objectsIn(stdout);
-    if (!skipsSchema && hasExternalSchema(stderr)) return await withHelm(request, true);
-    const reason = stderr.split(/^Error: /m).at(-1) ?? "";
-    throw new Error(reason.trim() || `Helm exited with code ${code}`);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
+/** Renders a chart with the real Helm, for the version of the lab's API server. */
+const withHelm = (request: ReleaseRequest): Promise<readonly ApiObject[]> =>
+  withTemporaryFolder("helm", async (scratch) => {
+    const options = { directory: process.cwd(), scratch, timeoutSeconds: downloadSeconds };
+    const file = await fetchChart(request, options);
+    const kubernetesVersion = defaultVersions.kubernetes;
+    const release = { ...request, kubernetesVersion, hasDefinitions: true };
+    const text = await renderChart(file, release, options).catch((error: unknown) => {
+      if (!hasExternalSchema(messageOf(error))) throw error;
+      return renderChart(file, { ...release, skipsSchema: true }, options);
+    });
+    return objectsIn(text);
+  });
 
 /**
  * The objects of a release: those of the chart's model; for a chart that is not in the catalogue, those that
- * Helm renders. Where the chart cannot be downloaded, a ConfigMap with the reason.
+ * Helm renders. Where the chart cannot be had, a ConfigMap with the reason.
  *
  * @throws Error for a directory that Helm cannot render
  */

@@ -1,7 +1,7 @@
 import { chmodSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { rewriteFile } from "../../cli/base/files/newFile";
-import { withTemporaryFolder } from "../../cli/base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../config/base/temporaryFolder";
 
 it.each(["600", "666"])("keeps the mode %s of a file, and the link to it", (mode) =>
   withTemporaryFolder("test", (folder) => {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { credentials } from "@grpc/grpc-js";
 import { AnalyzerClient } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
+import { downloadsVariable } from "../../config/base/render/downloads";
 
 const root = join(__dirname, "../..");
 const packDirectory = join(root, "policies");
@@ -36,6 +37,7 @@ export async function startPack(
     cwd: packDirectory,
     env: {
       PATH: process.env["PATH"],
+      [downloadsVariable]: "local",
       PULUMI_NODEJS_PROJECT: "hybrid",
       PULUMI_NODEJS_STACK: "test",
       PULUMI_NODEJS_DRY_RUN: "true",

@@ -1,7 +1,7 @@
 import { messageOf } from "../../../config/base/messageOf";
 import { groupBy } from "../../base/groupBy";
 import type { Progress } from "../../base/terminal/progress";
-import { inParallel } from "../../stack/inParallel";
+import { inParallel } from "../../../config/base/inParallel";
 import type { Holder, Log } from "./holder";
 import { titleOf } from "./text";
 

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { renameSync, rmSync, statSync } from "node:fs";
-import { homedir } from "node:os";
 import path from "node:path";
+import { cacheDirectory } from "../../../config/base/cacheDirectory";
 import { messageOf } from "../../../config/base/messageOf";
 import { isChart, type Tool, toolSource } from "./recipes";
 
@@ -11,12 +11,6 @@ import { isChart, type Tool, toolSource } from "./recipes";
 const unfinished = ".new-";
 const wheelMark = "-wheel-";
 const dayMilliseconds = 86_400_000;
-
-function cacheDirectory({ HYBRID_CACHE, XDG_CACHE_HOME = "" }: NodeJS.ProcessEnv): string {
-  if (HYBRID_CACHE) return path.resolve(HYBRID_CACHE, "tools");
-  const base = path.isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : path.join(homedir(), ".cache");
-  return path.join(base, "hybrid", "tools");
-}
 
 const filesIn = (directory: string): readonly string[] =>
   readdirSync(toolSource(directory), { recursive: true, encoding: "utf8" })
@@ -42,7 +36,7 @@ export interface CacheEntries {
 
 export function entriesOf(tool: Tool, env: NodeJS.ProcessEnv): CacheEntries {
   const { name, version, release, source, wheel, scripts = {} } = tool;
-  const cache = cacheDirectory(env);
+  const cache = path.join(cacheDirectory(env), "tools");
   const added = isChart(tool) ? filesIn(name) : Object.values(scripts);
   const released = path.join(cache, release.name, entryName(tool, version, added));
   return {

@@ -6,7 +6,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import { pulumiHome } from "../../../config/base/pulumi/home";
 import { runPulumi } from "../../../config/base/pulumi/process";
 import { simulatedVariable } from "../../../config/base/pulumi/simulatedRun";
-import { withTemporaryFolder } from "../files/temporaryFolder";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { DownloadError, downloadFile, urlOf } from "./download";
 import type { Installation } from "./installation";
 import { publishedSum } from "./release";

@@ -4,7 +4,7 @@ import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher"
 import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
 import { parseYaml } from "../../../config/file/yamlText";
 import { UsageError } from "../../base/command/exitCodes";
-import { withTemporaryFolder } from "../../base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import type { StackContext } from "../../stack/context";
 
 type Context = Pick<StackContext, "stack" | "interruption" | "prepare" | "pulumi">;

@@ -4,7 +4,7 @@ export const previewCommand = defineCommand({
   name: "preview",
   summary: "check the stack file, and show its plan, cost and failure impact",
   details:
-    "It runs Pulumi and the policy pack with simulated vendors and dummy secrets, so it needs no account and no network.",
+    "It runs Pulumi and the policy pack with simulated vendors and dummy secrets, so it needs no account. It needs the network only to download your own charts.",
   stack: true,
   arguments: [{ name: "[option...]", description: "after --, further options of pulumi preview" }],
   options: {

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import type { ExportedState } from "../../../config/base/pulumi/state";
-import { withTemporaryFolder } from "../../base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import {
   type Candidate,
   importCandidates,

@@ -1,13 +1,12 @@
-import { existsSync, readdirSync } from "node:fs";
-import path from "node:path";
+import { inParallel } from "../../../config/base/inParallel";
 import { isObject, type JsonObject, objectAt, textAt, valueAt } from "../../../config/base/json";
+import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
-import { withTemporaryFolder } from "../../base/files/temporaryFolder";
-import { printable } from "../../base/terminal/printable";
-import { hasExternalSchema } from "../../base/tools/helmSchema";
-import { inParallel } from "../../stack/inParallel";
-import { maskedSecret, unknownValue } from "../../../config/base/pulumi/engineValues";
+import { fetchChart, localChart } from "../../../config/base/render/fetchChart";
+import { hasExternalSchema, renderChart } from "../../../config/base/render/renderChart";
+import { RenderError, type RenderOptions } from "../../../config/base/render/renderer";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import type { Plan } from "../guard/plan";
 import { indented, type UpContext } from "./context";
 
@@ -26,21 +25,16 @@ const parallelCharts = 4;
 
 const isHidden = (value: unknown): boolean => value === unknownValue || value === maskedSecret;
 
-/** @returns Helm's error; empty after a success */
-async function helm(context: ChartContext, args: readonly string[], input = ""): Promise<string> {
-  const { directory: cwd, interruption: signal, run } = context;
-  const result = await run("helm", args, { cwd, signal, input, timeoutSeconds });
-  if (result.code === 0) return "";
-  if (result.isTimedOut) return `no response within ${timeoutSeconds} s`;
-  const lines = (result.stderr.split(/^Error: /m).at(-1) ?? "").split("\n");
-  const reason = lines.filter((line) => line !== "" && !line.startsWith("Use --debug"));
-  return printable(reason.join(" "), 1_000) || `exit code ${result.code}`;
+function reasonOf(error: unknown): string {
+  if (error instanceof RenderError) return error.message;
+  throw error;
 }
 
 async function render(
   context: ChartContext,
   release: JsonObject,
-  source: string,
+  file: string,
+  options: RenderOptions,
 ): Promise<Finding | undefined> {
   const { name, namespace, values = {}, valueYamlFiles } = release;
   if (!isObject(values ?? {}) || Object.keys(valueYamlFiles ?? []).length > 0) {
@@ -48,13 +42,20 @@ async function render(
   }
   const known = (value: unknown, otherwise: string): string =>
     typeof value === "string" && value !== "" && !isHidden(value) ? value : otherwise;
-  const args = [
-    ["template", known(name, "release"), source, "--namespace", known(namespace, "default")],
-    ["--kube-version", context.settings.cluster.kubernetesVersion, "--values", "-"],
-  ].flat();
-  const withHidden = (standIn: string | undefined): string =>
-    JSON.stringify(values ?? {}, (_key, value: unknown) => (isHidden(value) ? standIn : value));
-  const error = await helm(context, args, withHidden("hidden"));
+  /** @returns Helm's error; empty after a success */
+  const errorWith = (standIn: string | undefined): Promise<string> => {
+    const text = JSON.stringify(values ?? {}, (_key, value: unknown) =>
+      isHidden(value) ? standIn : value,
+    );
+    const rendered = {
+      name: known(name, "release"),
+      namespace: known(namespace, "default"),
+      values: JSON.parse(text) as unknown,
+      kubernetesVersion: context.settings.cluster.kubernetesVersion,
+    };
+    return renderChart(file, rendered, options).then(() => "", reasonOf);
+  };
+  const error = await errorWith("hidden");
   if (error === "") return undefined;
   if (hasExternalSchema(error)) {
     return {
@@ -63,7 +64,7 @@ async function render(
     };
   }
   // A secret or a later output need not be a string. Only an error that does not depend on it is certain.
-  const other = await helm(context, args, withHidden(undefined));
+  const other = await errorWith(undefined);
   if (other === "") return undefined;
   return {
     text: `cannot be rendered: ${other}. Fix: correct its values in hybrid:helmValues or in custom/`,
@@ -79,19 +80,22 @@ async function check(context: ChartContext, release: JsonObject): Promise<Findin
   if (source.some(isHidden) || Object.values(credentials).some(Boolean)) {
     return { text: "not checked: its source is private, or not known yet", isCertain: false };
   }
-  const local = path.resolve(context.directory, chart);
-  if (repository === "" && existsSync(local)) return render(context, release, local);
+  const { directory, run, interruption: signal } = context;
   const address = repository || chart;
+  const isLocal = localChart({ chart, repository }, directory) !== undefined;
   // The alias of a repository stands for any host.
-  if (!mayConnectTo(URL.canParse(address) ? address : "https://alias")) return undefined;
-  return withTemporaryFolder("chart", async (folder) => {
-    const options = [`--repo=${repository}`, `--version=${version}`, `--destination=${folder}`];
-    const error = await helm(context, ["pull", ...options, "--", chart]);
-    if (error === "") {
-      return render(context, release, path.join(folder, readdirSync(folder)[0] ?? ""));
-    }
+  if (!isLocal && !mayConnectTo(URL.canParse(address) ? address : "https://alias"))
+    return undefined;
+  return withTemporaryFolder("chart", (scratch) => {
+    const options = { directory, scratch, timeoutSeconds, run, signal, isAsProvider: true };
     const fix = `check its version and the connection to ${address}`;
-    return { text: `cannot be downloaded: ${error}. Fix: ${fix}`, isCertain: true };
+    return fetchChart({ chart, repository, version }, options).then(
+      (file) => render(context, release, file, options),
+      (error: unknown) => ({
+        text: `cannot be downloaded: ${reasonOf(error)}. Fix: ${fix}`,
+        isCertain: true,
+      }),
+    );
   });
 }
 

@@ -6,7 +6,7 @@ import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readParsedStack } from "../../../config/file/stackFile";
 import { parseSection } from "../../../config/file/stackText";
 import { policyKey } from "../../../policies/engine/stackFileLine";
-import { withTemporaryFolder } from "../../base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { policyPack, runEngine } from "../../stack/state/runEngine";
 import type { Plan } from "../guard/plan";
 import { readPlan } from "../guard/readPlan";

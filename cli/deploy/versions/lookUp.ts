@@ -5,7 +5,7 @@ import { tagOf } from "../../../config/base/versions";
 import { RegistryError } from "../../base/http/registryClient";
 import { printable } from "../../base/terminal/printable";
 import { UnavailableError } from "../../base/unavailableError";
-import { inParallel } from "../../stack/inParallel";
+import { inParallel } from "../../../config/base/inParallel";
 import { type Choice, choose, isComparable } from "./choice";
 import { hasLogin, type Logins } from "./logins";
 import type { Pin } from "./pins";

@@ -11,7 +11,7 @@ import type { MachineKeys } from "../../../config/deployed/state/nodes";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { machineVolumesDirectory, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
 import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { withTemporaryFolder } from "../../base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { authoritiesIn } from "../cluster/fromState";
 import type { StackContext } from "../context";
 import { outputsOf, type Resource, resourceNameOf } from "../state/resources";

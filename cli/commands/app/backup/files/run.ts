@@ -6,7 +6,7 @@ import { timeText } from "../../../../backups/data/text";
 import { appsWithBackups, readableId, volumeHolder } from "../../../../backups/volumes/volumes";
 import { refuseSeveral, UsageError } from "../../../../base/command/exitCodes";
 import { isTaken } from "../../../../base/files/newFile";
-import { withTemporaryFolder } from "../../../../base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../../../../config/base/temporaryFolder";
 import { plural, sizeText } from "../../../../base/terminal/amounts";
 import { withoutControls } from "../../../../base/terminal/printable";
 import { Application } from "../../../../stack/cluster/application";

@@ -1,0 +1,49 @@
+import { type RenderOptions, runRenderer } from "./renderer";
+
+export interface ChartRelease {
+  readonly name: string;
+  readonly namespace: string;
+  /** Paths of files with values. `values` overrides them. */
+  readonly valueFiles?: readonly string[];
+  readonly values: unknown;
+  readonly kubernetesVersion: string;
+  /** What the cluster serves besides Helm's defaults, such as `apps/v1/Deployment`. */
+  readonly apiVersions?: readonly string[];
+  /** Includes the files of the chart's folder `crds`. */
+  readonly hasDefinitions?: boolean;
+  readonly skipsSchema?: boolean;
+}
+
+/**
+ * Whether Helm refused a chart because its schema has a `$ref` to a file or URL. The older Helm inside Pulumi's
+ * Kubernetes plugin follows such a reference, and installs the chart.
+ */
+export const hasExternalSchema = (error: string): boolean =>
+  error.includes("external schema $ref resolution is not supported");
+
+/**
+ * Renders a chart without a cluster.
+ *
+ * @param chart the path of its folder or archive
+ * @returns its YAML documents, with all hooks
+ * @throws RenderError or MissingProgramError
+ */
+export function renderChart(
+  chart: string,
+  release: ChartRelease,
+  options: RenderOptions,
+): Promise<string> {
+  const { name, namespace, valueFiles = [], apiVersions = [] } = release;
+  const flags = [
+    `--namespace=${namespace}`,
+    `--kube-version=${release.kubernetesVersion}`,
+    ...apiVersions.map((version) => `--api-versions=${version}`),
+    // Helm reads this flag as a line of CSV.
+    ...valueFiles.map((file) => `--values="${file.replaceAll('"', '""')}"`),
+    "--values=-",
+    ...(release.hasDefinitions ? ["--include-crds"] : []),
+    ...(release.skipsSchema ? ["--skip-schema-validation"] : []),
+  ];
+  const input = JSON.stringify(release.values ?? {});
+  return runRenderer("helm", ["template", ...flags, "--", name, chart], options, { input });
+}
