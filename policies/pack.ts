@@ -12,6 +12,7 @@ import { setCurrentStack } from "./engine/currentStack";
 import { setEnabledFeatures } from "./engine/enabledFeatures";
 import { withoutDefaults } from "./engine/programShape";
 import { readPropertiesOnce } from "./engine/readOnce";
+import { watchRuleLevels } from "./engine/ruleLevels";
 import { skipRemediation } from "./engine/skipRemediation";
 import {
   declaredFeatures,
@@ -31,10 +32,11 @@ export function servePack(features: Features, directory?: string): void {
   // The SDK reads both at each request, and the configuration can arrive after the pack has started.
   const policies: Policies = [];
   const initial: PolicyPackConfig = {};
-  onStackConfiguration((config, stack, organization = "") => {
+  onStackConfiguration((config, stack, { organization, isUpdate }) => {
     // A backend without organizations reports this name.
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
     setCurrentStack({
+      isUpdate,
       statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
       statedNodes: parseSection(config["hybrid:nodes"]),
       deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }),
@@ -58,6 +60,7 @@ export function servePack(features: Features, directory?: string): void {
     Object.assign(initial, initialSettings(rules, config, stack, features));
   });
   readPropertiesOnce();
+  watchRuleLevels();
   skipRemediation(policies);
   new PolicyPack(
     "hybrid-cluster",

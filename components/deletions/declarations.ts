@@ -3,7 +3,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { mapInput } from "../kubernetes/inputs";
-import { providerComponents } from "../kubernetes/transformations";
+import { providerComponents } from "../kubernetes/unregisteredObjects";
 import { childUrn, type Declared, keyOf } from "./findings";
 
 /** What the SDK's types omit of a resource. `urn` resolves only after the registration. */

@@ -5,9 +5,7 @@ import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { ClusterProvider } from "./clusterProvider";
 import { mapInput } from "./inputs";
 import { withUpdateAnnotations } from "./objectAnnotations";
-
-/** Components whose objects the provider registers. Only a transform of the engine reaches those. */
-export const providerComponents = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\/v2):/;
+import { providerComponents, showUnregisteredObjects } from "./unregisteredObjects";
 
 const annotateChild: pulumi.ResourceTransform = (child) => {
   const props = withUpdateAnnotations(child);
@@ -48,6 +46,8 @@ export function transformKubernetesResources(): void {
   const stack = pulumi.runtime.getStackResource();
   if (stack === undefined || transformedStacks.has(stack)) return;
   transformedStacks.add(stack);
+  // First, so that it sees only the transforms of the owner.
+  pulumi.runtime.registerStackTransformation(showUnregisteredObjects);
   pulumi.runtime.registerStackTransformation(annotateObjects);
   pulumi.runtime.registerStackTransformation(noteVersionRanges);
 }

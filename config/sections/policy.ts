@@ -76,7 +76,7 @@ export const policySchema = z.strictObject({
     )
     .optional()
     .describe(
-      "Monthly net price of a server without backups and address, by type and location such as `cpx51 in hil`. Default: the price table.",
+      "Monthly net price of a load balancer, or of a server without backups and address, by type and location such as `cpx51 in hil`. Default: the price table.",
     ),
   volumes: z
     .array(statedVolumes)

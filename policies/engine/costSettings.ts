@@ -21,7 +21,8 @@ export const costThresholds = {
     type: "object",
     additionalProperties: { type: "number", minimum: 0 },
     default: {},
-    description: "Monthly net price of a server, by type and location such as `cpx51 in hil`.",
+    description:
+      "Monthly net price of a server or a load balancer, by type and location such as `cpx51 in hil`.",
   },
   trafficTb: euros(0, "Outgoing traffic of each VPS a month, in TB."),
   maximumPriceAgeDays: {

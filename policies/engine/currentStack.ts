@@ -6,6 +6,8 @@ interface CurrentStack {
   readonly statedVolumes: readonly StatedVolumes[];
   /** `hybrid:nodes`, as written. */
   readonly statedNodes?: unknown;
+  /** False in a preview. */
+  readonly isUpdate?: boolean;
   /** The engine shows a pack no state, so this starts Pulumi. Undefined if that fails. */
   readonly deployed: () => readonly StateResource[] | undefined;
 }

@@ -1,4 +1,5 @@
 import type { PolicyConfigSchema } from "@pulumi/policy";
+import { stableSubject } from "./generatedNames";
 import { RunNotes } from "./runNotes";
 
 /** JSON schema of one setting of a rule. */
@@ -62,6 +63,7 @@ export function isExempt(
   day: string = today(),
 ): boolean {
   return exemptions.some(
-    (exemption) => exemption.resource === subject && !isExpired(exemption, day),
+    (exemption) =>
+      stableSubject(exemption.resource) === stableSubject(subject) && !isExpired(exemption, day),
   );
 }

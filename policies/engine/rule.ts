@@ -15,6 +15,7 @@ import {
   noteExpired,
   type SettingSchema,
 } from "./exemptions";
+import { stableSubject } from "./generatedNames";
 import { settingsOfShape } from "./programShape";
 import { noteUnknownSettings } from "./unknownSettings";
 import { named, shownResource } from "./namedResource";
@@ -29,6 +30,8 @@ export interface Finding {
   readonly subject: string;
   /** The subject in an earlier release. Exemptions may still name it. */
   readonly formerSubject?: string;
+  /** The subjects of the findings by a chart's values, which this one replaces. Exemptions may still name all of them. */
+  readonly formerSubjects?: readonly string[];
   readonly actual: string;
   readonly expected: string;
   /** Resource that the engine shows the violation at. */
@@ -39,7 +42,16 @@ export interface Finding {
   readonly fix?: string | undefined;
   /** With any of these subjects, the finding is only an advisory of `volumes-are-counted`. */
   readonly earlierVolumes?: readonly string[];
+  /** For a `contentRule`: earlier releases accepted this, so it stops only the deployment that would create it. */
+  readonly isNew?: boolean | undefined;
+  /** Returns the reason, if the finding is only an advisory of `tolerated-violations-are-listed`. */
+  readonly tolerance?: () => string | undefined;
 }
+
+export const toleratedViolations = new RunNotes<{
+  readonly message: string;
+  readonly urn: string | undefined;
+}>();
 
 export const toleratedFindings = new RunNotes<Finding & { readonly limit: string }>();
 
@@ -110,10 +122,13 @@ function reporter(
   const { name, remediationSteps, thresholds } = texts;
   noteExpired(name, configured);
   noteUnknownSettings(name, configured, Object.keys(thresholds));
-  return ({ earlierVolumes = [], ...finding }) => {
+  const hasExemption = (subject: string): boolean => isExempt(configured.exemptions ?? [], subject);
+  return ({ earlierVolumes = [], formerSubjects = [], tolerance, ...finding }) => {
     const subjects = [finding.subject, finding.formerSubject ?? finding.subject];
-    if (subjects.some((one) => isExempt(configured.exemptions ?? [], one))) return;
-    const shown = withoutSecrets(finding, finding.urn ?? ownUrn);
+    if (subjects.some(hasExemption)) return;
+    if (formerSubjects.length > 0 && formerSubjects.every(hasExemption)) return;
+    const stable = { ...finding, subject: stableSubject(finding.subject) };
+    const shown = withoutSecrets(stable, finding.urn ?? ownUrn);
     const { subject, actual, expected, urn, allowedBy, fix = remediationSteps } = shown;
     if (earlierVolumes.length > 0) {
       toleratedFindings.note({
@@ -123,6 +138,13 @@ function reporter(
         expected,
         fix: allowedBy ? `to keep them, write ${stackFileLine(name, allowedBy)}` : fix,
       });
+      return;
+    }
+    const reason = tolerance?.();
+    if (reason !== undefined) {
+      const orKeep = allowedBy ? ` To keep it, write ${stackFileLine(name, allowedBy)}` : "";
+      const message = `${subject}: ${actual}, expected ${expected}. ${name} does not refuse this, because ${reason}. Fix: ${fix}${orKeep}`;
+      toleratedViolations.note({ message, urn });
       return;
     }
     const permission = allowedBy === undefined ? "" : offerLine(name, allowedBy);

@@ -1,5 +1,6 @@
 import { specialSecretSig, specialSigKey } from "@pulumi/pulumi/runtime/rpc";
 import { isAmbiguous, masked, piecesOf } from "../../config/problems/masking";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../config/base/values";
 import { oncePerResource } from "./oncePerResource";
 import { programInputs } from "./program";
@@ -42,9 +43,13 @@ interface Parts extends Readonly<Record<"subject" | "actual" | "expected", strin
 
 /** The parts of a finding without the secrets of the program, and without pieces of those of its resource. */
 export function withoutSecrets<Finding extends Parts>(finding: Finding, urn: string): Finding {
-  const resource = programInputs.byUrn.get(urn);
+  const resources = [...programInputs.byUrn.values()];
+  const resource =
+    resources.find(
+      ({ type, opts }) => type === resourceType.unregisteredObjects && opts.parent === urn,
+    ) ?? programInputs.byUrn.get(urn);
   const { clear = [], secrets = [], fields = [], keys = [] } = resource ? textsOf(resource) : {};
-  const all = [...programInputs.byUrn.values()].map(textsOf);
+  const all = resources.map(textsOf);
   const json = JSON.stringify(finding);
   // The name of a Service stays, although a Secret repeats it.
   const ofOthers = all

@@ -1,9 +1,16 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { chartsByName } from "../../catalog";
 import { repositoryOf } from "../read/images";
-import { eligibleNodes, nodeList } from "../read/placement";
+import { appOf, isOfPlatform } from "../read/ancestry";
+import { eligibleNodes, nodeList, type ProgramNode, programNodes } from "../read/placement";
 import { provisionerPlaces } from "../read/programClaims";
 import { eachProgramWorkload } from "../read/programWorkloads";
-import type { Program, Report } from "./rule";
+import { withServerPlacement } from "../read/servers";
+import { volumesOf } from "../read/volumes/workloadVolumes";
+import { stableSubject } from "./generatedNames";
+import { nameList } from "./nameList";
+import type { Finding, Program, Report } from "./rule";
+import { collectUnknowns, known } from "./unknown";
 import { eachObject, type KubernetesObject } from "../read/kubernetesObjects";
 import { elementReaders, isRecord, toText, valueAt } from "../../config/base/values";
 import { someContainer, type Workload } from "../read/workloads";
@@ -51,30 +58,86 @@ export const isInNamespace = (workload: Workload, namespaces: readonly string[])
 export const isDriverOf = ({ chart = "" }: Workload, site: "vps" | "home"): boolean =>
   provisionerPlaces[chartsByName.get(chart)?.storageClasses?.provisioner ?? ""] === site;
 
+/** Setting of the rules on sites. */
+export const anywhere = nameList("Names of workloads that may run at any site.");
+
+/** The site of a workload. */
+export interface Belonging extends Pick<Finding, "isNew" | "allowedBy"> {
+  readonly site: string;
+  /** Begins the message, such as "has 50 GiB on a VPS". */
+  readonly reason?: string;
+}
+
+/** The nodes that a workload's selectors allow, at the site of its volumes if they have one. */
+export function possibleNodes(workload: Workload, { inputs }: Program): readonly ProgramNode[] {
+  const nodes = eligibleNodes(
+    workload.isPlaceable ? workload.podSpec : undefined,
+    programNodes(inputs),
+  );
+  // The pods of a DaemonSet are not free to choose their node.
+  if (workload.kind === "DaemonSet" || new Set(nodes.map(({ site }) => site)).size < 2)
+    return nodes;
+  const volumes = volumesOf(workload, inputs);
+  const site = volumes.find(({ place }) => place === "vps" || place === "home")?.place;
+  return nodes.filter((node) => site === undefined || node.site === site);
+}
+
+function fixFor(
+  workload: Workload,
+  site: string,
+  { inputs }: Program,
+  resource: ResourceValidationArgs,
+): string {
+  const app = appOf(resource);
+  const hasVolumes = (known(() => volumesOf(workload, inputs))?.value.length ?? 0) > 0;
+  if (app) {
+    const move = hasVolumes ? "; for a deployed one, see docs/apps.md#move-or-shrink-volumes" : "";
+    return `set \`site: ${site}\` of the application '${toText(app["app"])}'${move}.`;
+  }
+  if (workload.chart === undefined && isOfPlatform(resource))
+    return `set \`site: ${site}\` for it in the stack file.`;
+  const selector = `${workload.keyOf("nodeSelector")} {"hybrid.cluster/site": "${site}"}`;
+  return `set ${selector}${hasVolumes ? ", with volumes of that site" : ""}.`;
+}
+
 /**
  * Reports workloads that belong to a site and may run elsewhere.
  *
- * @param siteOf the site of a workload; undefined for one that the rule does not place
+ * @param belongingOf undefined for a workload that the rule does not place
+ * @param workloads the setting `anywhere`
  */
 export function checkSite(
   program: Program,
-  siteOf: (workload: Workload) => string | undefined,
+  belongingOf: (workload: Workload, resource: ResourceValidationArgs) => Belonging | undefined,
+  workloads: readonly string[],
   report: Report,
 ): void {
-  eachProgramWorkload(program, (workload, nodes, urn) => {
-    const { subject, chart, isPlaceable, podSpec, keyOf } = workload;
-    const site = siteOf(workload);
-    if (site === undefined || (!isPlaceable && chart === undefined)) return;
-    const elsewhere = eligibleNodes(isPlaceable ? podSpec : undefined, nodes).filter(
-      (node) => node.site !== site,
-    );
-    if (elsewhere.length === 0) return;
+  const check = (workload: Workload, resource: ResourceValidationArgs): void => {
+    const { subject, chart, isPlaceable } = workload;
+    const belonging = belongingOf(workload, resource);
+    if (belonging === undefined || (!isPlaceable && chart === undefined)) return;
+    const { site, reason, isNew } = belonging;
+    const name = stableSubject(`'${workload.name}'`).slice(1, -1);
+    const elsewhere = possibleNodes(workload, program).filter((node) => node.site !== site);
+    if (elsewhere.length === 0 || workloads.includes(name)) return;
     report({
       subject,
-      actual: `may run on ${nodeList(elsewhere)}`,
+      actual: `${reason === undefined ? "" : `${reason}, and `}may run on ${nodeList(elsewhere)}`,
       expected: `site ${site} only`,
-      fix: `set ${keyOf("nodeSelector")} {"hybrid.cluster/site": "${site}"}.`,
-      urn,
+      fix: fixFor(workload, site, program, resource),
+      allowedBy: belonging.allowedBy ?? { workloads: [...workloads, name] },
+      isNew,
+      urn: resource.urn,
     });
+  };
+  eachProgramWorkload(program, (workload, _nodes, _urn, resource) => {
+    const placed = (): Workload => withServerPlacement(workload, resource);
+    // An unknown image hides neither the namespace nor the volumes.
+    collectUnknowns([
+      placed,
+      () => {
+        check(known(placed)?.value ?? workload, resource);
+      },
+    ]);
   });
 }

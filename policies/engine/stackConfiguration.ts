@@ -32,6 +32,18 @@ function sectionsOf(config: Config, features?: Features): Section {
   return withFeatureKeys(Object.fromEntries(sections), features);
 }
 
+export const defaultVolumeCap = 3;
+
+/** `vpsVolumes` raises the limit of the one rule that counts the volumes at Hetzner. Only a lower one is a limit of its own. */
+function takeVolumeLimit(settings: Record<string, RuleSettings>): void {
+  const { vpsVolumes, ...bounded } = settings["claims-per-site-are-bounded"] ?? {};
+  const capped = settings["hetzner-volumes-are-capped"] ?? {};
+  const isLower = !(Number(vpsVolumes) >= Number(capped["maximumVolumes"] ?? defaultVolumeCap));
+  if (isLower || "enforcementLevel" in { ...bounded, ...capped }) return;
+  settings["claims-per-site-are-bounded"] = bounded;
+  settings["hetzner-volumes-are-capped"] = { maximumVolumes: vpsVolumes, ...capped };
+}
+
 /**
  * Settings of the rules from the configuration of the stack. A section with errors is skipped: the
  * program reports them.
@@ -96,6 +108,7 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
   for (const [rule, values] of Object.entries(policy.rules)) {
     set(rule, typeof values === "string" ? { enforcementLevel: values } : values);
   }
+  takeVolumeLimit(settings);
   for (const { key, rule, setting } of shortKeys) {
     const [first, second] = key.split(".") as [keyof typeof policy, string | undefined];
     const value: unknown =
@@ -149,6 +162,11 @@ export function initialSettings(
   return initial;
 }
 
+interface Run {
+  readonly organization: string;
+  readonly isUpdate: boolean;
+}
+
 /**
  * Calls `apply` with the configuration of the stack. Pulumi's own language host gives it to the process.
  * Otherwise the engine sends it before it asks for the rules, and `apply` is called again.
@@ -156,18 +174,23 @@ export function initialSettings(
  * The rules need their settings, so it is on with every SDK. It only reads a request of the engine's protocol.
  */
 export function onStackConfiguration(
-  apply: (config: Config, stack: string, organization?: string) => void,
+  apply: (config: Config, stack: string, run: Run) => void,
 ): void {
-  apply(pulumi.runtime.allConfig(), pulumi.getStack(), process.env["PULUMI_NODEJS_ORGANIZATION"]);
+  // `pulumi policy analyze` tells neither, and is no update.
+  const dryRun = process.env["PULUMI_NODEJS_DRY_RUN"];
+  const organization = process.env["PULUMI_NODEJS_ORGANIZATION"] ?? "";
+  apply(pulumi.runtime.allConfig(), pulumi.getStack(), {
+    organization,
+    isUpdate: dryRun === "false",
+  });
   const method = AnalyzerService.configureStack;
   const deserialize = method.requestDeserialize;
   method.requestDeserialize = (bytes) => {
     const request = deserialize(bytes);
-    apply(
-      Object.fromEntries(request.getConfigMap().toArray()),
-      request.getStack(),
-      request.getOrganization(),
-    );
+    apply(Object.fromEntries(request.getConfigMap().toArray()), request.getStack(), {
+      organization: request.getOrganization(),
+      isUpdate: dryRun !== "true" && !request.getDryRun(),
+    });
     return request;
   };
 }

@@ -1,12 +1,16 @@
 import type { Policies } from "@pulumi/policy";
-import { known } from "./unknown";
+import { missingIn } from "./unknown";
 
 type Policy = Policies[number];
 
 const passing =
   <Args extends readonly unknown[]>(validate: (...args: Args) => unknown) =>
-  (...args: Args): void => {
-    known(() => validate(...args));
+  async (...args: Args): Promise<void> => {
+    try {
+      await validate(...args);
+    } catch (error) {
+      if (missingIn(error) === undefined) throw error;
+    }
   };
 
 /**

@@ -11,6 +11,9 @@ export interface UncheckedValue extends MissingValue {
 /** Unchecked values of this run. */
 export const uncheckedValues = new RunNotes<UncheckedValue>();
 
+/** What the pack has taken unknown values for in this run. */
+export const assumedValues = new RunNotes<string>();
+
 /** Runs a rule, and collects the values that it could not check. */
 export function notingUnchecked(
   of: Pick<UncheckedValue, "rule" | "isOfStack" | "resource">,

@@ -53,6 +53,15 @@ export const featureOf = (resource: Resource): DeclaredFeature | undefined =>
     .map((type) => enabledFeature(/^hybrid:feature:(.+)/.exec(type)?.[1] ?? ""))
     .find((feature) => feature !== undefined);
 
+/** Whether a feature or a component of the platform has created a resource. An owner may use the other two as a parent. */
+export const isOfPlatform = (resource: Resource): boolean =>
+  componentTypes(resource).some(
+    (type) =>
+      type.startsWith("hybrid:") &&
+      type !== resourceType.hybridCluster &&
+      type !== resourceType.app,
+  );
+
 type Inputs = Readonly<Record<string, unknown>>;
 
 /** The inputs of a resource's parent, if that is a component of this type. */

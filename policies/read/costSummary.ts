@@ -1,5 +1,6 @@
 import { type Bill, type BillLine, totalEuros } from "../../config/model/cost/bill";
 import type { Site } from "../../config/model/cost/billable";
+import { isWholeCost } from "./programCost";
 
 /** Monthly limits, net. */
 export interface Budget {
@@ -11,10 +12,12 @@ export interface Budget {
 
 interface CostFacts {
   readonly bill: Bill;
-  /** Keys of `serverEuros` for the servers without a price. */
+  /** Keys of `serverEuros` for the servers and load balancers without a price. */
   readonly missingPrices: readonly string[];
   /** Items whose cost depends on an unknown value. */
   readonly unknown: readonly string[];
+  /** Items that no run can price. */
+  readonly neverPriced: readonly string[];
   /** Undefined while the budget rule is disabled. */
   readonly budget: Budget | undefined;
   /** Day of the price table, and its age. */
@@ -56,8 +59,9 @@ function siteText(facts: CostFacts, site: Site): readonly string[] {
 }
 
 /** First line: sum, remaining budget and age of the prices. */
-function headline({ bill, unknown, budget, asOf, ageDays }: CostFacts): string {
-  const isComplete = bill.unpriced.length + unknown.length === 0;
+function headline(facts: CostFacts): string {
+  const { bill, budget, asOf, ageDays } = facts;
+  const isComplete = isWholeCost(facts);
   const total = totalEuros(bill.lines);
   const left =
     budget === undefined
@@ -90,6 +94,7 @@ export function costSummary(facts: CostFacts): string {
       ? [`* converted from dollars at ${eurosPerDollar.toFixed(4)} EUR`]
       : []),
     ...unknown.map((what) => `unknown before the update, not in the sum: ${what}`),
+    ...facts.neverPriced.map((what) => `not counted, also not in the update: ${what}`),
     ...(ageDays > maximumAgeDays
       ? [`stale: the prices are more than ${maximumAgeDays} days old`]
       : []),

@@ -3,24 +3,12 @@ import { hetznerStorageClasses } from "../../config/model/cost/volumeLedger";
 import { sum } from "../../config/base/sum";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { currentStack } from "../engine/currentStack";
+import { type Exempting, isExempt } from "../engine/exemptions";
 import { nameList } from "../engine/nameList";
-import type { Report } from "../engine/rule";
-import { programInputs } from "../engine/program";
-import { declaredClasses } from "./volumes/classes";
-import { earlierVolumes } from "./volumes/earlierVolumes";
+import { shownResource } from "../engine/namedResource";
 import { programVolumes, type Volumes } from "./volumes/programVolumes";
-import { requestersOf } from "./volumes/requests";
-import { collectUnknowns, known } from "../engine/unknown";
 
-/** The claims at Hetzner, and the number of volumes with some of them. */
-function atHetzner(resources: readonly ResourceValidationArgs[], classes: readonly string[]) {
-  const { counted } = programVolumes(resources, currentStack().statedVolumes, classes);
-  const claims = counted.filter(({ place }) => place === "vps");
-  const direct = resources.filter(({ type }) => type === resourceType.volume).length;
-  const totalOf = (some: readonly Volumes[] = claims): number =>
-    direct + sum(some.map(({ count }) => count));
-  return { claims, totalOf };
-}
+type Inputs = readonly ResourceValidationArgs[];
 
 /** Setting of all rules for volumes. */
 export const storageClasses = nameList(
@@ -28,39 +16,41 @@ export const storageClasses = nameList(
   ...hetznerStorageClasses,
 );
 
-/**
- * Reports the resource that exceeds a limit of volumes, before it is created. That can be the class of earlier claims.
- *
- * @param wording text after the limit in the message, such as "at most"
- * @param setting name of the limit, where the message offers to raise it
- */
-export function volumesAbove(
-  wording: string,
-  setting?: string,
-): (
-  resource: ResourceValidationArgs,
-  limit: number,
-  configuredClasses: readonly string[],
-  report: Report,
-) => void {
-  return (resource, limit, configuredClasses, report) => {
-    const { all, requireAll } = requestersOf(resource);
-    const hasNoClass = known(() => declaredClasses(resource))?.value.length === 0;
-    if (all.length === 0 && hasNoClass && resource.type !== resourceType.volume) return;
-    const { resources } = programInputs;
-    const { claims, totalOf } = atHetzner(resources, configuredClasses);
-    const [total, others] = [totalOf(), resources.filter(({ urn }) => urn !== resource.urn)];
-    if (total > limit && total > atHetzner(others, configuredClasses).totalOf()) {
-      report({
-        subject: `'${resource.name}' (${resource.type})`,
-        actual: `raises the program to ${total} Hetzner volumes`,
-        expected: `${limit} ${wording}`,
-        ...(setting !== undefined && {
-          allowedBy: { [setting]: total },
-          earlierVolumes: earlierVolumes(claims, "hetzner", (some) => totalOf(some) > limit),
-        }),
-      });
-    }
-    collectUnknowns([requireAll, () => void declaredClasses(resource)]);
+/** The programs in which `hetzner-volumes-are-capped` has found too many volumes. */
+export const aboveCap = new WeakSet<Inputs>();
+
+export interface HetznerVolumes {
+  readonly claims: readonly Volumes[];
+  /** The number of volumes with some of the claims; by default with all. */
+  readonly totalOf: (some?: readonly Volumes[]) => number;
+  /** The resource that has registered last of those with a volume. */
+  readonly last: ResourceValidationArgs | undefined;
+  /** Throws if a value is unknown in this preview. */
+  readonly requireAll: () => void;
+}
+
+/** The volumes at Hetzner, without those of the resources that the settings of a rule exempt. */
+export function hetznerVolumes(
+  inputs: Inputs,
+  settings: Exempting & { readonly storageClasses: readonly string[] },
+): HetznerVolumes {
+  const { exemptions = [] } = settings;
+  const exempt = inputs.filter((resource) => isExempt(exemptions, shownResource(resource)));
+  // The objects of a `Chart` register only once the cluster exists.
+  const counts = ({ urn, opts }: ResourceValidationArgs): boolean =>
+    !exempt.some((resource) => resource.urn === urn || resource.urn === opts.parent);
+  const { counted, requireAll } = programVolumes(
+    inputs,
+    currentStack().statedVolumes,
+    settings.storageClasses,
+  );
+  const claims = counted.filter(({ place, resource }) => place === "vps" && counts(resource));
+  const direct = inputs.filter((resource) => resource.type === resourceType.volume).filter(counts);
+  const owners = new Set([...direct, ...claims.map(({ resource }) => resource)]);
+  return {
+    claims,
+    totalOf: (some = claims) => direct.length + sum(some.map(({ count }) => count)),
+    last: inputs.findLast((resource) => owners.has(resource)),
+    requireAll,
   };
 }

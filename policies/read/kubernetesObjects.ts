@@ -50,9 +50,10 @@ function named(
 }
 
 function showObjects(
-  { type, name, props }: ResourceValidationArgs,
+  resource: ResourceValidationArgs,
   visit: (object: KubernetesObject) => void,
 ): void {
+  const { type, name, props } = resource;
   /** Items of a typed list may omit their kind. */
   const showItem = (item: unknown, fallback: string, group = "", kind = ""): void => {
     const ownGroup = /^(.*)\//.exec(textOrEmpty(valueAt(item, "apiVersion")))?.[1];
@@ -72,7 +73,7 @@ function showObjects(
   const [, group = "", typeName] = objectType.exec(type) ?? [];
   if (typeName !== undefined) show(group === "core" ? "" : group, typeName, name, props);
   collectUnknowns(
-    bundledObjects({ type, name, props }).map((read) => () => {
+    bundledObjects(resource).map((read) => () => {
       showItem(read(), name);
     }),
   );

@@ -3,6 +3,7 @@ import { eligibleNodes, type ProgramNode } from "./placement";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { Program } from "../engine/rule";
 import { eachProgramWorkload } from "./programWorkloads";
+import { asMembers } from "./servers";
 import type { Workload } from "./workloads";
 
 /** Calls `visit` for every replicated database that needs a majority. */
@@ -10,8 +11,9 @@ export function eachMemberGroup(
   program: Program,
   visit: (group: Workload, nodes: readonly ProgramNode[], urn: string) => void,
 ): void {
-  eachProgramWorkload(program, (workload, nodes, urn) => {
-    if (workload.placement === "members") visit(workload, nodes, urn);
+  eachProgramWorkload(program, (workload, nodes, urn, resource) => {
+    const members = asMembers(workload, resource);
+    if (members !== undefined) visit(members, nodes, urn);
   });
 }
 

@@ -9,7 +9,11 @@ type Labels = Readonly<Record<string, string>>;
 type Match = boolean | undefined;
 
 /** Labels that a controller adds to the template's. */
-const addedLabel = /-hash$|^(job-name|controller-uid)$|^(apps|batch|statefulset)\.kubernetes\.io\//;
+const addedLabel =
+  /-hash$|^(job-name|controller-uid)$|^(apps|batch|statefulset)\.kubernetes\.io\/|^k8s\.mariadb\.com\//;
+
+/** No value of a chart changes it. */
+const releaseLabel = "app.kubernetes.io/instance";
 
 const allOf = (matches: readonly Match[]): Match =>
   matches.includes(false) ? false : matches.includes(undefined) ? undefined : true;
@@ -28,6 +32,7 @@ const labelsOf = ({ usualLabels, podMetadata }: Workload): Labels =>
 
 function podsMeet(pods: Workload, requirement: unknown): Match {
   const [labels, key] = [labelsOf(pods), String(valueAt(requirement, "key"))];
+  if (key === releaseLabel && key in labels) return meets(labels, requirement);
   if (pods.usualLabels) return (key in labels && meets(labels, requirement)) || undefined;
   return addedLabel.test(key) ? undefined : meets(labels, requirement);
 }

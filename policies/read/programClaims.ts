@@ -12,6 +12,7 @@ export interface ProgramClaim extends ClaimSpec {
   /** Its name in messages and exemptions. */
   readonly subject: string;
   readonly urn: string;
+  readonly resource: ResourceValidationArgs;
   /** The workload that creates it; undefined for a PersistentVolumeClaim. */
   readonly workload: Workload | undefined;
 }
@@ -27,13 +28,27 @@ export function eachClaim(
       eachObject(resource, (one) => {
         if (one.kind !== "PersistentVolumeClaim" || one.isPatch) return;
         const { name, subject, object } = one;
-        visit({ name, ...specOfClaim(object), count: 1, subject, urn, workload: undefined });
+        visit({
+          name,
+          ...specOfClaim(object),
+          count: 1,
+          subject,
+          urn,
+          resource,
+          workload: undefined,
+        });
       });
     },
     () => {
       eachWorkload(resource, (workload) => {
         for (const claim of workload.claims()) {
-          visit({ ...claim, urn, workload, subject: `${workload.subject} claim '${claim.name}'` });
+          visit({
+            ...claim,
+            urn,
+            resource,
+            workload,
+            subject: `${workload.subject} claim '${claim.name}'`,
+          });
         }
       });
     },

@@ -4,7 +4,7 @@ import { hetznerBillables, type CostItems } from "../../config/model/cost/hetzne
 import { valueAtPath } from "../../config/base/values";
 import { programVolumes, type ProgramVolumes, volumeCosts } from "./volumes/programVolumes";
 import { currentStack } from "../engine/currentStack";
-import { programInputs } from "../engine/program";
+import type { Program } from "../engine/rule";
 import { missingPrices, type OwnCosts, ownersBill } from "../../config/model/cost/ownersBill";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { known } from "../engine/unknown";
@@ -17,13 +17,20 @@ export interface CostSettings extends OwnCosts {
 interface ProgramCost {
   readonly bill: Bill;
   readonly volumes: ProgramVolumes;
-  /** Keys of `serverEuros` for the servers without a price. */
+  /** Keys of `serverEuros` for the servers and load balancers without a price. */
   readonly missingPrices: readonly string[];
   /** Items whose cost depends on an unknown value. */
   readonly unknown: readonly string[];
+  /** Items that no run can price. */
+  readonly neverPriced: readonly string[];
 }
 
-const readingOf = ({ type, name, props, propertyDependencies }: PolicyResource): CostItems =>
+export const costItemsOf = ({
+  type,
+  name,
+  props,
+  propertyDependencies,
+}: PolicyResource): CostItems =>
   hetznerBillables({
     type,
     name,
@@ -35,18 +42,27 @@ const readingOf = ({ type, name, props, propertyDependencies }: PolicyResource):
 
 /** Monthly cost of the program, with the volumes of its claims. */
 export function programCost(
-  resources: readonly PolicyResource[],
+  { inputs, resources }: Program,
   { storageClasses, ...own }: CostSettings,
-  volumes = programVolumes(programInputs.resources, currentStack().statedVolumes, storageClasses),
+  volumes = programVolumes(inputs, currentStack().statedVolumes, storageClasses),
 ): ProgramCost {
   // The order of registration varies.
   const inOrder = resources.toSorted((one, other) => one.name.localeCompare(other.name));
-  const readings = [...inOrder.map(readingOf), ...volumeCosts(volumes)];
+  const readings = [...inOrder.map(costItemsOf), ...volumeCosts(volumes)];
   const billables = readings.flatMap((reading) => reading.billables);
   return {
     volumes,
     bill: ownersBill(billables, own),
     missingPrices: missingPrices(billables, own),
-    unknown: readings.flatMap(({ unknown }) => unknown),
+    unknown: readings.flatMap(({ unknown, isNeverPriced }) => (isNeverPriced ? [] : unknown)),
+    neverPriced: readings.flatMap(({ unknown, isNeverPriced }) => (isNeverPriced ? unknown : [])),
   };
 }
+
+/** Whether the sum of the bill is the whole cost. */
+export const isWholeCost = ({
+  bill,
+  unknown,
+  neverPriced,
+}: Pick<ProgramCost, "bill" | "unknown" | "neverPriced">): boolean =>
+  bill.unpriced.length + unknown.length + neverPriced.length === 0;

@@ -1,3 +1,4 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
 import { type ProgramNode, programNodes } from "./placement";
 import type { Program } from "../engine/rule";
 import { collectUnknowns } from "../engine/unknown";
@@ -6,13 +7,18 @@ import { eachWorkload, type Workload } from "./workloads";
 /** Calls `visit` for every workload with the nodes of the program and the URN of its resource. */
 export function eachProgramWorkload(
   { inputs }: Program,
-  visit: (workload: Workload, nodes: readonly ProgramNode[], urn: string) => void,
+  visit: (
+    workload: Workload,
+    nodes: readonly ProgramNode[],
+    urn: string,
+    resource: ResourceValidationArgs,
+  ) => void,
 ): void {
   const nodes = programNodes(inputs);
   collectUnknowns(
     inputs.map((resource) => () => {
       eachWorkload(resource, (workload) => {
-        visit(workload, nodes, resource.urn);
+        visit(workload, nodes, resource.urn, resource);
       });
     }),
   );

@@ -3,6 +3,7 @@ import { type Chart, chartNameOf, chartsByName } from "../../catalog";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { featureChart } from "../engine/enabledFeatures";
 import { unchecked } from "../engine/unknown";
+import { insideOf } from "./contents/inside";
 import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
 /** A Helm release of the program. */
@@ -21,15 +22,20 @@ export interface Release {
 }
 
 /**
- * The Helm release of a resource; undefined for any other resource. A `helm.v4.Chart` registers without
- * inputs, and each of its objects as a resource.
+ * The Helm release of a resource; undefined for any other resource, and for a chart that is rendered. A `Chart` counts
+ * as a release while its objects are unknown.
  */
-export function releaseOf({ type, name, props }: ResourceValidationArgs): Release | undefined {
-  const isChart = type === resourceType.chart && props["chart"] !== undefined;
+export function releaseOf(resource: ResourceValidationArgs): Release | undefined {
+  const { type, name, props } = resource;
+  const inside = insideOf(resource);
+  if (inside?.isRendered) return undefined;
+  const isChart =
+    (type === resourceType.chart && props["chart"] !== undefined) ||
+    (type === resourceType.chartV3 && inside !== undefined);
   if (type !== resourceType.release && !isChart) return undefined;
-  const chartName = chartNameOf(textOrEmpty(props["chart"]));
+  const chartName = chartNameOf(textOrEmpty(props["chart"] ?? props["path"]));
   const releaseName = textOrEmpty(props["name"]) || name;
-  const subject = `release '${releaseName}'`;
+  const subject = inside?.subject ?? `release '${releaseName}'`;
   return {
     subject,
     name: releaseName,

@@ -2,6 +2,7 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { isRecord, valueAt } from "../../config/base/values";
 import { isOfHybrid } from "./ancestry";
+import { insideOf } from "./contents/inside";
 import type { KubernetesObject } from "./kubernetesObjects";
 import { machineDocuments } from "./machineDocuments";
 import { releaseOf } from "./releases";
@@ -49,8 +50,9 @@ export function unreadInResource(resource: ResourceValidationArgs): string | und
   }
   if (/^(command:|pulumi-nodejs:dynamic)/.test(type))
     return isOfHybrid(resource) ? undefined : "it runs code";
+  const doubt = insideOf(resource)?.doubt;
   const release = releaseOf(resource);
-  if (release === undefined) return undefined;
+  if (doubt !== undefined || release === undefined) return doubt;
   if (release.chart === undefined) return "its chart is not in the catalogue";
   if (release.chart.isPartial) return "the catalogue describes only a part of its chart";
   if (props["postrender"]) return "a post-renderer changes its objects";

@@ -12,6 +12,8 @@ export interface Workload {
   readonly chart?: string;
   /** Placement of its pods by the catalogue or its operator; undefined for any other workload. */
   readonly placement?: Placement;
+  /** Its image and command show a server of the catalogue, which has that placement. */
+  readonly isKnownByImage?: true;
   /** False where neither a value nor a field sets the placement. */
   readonly isPlaceable: boolean;
   /** Key under which the owner sets a field of the pods, such as `values.webhook.nodeSelector`. */
@@ -19,7 +21,7 @@ export interface Workload {
   /** The Kubernetes PodSpec, without what a chart sets by itself. */
   readonly podSpec: unknown;
   readonly podMetadata: unknown;
-  /** Some of the labels that a chart or an operator gives the pods; undefined for a manifest. */
+  /** Some of the labels that a chart or an operator gives the pods; undefined if `podMetadata` has all. */
   readonly usualLabels?: Readonly<Record<string, string>>;
   /** Spec of the controller, without what a chart sets by itself. */
   readonly spec: unknown;

@@ -250,7 +250,14 @@ function ofMariaDb(manifest: KubernetesObject): Workload[] {
     ...common,
     subject,
     replicas,
-    usualLabels: { "app.kubernetes.io/name": "mariadb", "app.kubernetes.io/instance": name },
+    podMetadata: lazyRecord({
+      labels: () => ({
+        ...(valueAt(spec, "inheritMetadata", "labels") as object),
+        ...(valueAt(spec, "podMetadata", "labels") as object),
+        "app.kubernetes.io/name": "mariadb",
+        "app.kubernetes.io/instance": name,
+      }),
+    }),
     claims: () => dataClaims(manifest),
     isPlaceable: true,
     ...(isGalera && { placement: "members" as const }),

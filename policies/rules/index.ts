@@ -47,6 +47,7 @@ import { serversBootWithoutUserData } from "./nodes/serversBootWithoutUserData";
 import { serversKeepTheirMachine } from "./nodes/serversKeepTheirMachine";
 import { systemDisksAreNotBackedUp } from "./nodes/systemDisksAreNotBackedUp";
 import { exemptionsAreCurrent } from "./pack/exemptionsAreCurrent";
+import { toleratedViolationsAreListed } from "./pack/toleratedViolationsAreListed";
 import { uncheckedValuesAreListed } from "./pack/uncheckedValuesAreListed";
 import { controlPlanesAreSplitOverSites } from "./placement/controlPlanesAreSplitOverSites";
 import { criticalServicesStayOnVps } from "./placement/criticalServicesStayOnVps";
@@ -200,6 +201,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   ...ofFeatures,
   // Last, because they report the notes of all other rules.
   exemptionsAreCurrent,
+  toleratedViolationsAreListed,
   uncheckedValuesAreListed,
 ];
 

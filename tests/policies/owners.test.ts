@@ -160,10 +160,6 @@ describe("an ordinary resource of an owner", () => {
       ],
     },
     {
-      of: "large servers without a price",
-      add: [bastion({ serverType: "cpx51" }), bastion({ serverType: "ccx33" })],
-    },
-    {
       of: "a floating IP",
       add: [{ type: "hcloud:index/floatingIp:FloatingIp", name: "ip", inputs: { type: "ipv4" } }],
     },

@@ -17,7 +17,11 @@ const files = new Map(
 );
 
 /** Rules without exemptions. */
-const speaking = ["exemptions-are-current", "unchecked-values-are-listed"];
+const speaking = [
+  "exemptions-are-current",
+  "tolerated-violations-are-listed",
+  "unchecked-values-are-listed",
+];
 
 /** "kube-span-is-enabled" is the rule of kubeSpanIsEnabled.ts. */
 const fileOf = (name: string): string =>
@@ -43,7 +47,7 @@ describe("the pack's rules", () => {
   });
 
   it("end with those that report the notes of the others", () => {
-    expect(rules.slice(-2).map(({ name }) => name)).toEqual(speaking);
+    expect(rules.slice(-speaking.length).map(({ name }) => name)).toEqual(speaking);
   });
 
   it("are mandatory, except for these advisory ones", () => {
@@ -70,6 +74,7 @@ describe("the pack's rules", () => {
       "rejected-storage-is-absent",
       "routes-stay-loadable",
       "sites-are-required-not-preferred",
+      "tolerated-violations-are-listed",
       "unchecked-values-are-listed",
       "volumes-are-counted",
       "vps-has-one-database",

@@ -196,8 +196,15 @@ export async function violationsOf(
   const shownAs = (subject: Subject) =>
     common(subject, config, shownProps(subject, "inputs", watch));
   const seen = [{ type: "pulumi:pulumi:Stack", name: "hybrid-test" }, ...subjects];
+  const validations = "validateResource" in rule ? [rule.validateResource ?? []].flat() : [];
+  for (const subject of seen) {
+    const resource = shownAs(subject);
+    if ("validateStack" in rule) programInputs.note(resource);
+    // At the stack, such a rule would delete the notes of the rules that have run before it.
+    if ("validateStack" in rule && subject.type === "pulumi:pulumi:Stack") continue;
+    for (const validate of validations) await run(() => validate(resource, report));
+  }
   if ("validateStack" in rule) {
-    for (const subject of seen) programInputs.note(shownAs(subject));
     const stack = {
       resources: policyResources(subjects, config, watch),
       stackTags,
@@ -205,11 +212,6 @@ export async function violationsOf(
       notApplicable,
     };
     await run(() => rule.validateStack(stack, report));
-    return { violations, urns, unchecked };
-  }
-  const validations = [rule.validateResource ?? []].flat();
-  for (const subject of seen) {
-    for (const validate of validations) await run(() => validate(shownAs(subject), report));
   }
   return { violations, urns, unchecked };
 }

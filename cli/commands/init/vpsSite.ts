@@ -58,9 +58,12 @@ const listedOffers = (): readonly ServerOffer[] =>
 function setCost(document: StackDocument, offer: ServerOffer): void {
   const { type: serverType, location, monthly, currency } = offer;
   const listed = serverPrice(hetznerPrices, { serverType, location })?.euros;
-  const isNew = currency === "EUR" && Math.abs((listed ?? 0) - monthly) >= 0.01;
-  const monthlyEuros = isNew ? monthly : undefined;
-  if (isNew) document.set(["policy", "serverEuros"], { [`${serverType} in ${location}`]: monthly });
+  const isEuros = currency === "EUR";
+  const offered = isEuros ? monthly : Math.ceil(monthly * hetznerPrices.eurosPerDollar.rate);
+  // The pack refuses a server without a price. A converted price corrects none of the table.
+  const isNew = listed === undefined || (isEuros && Math.abs(listed - monthly) >= 0.01);
+  const monthlyEuros = isNew ? offered : undefined;
+  if (isNew) document.set(["policy", "serverEuros"], { [`${serverType} in ${location}`]: offered });
   const items = document
     .nodesAt("vps")
     .flatMap(({ name }) => [

@@ -22,7 +22,7 @@ import { makeStack } from "../../../simulation/engine/makeStack";
 import { offlineEnvironment } from "../../../simulation/engine/offlineEnvironment";
 import { installPlugins } from "../../../simulation/plugins/install";
 import { Store } from "../../../simulation/store";
-import { withTemporaryFolder } from "../../base/files/temporaryFolder";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
 import { Progress } from "../../base/terminal/progress";
 import { shellWord } from "../../base/terminal/shell";
 import { readPlan } from "../../deploy/guard/readPlan";
@@ -33,12 +33,13 @@ import { guardPlan } from "../../deploy/up/guard";
 import type { StackContext } from "../../stack/context";
 import { mayBeDeployed } from "../../stack/selectStack";
 import { checkBeforePreview } from "./checks";
+import { hasRenderers, installMissedRenderers } from "./renderers";
 import { provideSnapshot } from "./simulatedSnapshot";
 import { summaryOf } from "./summary";
 
 type Context = Pick<
   StackContext,
-  "directory" | "stack" | "interruption" | "terminal" | "pulumi" | "state" | "progress"
+  "directory" | "stack" | "interruption" | "terminal" | "pulumi" | "state" | "progress" | "prepare"
 >;
 
 interface Run {
@@ -60,6 +61,29 @@ export const outputOptions: readonly string[] = [
 
 const textIfAny = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
+/** Runs `pulumi preview` with its own output. That waits for the end if a missing program can cause a second run. */
+async function showEngineOutput(
+  context: Context,
+  command: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<number> {
+  const engine = context.pulumi.with({ env, interrupts: "program" });
+  const shown = engine.with({ stdio: ["ignore", "inherit", "inherit"] });
+  if (hasRenderers(env)) return (await shown.run(command)).code;
+  return withTemporaryFolder("preview", async (folder) => {
+    const facts = path.join(folder, "facts.json");
+    const { streams } = context.terminal;
+    const first = await new Progress({ screen: streams.stderr }).phase(
+      `previewing ${context.stack}`,
+      () => engine.with({ env: { ...env, [factsVariable]: facts } }).run(command),
+    );
+    if (await installMissedRenderers(context, facts)) return (await shown.run(command)).code;
+    streams.stdout.write(first.stdout);
+    streams.stderr.write(first.stderr);
+    return first.code;
+  });
+}
+
 /**
  * Runs `pulumi preview` with the policy pack, and prints a summary in place of the engine's output.
  *
@@ -67,17 +91,17 @@ const textIfAny = (file: string): string => (existsSync(file) ? readFileSync(fil
  * @returns the exit code of `pulumi preview`
  */
 async function runPreview(
-  { directory: root, stack, interruption, terminal, pulumi, progress }: Context,
+  context: Context,
   options: readonly string[],
   settings: Settings | undefined,
   { args = [], env = process.env, isLive = false, summaryFile }: Run,
 ): Promise<number> {
+  const { directory: root, stack, interruption, terminal, pulumi, progress } = context;
   interruption.throwIfAborted();
   const command = ["preview", ...args, "--policy-pack", path.join(root, "policies"), ...options];
   const engine = pulumi.with({ env, interrupts: "program" });
-  if (options.some((option) => outputOptions.includes(option))) {
-    return (await engine.with({ stdio: ["ignore", "inherit", "inherit"] }).run(command)).code;
-  }
+  if (options.some((option) => outputOptions.includes(option)))
+    return showEngineOutput(context, command, env);
   const file = readParsedStack(root, path.basename(stack), features);
   const { config, problems } = file;
   const policy = parseSection(config[policyKey]) as Json | undefined;
@@ -86,18 +110,22 @@ async function runPreview(
   return withTemporaryFolder("preview", async (folder) => {
     const [log, facts] = [path.join(folder, "events.json"), path.join(folder, "facts.json")];
     const isGuarded = isLive && summaryFile !== undefined;
-    const { code, stdout, stderr, output } = await display.phase(`previewing ${stack}`, () =>
-      engine
-        .with({
-          env: {
-            ...env,
-            [factsVariable]: facts,
-            PULUMI_DEBUG_COMMANDS: "true",
-            PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
-          },
-        })
-        .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
-    );
+    const preview = () =>
+      display.phase(`previewing ${stack}`, () =>
+        engine
+          .with({
+            env: {
+              ...env,
+              [factsVariable]: facts,
+              PULUMI_DEBUG_COMMANDS: "true",
+              PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "false",
+            },
+          })
+          .run([...command, "--event-log", log, ...(isGuarded ? ["--json", "--show-sames"] : [])]),
+      );
+    const first = await preview();
+    const isRepeated = await installMissedRenderers(context, facts);
+    const { code, stdout, stderr, output } = isRepeated ? await preview() : first;
     const read = readEvents(textIfAny(log), parseFacts(textIfAny(facts)));
     const isOfFile = isLive && !options.some((option) => /^(-c|--config)/.test(option));
     const events = isOfFile ? await withEditedKeys({ pulumi, directory: root, stack }, read) : read;
@@ -160,7 +188,7 @@ export async function previewRunningStack(
 
 /**
  * Previews a stack with the real engine and the policy pack, but with dummy secrets and simulated providers.
- * It needs no account and no network.
+ * It needs no account, and the network only for the owner's charts.
  *
  * @returns the exit code of `pulumi preview`
  */

@@ -22,6 +22,9 @@ export const resourceType = {
   claim: "kubernetes:core/v1:PersistentVolumeClaim",
   release: "kubernetes:helm.sh/v3:Release",
   chart: "kubernetes:helm.sh/v4:Chart",
+  chartV3: "kubernetes:helm.sh/v3:Chart",
+  /** Only in previews: it shows the policy pack the arguments of its parent. */
+  unregisteredObjects: "hybrid:policy:UnregisteredObjects",
   pciMapping: "proxmoxve:hardware/mapping/pci:Pci",
   homeFile: "proxmoxve:index/fileLegacy:FileLegacy",
   homeImage: "proxmoxve:download/file:File",

@@ -13,6 +13,8 @@ export interface RunFact {
   readonly monthlyEuros?: number;
   /** The sum of the other items, if some have none. */
   readonly leastEuros?: number;
+  /** The policy pack needs this program to render a chart or a directory. */
+  readonly missingProgram?: string;
   /** A node whose VM is on another Proxmox host than the state has. */
   readonly movedVm?: string;
   /** A guard has compared the program with the state, and refuses the change. */

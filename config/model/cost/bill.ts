@@ -1,4 +1,4 @@
-import { type Euros, priceIn, serverPrice, serverPriceRow } from "./lookup";
+import { type Euros, loadBalancerPrice, priceIn, serverPrice, serverPriceRow } from "./lookup";
 import type { PriceTable } from "./priceTable";
 import type { Billable, Site } from "./billable";
 
@@ -108,9 +108,8 @@ function linesFor(billable: Billable, table: PriceTable): readonly LineOrUnprice
     }
     case "loadBalancer": {
       const { name, type, location } = billable;
-      const rows = table.loadBalancers.filter((row) => row.type === type);
       const item = `load balancer ${name} (${type} in ${location})`;
-      return [lineFor(item, "network", priceIn(table, rows, location))];
+      return [lineFor(item, "network", loadBalancerPrice(table, billable))];
     }
     case "site": {
       const { name, site, monthlyEuros } = billable;

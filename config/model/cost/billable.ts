@@ -28,6 +28,8 @@ export type Billable =
       readonly name: string;
       readonly type: string;
       readonly location: string;
+      /** Price that the owner states. Default: that of the table. */
+      readonly monthlyEuros?: number | undefined;
     }
   /** Costs of a site that the owner configures, such as electricity. */
   | {

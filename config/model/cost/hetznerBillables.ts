@@ -18,11 +18,14 @@ export interface CostItems {
   readonly billables: readonly Billable[];
   /** Descriptions of costs that are unknown during the preview. */
   readonly unknown: readonly string[];
+  /** The update does not know them either. */
+  readonly isNeverPriced?: true;
 }
 
 const noCost: CostItems = { billables: [], unknown: [] };
 const costOf = (...billables: readonly Billable[]): CostItems => ({ billables, unknown: [] });
 const unknownCost = (...unknown: readonly string[]): CostItems => ({ billables: [], unknown });
+const neverPriced = (item: string): CostItems => ({ ...unknownCost(item), isNeverPriced: true });
 
 type Read = HetznerResource["read"];
 
@@ -36,6 +39,22 @@ function readText(read: Read, ...path: readonly (string | number)[]): string | u
 const isTrue = (read: Read, whenAbsent: boolean, ...path: readonly (string | number)[]): boolean =>
   (read(...path)?.value ?? whenAbsent) === true;
 
+/** A location of each network zone. The locations of a zone have the same prices. */
+const zoneLocations: Readonly<Record<string, string>> = {
+  "eu-central": "fsn1",
+  "us-east": "ash",
+  "us-west": "hil",
+  "ap-southeast": "sin",
+};
+
+/** A server can name a datacenter such as `fsn1-dc14` instead, and a load balancer a network zone. */
+function locationOf(read: Read): string | undefined {
+  const location = readText(read, "location");
+  if (location) return location;
+  const [ofDatacenter = ""] = readText(read, "datacenter")?.split("-") ?? [];
+  return ofDatacenter || (zoneLocations[readText(read, "networkZone") ?? ""] ?? location);
+}
+
 /** The primary IPv4 of a server, unless it is a separate resource. */
 function serverAddress({ name, read, hasManagedIpv4 }: HetznerResource): readonly Billable[] {
   if (hasManagedIpv4 || !isTrue(read, true, "publicNets", 0, "ipv4Enabled")) return [];
@@ -44,7 +63,7 @@ function serverAddress({ name, read, hasManagedIpv4 }: HetznerResource): readonl
 
 function server(resource: HetznerResource): CostItems {
   const { name, read } = resource;
-  const [serverType, location] = [readText(read, "serverType"), readText(read, "location")];
+  const [serverType, location] = [readText(read, "serverType"), locationOf(read)];
   const orderedOn = readText(read, "labels", orderedOnLabel);
   const hasBackups = isTrue(read, false, "backups");
   const address = serverAddress(resource);
@@ -75,11 +94,11 @@ function address(kind: "primaryIpv4" | "floatingIpv4", resource: HetznerResource
   if (type === undefined) return unknownCost(`family of address ${name}`);
   if (type === "ipv4") return costOf({ kind, name });
   // Primary IPv6 networks are free. The table has no price for floating ones.
-  return kind === "primaryIpv4" ? noCost : unknownCost(`price of floating IPv6 ${name}`);
+  return kind === "primaryIpv4" ? noCost : neverPriced(`price of floating IPv6 ${name}`);
 }
 
 function loadBalancer({ name, read }: HetznerResource): CostItems {
-  const [type, location] = [readText(read, "loadBalancerType"), readText(read, "location")];
+  const [type, location] = [readText(read, "loadBalancerType"), locationOf(read)];
   if (type === undefined || location === undefined) {
     return unknownCost(`type or location of load balancer ${name}`);
   }
@@ -105,9 +124,9 @@ export function hetznerBillables(resource: HetznerResource): CostItems {
     case resourceType.loadBalancer:
       return loadBalancer(resource);
     case resourceType.snapshot:
-      return unknownCost(`size of snapshot ${resource.name}, unknown until it is created`);
+      return neverPriced(`size of snapshot ${resource.name}`);
     case "hcloud:index/storageBox:StorageBox":
-      return unknownCost(`price of Storage Box ${resource.name}`);
+      return neverPriced(`price of Storage Box ${resource.name}`);
     default:
       return noCost;
   }

@@ -66,6 +66,16 @@ export function serverPrice(table: PriceTable, order: ServerOrder): Euros | unde
   return row && toEuros(row.price, table);
 }
 
+/** The monthly price of a load balancer; undefined if neither the owner nor the table has one. */
+export function loadBalancerPrice(
+  table: PriceTable,
+  { type, location, monthlyEuros }: Omit<ServerOrder, "serverType"> & { readonly type: string },
+): Euros | undefined {
+  if (monthlyEuros !== undefined) return { euros: monthlyEuros, isConverted: false };
+  const rows = table.loadBalancers.filter((row) => row.type === type);
+  return priceIn(table, rows, location);
+}
+
 /** Default age above which the price table is outdated. */
 export const maximumPriceAgeDays = 180;
 

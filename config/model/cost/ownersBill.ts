@@ -1,5 +1,5 @@
 import { hetznerPrices } from "./hetznerPrices";
-import { serverPrice } from "./lookup";
+import { loadBalancerPrice, serverPrice } from "./lookup";
 import { regionOf } from "./regions";
 import { type Bill, createBill } from "./bill";
 import type { Billable } from "./billable";
@@ -13,7 +13,13 @@ export interface OwnCosts {
 
 type Server = Extract<Billable, { kind: "server" }>;
 
-const priceKey = ({ serverType, location }: Server): string => `${serverType} in ${location}`;
+type Rented = Extract<Billable, { kind: "server" | "loadBalancer" }>;
+
+const isRented = (item: Billable): item is Rented =>
+  item.kind === "server" || item.kind === "loadBalancer";
+
+const priceKey = (item: Rented): string =>
+  `${item.kind === "server" ? item.serverType : item.type} in ${item.location}`;
 const hasPrice = (server: Server): boolean => serverPrice(hetznerPrices, server) !== undefined;
 
 /**
@@ -25,18 +31,20 @@ const atValidPrice = (server: Server): Server =>
     ? server
     : { ...server, orderedOn: undefined };
 
-const withOwnPrice = (server: Server, { serverEuros, trafficTb }: OwnCosts): Server =>
-  atValidPrice({ ...server, trafficTb, monthlyEuros: serverEuros[priceKey(server)] });
+function withOwnPrice(item: Rented, { serverEuros, trafficTb }: OwnCosts): Rented {
+  const monthlyEuros = serverEuros[priceKey(item)];
+  if (item.kind === "loadBalancer") return { ...item, monthlyEuros };
+  return atValidPrice({ ...item, trafficTb, monthlyEuros });
+}
 
-/** Keys of `serverEuros` for the servers without a price. */
-export const missingPrices = (billables: readonly Billable[], own: OwnCosts): readonly string[] => [
-  ...new Set(
-    billables
-      .flatMap((one) => (one.kind === "server" ? [withOwnPrice(one, own)] : []))
-      .filter((server) => !hasPrice(server) && regionOf(server.location) !== undefined)
-      .map(priceKey),
-  ),
-];
+/** Keys of `serverEuros` for the servers and load balancers without a price. */
+export function missingPrices(billables: readonly Billable[], own: OwnCosts): readonly string[] {
+  const isPriced = (item: Rented): boolean =>
+    item.kind === "server" ? hasPrice(item) : loadBalancerPrice(hetznerPrices, item) !== undefined;
+  const unpriced = billables.filter(isRented).filter((item) => !isPriced(withOwnPrice(item, own)));
+  // No key names "the default location".
+  return [...new Set(unpriced.filter(({ location }) => /^\w+$/.test(location)).map(priceKey))];
+}
 
 /** The bill at Hetzner's prices, with the owner's prices and the cost of the home site. */
 export function ownersBill(billables: readonly Billable[], own: OwnCosts): Bill {
@@ -46,6 +54,6 @@ export function ownersBill(billables: readonly Billable[], own: OwnCosts): Bill 
     site: "home",
     monthlyEuros: own.homeEuros,
   } as const;
-  const priced = billables.map((one) => (one.kind === "server" ? withOwnPrice(one, own) : one));
+  const priced = billables.map((item) => (isRented(item) ? withOwnPrice(item, own) : item));
   return createBill([...priced, ...(own.homeEuros > 0 ? [home] : [])], hetznerPrices);
 }

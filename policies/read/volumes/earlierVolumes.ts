@@ -2,14 +2,16 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { isRestore } from "../../../config/base/pulumi/restoreRun";
 import { currentStack } from "../../engine/currentStack";
 import { toleratedFindings } from "../../engine/rule";
+import { deployedState, isDeployedUnchanged } from "../../engine/tolerance";
 import { isOfHybrid } from "../ancestry";
+import { insideOf } from "../contents/inside";
 import { programVolumes, type ProgramVolumes, type Volumes } from "./programVolumes";
 import { storedResource } from "./storedResource";
 
 const readings = new WeakMap<object, ProgramVolumes>();
 
 function deployedResources(): readonly ResourceValidationArgs[] {
-  const resources = currentStack().deployed();
+  const resources = deployedState();
   if (resources === undefined) {
     toleratedFindings.note({
       limit: "",
@@ -32,6 +34,7 @@ function deployedVolumes(): ProgramVolumes {
 function isDeployed(now: Volumes): boolean {
   // A restore has removed the lost claims from the state.
   if (isRestore()) return true;
+  if (insideOf(now.resource)?.isRendered) return isDeployedUnchanged(now.resource.urn);
   const before = deployedVolumes();
   const isSame = ({ subject, resource }: Pick<Volumes, "subject" | "resource">): boolean =>
     subject === now.subject || resource.urn === now.resource.urn;
@@ -42,7 +45,7 @@ function isDeployed(now: Volumes): boolean {
 }
 
 /**
- * The volumes that exceed a limit without a refusal: 0.5.0 did not count them, and they are deployed or come from the
+ * The volumes that exceed a limit without a refusal: 0.5.0 or 0.7.0 did not count them, and they are deployed or come from the
  * stack file. Further such claims get no room from those that fit the limit, or small steps could pass any limit.
  *
  * @param all those of one place

@@ -5,8 +5,10 @@ import { sum } from "../../../config/base/sum";
 import type { StatedVolumes } from "../../../config/sections/policy";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { valueAt } from "../../../config/base/values";
+import { stableSubject } from "../../engine/generatedNames";
 import { shownResource } from "../../engine/namedResource";
 import { collectUnknowns, known } from "../../engine/unknown";
+import { insideOf, isBundle, registeredChildren } from "../contents/inside";
 import { type Place, storageClassesOf } from "./classes";
 import { withPatches } from "./patches";
 import { type Doubt, type Request, type Requester, requestersOf } from "./requests";
@@ -29,23 +31,51 @@ export interface ProgramVolumes {
   readonly requireAll: () => void;
 }
 
-/** A component whose objects register one by one, some of them only once the cluster exists. */
-const bundle = /^kubernetes:(helm\.sh\/v\d:Chart|yaml(\/v2)?:Config|kustomize(\/v2)?:Directory)/;
+/** Earlier releases did not count the claims inside of a chart or a directory, nor those in the values of a `Chart`. */
+function requestersInside(
+  resource: ResourceValidationArgs,
+  isRendered: boolean,
+): readonly Requester[] {
+  const { all } = requestersOf(resource);
+  if (!isRendered && resource.type === resourceType.release) return all;
+  return all.map((requester) => ({
+    ...requester,
+    requests: requester.requests.map((request) => ({ ...request, newTo: "all" })),
+  }));
+}
 
-function requestersIn(
+/** An entry of `hybrid:policy.volumes` lists the volumes of all objects of a chart. */
+function asOneIfStated(
+  subject: string,
+  all: readonly Requester[],
+  stated: readonly StatedVolumes[],
+): readonly Requester[] {
+  const doubts = all.flatMap((requester) => requester.doubts);
+  if (doubts.length === 0 || statedFor(subject, stated).length === 0) return all;
+  return [{ subject, doubts, requests: all.flatMap(({ requests }) => requests) }];
+}
+
+export const statedFor = (
+  subject: string,
+  stated: readonly StatedVolumes[],
+): readonly StatedVolumes[] =>
+  stated.filter(({ resource }) => stableSubject(resource) === stableSubject(subject));
+
+function requestersAt(
+  resource: ResourceValidationArgs,
   resources: readonly ResourceValidationArgs[],
-): readonly (Origin & Requester)[] {
-  return resources.flatMap((resource) => {
-    const { type, urn, props } = resource;
-    if (bundle.test(type)) {
-      if (resources.some(({ opts }) => opts.parent === urn)) return [];
-      const isRead = type === resourceType.chart || type.includes(":yaml");
-      const doubts = [{ reason: "its objects are unknown until the cluster exists" }];
-      if (!isRead || Object.keys(props).length === 0)
-        return { resource, subject: shownResource(resource), requests: [], doubts };
-    }
-    return requestersOf(resource).all.map((one) => ({ ...one, resource }));
-  });
+  stated: readonly StatedVolumes[],
+): readonly Requester[] {
+  const { type, urn, props } = resource;
+  const inside = insideOf(resource);
+  if (inside)
+    return asOneIfStated(inside.subject, requestersInside(resource, inside.isRendered), stated);
+  if (!isBundle(resource)) return requestersOf(resource).all;
+  if (registeredChildren(urn, resources).length > 0) return [];
+  const isRead = type === resourceType.chart || type.includes(":yaml");
+  if (isRead && Object.keys(props).length > 0) return requestersOf(resource).all;
+  const doubts = [{ reason: "its objects are unknown until the cluster exists" }];
+  return [{ subject: shownResource(resource), requests: [], doubts }];
 }
 
 /** A PersistentVolume with a `claimRef` binds to that claim, which then gets none of the default class. */
@@ -86,7 +116,11 @@ export function programVolumes(
   ofHetzner?: readonly string[],
 ): ProgramVolumes {
   const classes = storageClassesOf(resources, ofHetzner);
-  const requesters = withPatches(requestersIn(resources));
+  const requesters = withPatches(
+    resources.flatMap((resource) =>
+      requestersAt(resource, resources, stated).map((requester) => ({ ...requester, resource })),
+    ),
+  );
   const resolve = (requester: Origin & Requester) => {
     const { subject, resource } = requester;
     const doubts = [...requester.doubts];
@@ -114,10 +148,7 @@ export function programVolumes(
     return { counted, doubts: open };
   };
   const readings = requesters.map((requester) => {
-    const [read, own] = [
-      resolve(requester),
-      stated.filter((one) => one.resource === requester.subject),
-    ];
+    const [read, own] = [resolve(requester), statedFor(requester.subject, stated)];
     if (read.doubts.length === 0 || own.length === 0) return read;
     const named = requester.requests.filter(({ storageClass }) => storageClass !== undefined);
     const statedGib = sum(own.map(({ count, sizeGiB = 0 }) => count * sizeGiB));

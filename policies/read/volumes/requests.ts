@@ -5,6 +5,7 @@ import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
 import { oncePerResource } from "../../engine/oncePerResource";
 import { collectUnknowns, known, missingIn } from "../../engine/unknown";
+import { insideOf } from "../contents/inside";
 import { eachObject, type KubernetesObject } from "../kubernetesObjects";
 import { operatorClaims } from "../operatorClaims";
 import { gibOf, requestedClass } from "../programClaims";
@@ -145,7 +146,8 @@ export const pending: Doubt = {
 
 /** What a resource requests. `requireAll` throws if a value is unknown. */
 export const requestersOf = oncePerResource((resource: ResourceValidationArgs) => {
-  const subject = known(() => releaseOf(resource))?.value?.subject ?? shownResource(resource);
+  const { subject } = insideOf(resource) ??
+    known(() => releaseOf(resource))?.value ?? { subject: shownResource(resource) };
   const whole: Requester = { subject, requests: [], doubts: [] };
   const all = [whole];
   const unknowns: (() => never)[] = [];

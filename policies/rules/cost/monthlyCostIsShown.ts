@@ -5,7 +5,8 @@ import { type Exempting, exemptionsSchema, isExempt, noteExpired } from "../../e
 import { programInputs } from "../../engine/program";
 import { priceAgeDays } from "../../../config/model/cost/lookup";
 import { hetznerPrices } from "../../../config/model/cost/hetznerPrices";
-import { programCost } from "../../read/programCost";
+import { programContents } from "../../read/contents/programContents";
+import { isWholeCost, programCost } from "../../read/programCost";
 import { totalEuros } from "../../../config/model/cost/bill";
 import { reportFact } from "../../../config/base/pulumi/runFacts";
 
@@ -25,23 +26,21 @@ export const monthlyCostIsShown: ResourceValidationPolicy & StackValidationPolic
   validateResource: (resource) => {
     programInputs.note(resource);
   },
-  validateStack: (stack, report) => {
+  validateStack: async (stack, report) => {
     const settings = takeCostSettings();
     const configured = stack.getConfig<Exempting>();
     noteExpired(monthlyCostIsShown.name, configured);
-    const { bill, missingPrices, unknown } = programCost(
-      stack.resources,
-      settings ?? defaultCostSettings,
-    );
-    const isFree = bill.lines.length + bill.unpriced.length + unknown.length === 0;
+    const { resources } = stack;
+    const { inputs } = await programContents(programInputs.resources, resources);
+    const cost = programCost({ inputs, resources }, settings ?? defaultCostSettings);
+    const { bill } = cost;
+    const isComplete = isWholeCost(cost);
+    const isFree = isComplete && bill.lines.length === 0;
     if (isFree || isExempt(configured.exemptions ?? [], subject)) return;
-    const isComplete = bill.unpriced.length + unknown.length === 0;
     reportFact({ [isComplete ? "monthlyEuros" : "leastEuros"]: totalEuros(bill.lines) });
     report(
       `${subject}: ${costSummary({
-        bill,
-        missingPrices,
-        unknown,
+        ...cost,
         budget: settings && budgetOf(settings),
         asOf: hetznerPrices.asOf,
         ageDays: priceAgeDays(hetznerPrices, new Date().toISOString()),

@@ -1,9 +1,13 @@
+import type { PolicyResource } from "@pulumi/policy";
+import { missingPrices, type OwnCosts, ownersBill } from "../../../config/model/cost/ownersBill";
+import { moveHome } from "../../read/volumes/attachable";
 import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import { ofSite, ofStorage, shownEuros, sites } from "../../read/costSummary";
 import { costThresholds, noteCostSettings } from "../../engine/costSettings";
-import { programCost } from "../../read/programCost";
+import { costItemsOf, isWholeCost, programCost } from "../../read/programCost";
 import { earlierVolumes } from "../../read/volumes/earlierVolumes";
-import { stackRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
+import type { Report } from "../../engine/rule";
 import { unchecked } from "../../engine/unknown";
 
 /** Tolerance for rounding errors. */
@@ -23,8 +27,28 @@ const parts = [
   { subject: "monthly cost of storage", eurosOf: ofStorage, budget: "storageBudgetEuros" },
 ] as const;
 
+/** A server or a load balancer without a price is not within the budget. */
+function requirePrice(resource: PolicyResource, own: OwnCosts, report: Report): void {
+  const [item] = costItemsOf(resource).billables;
+  if (item?.kind !== "server" && item?.kind !== "loadBalancer") return;
+  if (ownersBill([item], { ...own, trafficTb: 0 }).unpriced.length === 0) return;
+  const [key] = missingPrices([item], own);
+  const orderedOn = item.kind === "server" ? item.orderedOn?.slice(0, 10) : undefined;
+  report({
+    subject: `${item.kind === "server" ? "server" : "load balancer"} '${resource.name}'`,
+    actual: `has no price${key ? ` as ${key}` : ""}${orderedOn ? `, ordered on ${orderedOn}` : ""}`,
+    expected: "a price to compare with the budget",
+    fix:
+      key === undefined
+        ? "set its `location`."
+        : `write its price in hybrid:policy of the stack file: serverEuros: {${key}: <EUR a month, net>}`,
+    urn: resource.urn,
+    isNew: true,
+  });
+}
+
 /** A larger type, a forgotten server or a lost held price costs money every month. */
-export const monthlyCostIsWithinBudget = stackRule(
+export const monthlyCostIsWithinBudget = contentRule(
   {
     name: "monthly-cost-is-within-budget",
     description: "The monthly cost stays within the budget of the stack.",
@@ -32,9 +56,11 @@ export const monthlyCostIsWithinBudget = stackRule(
     remediationSteps: "use a smaller type or fewer resources.",
     thresholds: costThresholds,
   },
-  (resources, settings, report) => {
+  (program, settings, report) => {
     noteCostSettings(settings);
-    const { bill, unknown, volumes } = programCost(resources, settings);
+    for (const resource of program.resources) requirePrice(resource, settings, report);
+    const cost = programCost(program, settings);
+    const { bill, volumes } = cost;
     const exceeds = ({ eurosOf, budget }: (typeof parts)[number], of: Bill): boolean =>
       eurosOf(of) > settings[budget] + toleranceEuros;
     const exceeded = parts.filter((part) => exceeds(part, bill));
@@ -42,7 +68,7 @@ export const monthlyCostIsWithinBudget = stackRule(
     const allowedBy = Object.fromEntries(
       exceeded.map(({ eurosOf, budget }) => [budget, Math.ceil(eurosOf(bill))]),
     );
-    const least = bill.unpriced.length + unknown.length > 0 ? "at least " : "";
+    const least = isWholeCost(cost) ? "" : "at least ";
     const priced = volumes.counted.filter(({ place }) => place === "vps");
     for (const part of exceeded) {
       report({
@@ -50,14 +76,17 @@ export const monthlyCostIsWithinBudget = stackRule(
         actual: `is ${least}${shownEuros(part.eurosOf(bill))} EUR`,
         expected: `${shownEuros(settings[part.budget])} EUR at most`,
         allowedBy,
+        ...(part.budget === "storageBudgetEuros" && {
+          fix: `${moveHome(program.inputs)}request smaller or fewer volumes.`,
+        }),
         earlierVolumes: earlierVolumes(priced, "hetzner", (counted) =>
-          exceeds(part, programCost(resources, settings, { ...volumes, counted }).bill),
+          exceeds(part, programCost(program, settings, { ...volumes, counted }).bill),
         ),
       });
     }
-    // A missing price is no violation, and `volumes-are-counted` names what the update cannot count either.
+    // `volumes-are-counted` names what the update cannot count either.
     const doubts = volumes.doubts.filter(({ isPending }) => isPending);
-    const pending = programCost(resources, settings, { ...volumes, doubts }).unknown;
+    const pending = programCost(program, settings, { ...volumes, doubts }).unknown;
     if (pending.length > 0) throw unchecked(pending);
   },
 );

@@ -6,7 +6,7 @@ import type {
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isNodeMachine, isProgramResource } from "../../read/ancestry";
 import { shownResource } from "../../engine/namedResource";
-import { type UncheckedValue, uncheckedValues } from "../../engine/uncheckedValues";
+import { assumedValues, type UncheckedValue, uncheckedValues } from "../../engine/uncheckedValues";
 
 /** Time at which a value is known and its rule runs again. */
 const moments = {
@@ -66,8 +66,15 @@ export const uncheckedValuesAreListed: ResourceValidationPolicy & StackValidatio
   configSchema: { properties: {} },
   validateResource: (resource) => {
     uncheckedValues.beginAt(resource);
+    assumedValues.beginAt(resource);
   },
   validateStack: ({ resources }, report) => {
+    const assumed = assumedValues.take().map((line) => `  ${line}`);
+    if (assumed.length > 0) {
+      const headline =
+        "assumed: an unknown name is that of the resource on which it depends. The update checks the real name.";
+      report([headline, ...assumed].join("\n"));
+    }
     const all = withoutNewAddresses(uncheckedValues.take(), resources);
     if (all.length === 0) return;
     const whens = new Set(all.map(momentOf));

@@ -1,6 +1,8 @@
 import { nameList } from "../../engine/nameList";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import {
+  anywhere,
+  type Belonging,
   checkSite,
   isDriverOf,
   isInNamespace,
@@ -11,7 +13,7 @@ import { coreSetting, entrySetting } from "../../engine/siteSetting";
 import type { Workload } from "../../read/workloads";
 
 /** Certificates and secrets must work without the other site. Resolvers reach name servers at the entry only. */
-export const criticalServicesStayOnVps = programRule(
+export const criticalServicesStayOnVps = contentRule(
   {
     name: "critical-services-stay-on-vps",
     description:
@@ -22,11 +24,12 @@ export const criticalServicesStayOnVps = programRule(
       coreSite: coreSetting,
       entrySite: entrySetting,
       namespaces: nameList("Namespaces whose workloads must run at the core site."),
+      workloads: anywhere,
     },
   },
-  (program, { coreSite, entrySite, namespaces }, report) => {
+  (program, { coreSite, entrySite, namespaces, workloads }, report) => {
     const siteOf = (workload: Workload): string | undefined => {
-      const { placement } = workload;
+      const placement = workload.isKnownByImage ? undefined : workload.placement;
       if (placement === "vps") return isDriverOf(workload, "vps") ? "vps" : coreSite;
       if (placement !== undefined) return undefined;
       if (isNameServer(workload)) {
@@ -35,6 +38,11 @@ export const criticalServicesStayOnVps = programRule(
       }
       return isInNamespace(workload, namespaces) ? coreSite : undefined;
     };
-    checkSite(program, siteOf, report);
+    const belongingOf = (workload: Workload): Belonging | undefined => {
+      const site = siteOf(workload);
+      if (site !== undefined) return { site };
+      return workload.placement === "vps" ? { site: coreSite, isNew: true } : undefined;
+    };
+    checkSite(program, belongingOf, workloads, report);
   },
 );

@@ -33,7 +33,9 @@ export const disruptionBudgetsKeepQuorum = programRule(
       }),
     );
     eachMemberGroup(program, (group, _nodes, urn) => {
-      const { spec, replicas } = group;
+      const { spec, replicas, isKnownByImage } = group;
+      // The budget of a StatefulSet is an object of its own.
+      if (isKnownByImage) return;
       const release = releases.get(urn);
       // The operator's own budget is half of the members, rounded up; the charts' is 1.
       const standard = { maxUnavailable: undefined, minAvailable: "50%" };

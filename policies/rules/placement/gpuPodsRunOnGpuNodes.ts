@@ -1,7 +1,7 @@
 import { featureOf } from "../../read/ancestry";
 import { eligibleNodes, isOnGpu, nodeList } from "../../read/placement";
 import { eachProgramWorkload } from "../../read/programWorkloads";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { gpuRuntimeName } from "../../../config/model/apps/names";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { toText, valueAt } from "../../../config/base/values";
@@ -19,7 +19,7 @@ function asksForGpu({ podSpec }: Workload): boolean {
  * A pod with a GPU request waits on other nodes forever. A pod with the NVIDIA runtime and without a
  * request can use every GPU of its node.
  */
-export const gpuPodsRunOnGpuNodes = programRule(
+export const gpuPodsRunOnGpuNodes = contentRule(
   {
     name: "gpu-pods-run-on-gpu-nodes",
     description:

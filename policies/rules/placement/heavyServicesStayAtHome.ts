@@ -1,11 +1,21 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { isOfPlatform } from "../../read/ancestry";
 import { nameList } from "../../engine/nameList";
-import { programRule } from "../../engine/rule";
-import { checkSite, isInNamespace } from "../../engine/sitePlacement";
+import { contentRule } from "../../engine/contentRule";
+import { sum } from "../../../config/base/sum";
+import {
+  anywhere,
+  type Belonging,
+  checkSite,
+  isInNamespace,
+  possibleNodes,
+} from "../../engine/sitePlacement";
 import { siteSetting } from "../../engine/siteSetting";
+import { volumesOf } from "../../read/volumes/workloadVolumes";
 import type { Workload } from "../../read/workloads";
 
 /** Storage on a VPS is small, and Hetzner volumes cost every month. */
-export const heavyServicesStayAtHome = programRule(
+export const heavyServicesStayAtHome = contentRule(
   {
     name: "heavy-services-stay-at-home",
     description: "Services with much data run at home, if a home node runs workloads.",
@@ -15,14 +25,43 @@ export const heavyServicesStayAtHome = programRule(
     thresholds: {
       bulkSite: siteSetting("The site for much data. With `vps`, the rule checks nothing.", "home"),
       namespaces: nameList("Namespaces whose workloads should run at home."),
+      maximumVpsGib: {
+        type: "number",
+        minimum: 0,
+        default: 20,
+        description: "Most data of one workload on a VPS, in GiB, with all its replicas.",
+      },
+      workloads: anywhere,
     },
   },
-  (program, { bulkSite, namespaces }, report) => {
+  (program, { bulkSite, namespaces, maximumVpsGib, workloads }, report) => {
     if (bulkSite !== "home") return;
-    const isHeavy = (workload: Workload): boolean =>
-      workload.placement === undefined
-        ? isInNamespace(workload, namespaces)
-        : workload.placement === "home";
-    checkSite(program, (workload) => (isHeavy(workload) ? "home" : undefined), report);
+    const gibOnVps = (workload: Workload, resource: ResourceValidationArgs): number => {
+      const volumes = volumesOf(workload, program.inputs);
+      // The local volumes of the platform are those of a quorum.
+      const isOnVps = (): boolean =>
+        !isOfPlatform(resource) &&
+        possibleNodes(workload, program).some(({ site }) => site === "vps");
+      const own = volumes.filter(({ place }) => place === "vps" || (place === "node" && isOnVps()));
+      return sum(own.map(({ gib }) => gib()));
+    };
+    const belongingOf = (
+      workload: Workload,
+      resource: ResourceValidationArgs,
+    ): Belonging | undefined => {
+      const { placement, isKnownByImage } = workload;
+      const isFree = placement === undefined || isKnownByImage === true;
+      if (isFree && isInNamespace(workload, namespaces)) return { site: "home" };
+      if (placement === "home") return { site: "home", isNew: isKnownByImage };
+      // Other rules keep these at the core site, and a job only visits the data of another workload.
+      if (placement === "vps" || placement === "members" || workload.kind.endsWith("Job"))
+        return undefined;
+      const gib = gibOnVps(workload, resource);
+      if (gib <= maximumVpsGib) return undefined;
+      const allowedBy = { maximumVpsGib: Math.ceil(gib) };
+      const reason = `has ${Number(gib.toFixed(1))} GiB on a VPS`;
+      return { site: "home", reason, allowedBy, isNew: true };
+    };
+    checkSite(program, belongingOf, workloads, report);
   },
 );

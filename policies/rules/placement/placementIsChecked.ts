@@ -2,9 +2,10 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import { shownResource } from "../../engine/namedResource";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
 import { isNodeMachine, isOfHybrid } from "../../read/ancestry";
+import { insideOf } from "../../read/contents/inside";
 import { eachObject, type KubernetesObject } from "../../read/kubernetesObjects";
 import { type Release, releaseOf } from "../../read/releases";
 import { patchedPath, unreadInObject, unreadInResource } from "../../read/unreadSources";
@@ -63,7 +64,7 @@ function changeOfMachine(resource: ResourceValidationArgs): string | undefined {
 }
 
 /** A pod or a node that no rule has read must not pass for a checked one. */
-export const placementIsChecked = programRule(
+export const placementIsChecked = contentRule(
   {
     name: "placement-is-checked",
     description:
@@ -90,7 +91,7 @@ export const placementIsChecked = programRule(
         // `charts-are-known` names it.
         if (release !== undefined && release.chart === undefined) return;
         name(
-          () => release?.subject ?? shownResource(resource),
+          () => (insideOf(resource) ?? release)?.subject ?? shownResource(resource),
           unreadInResource(resource) ?? secondSelector(release) ?? changeOfMachine(resource),
         );
         eachObject(resource, (one) => {

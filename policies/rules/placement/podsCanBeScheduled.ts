@@ -3,7 +3,8 @@ import { hasOtherScheduler, usableNodes } from "../../read/podGroups";
 import { isKeptApart } from "../../read/podSelectors";
 import { mountedClaims } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
-import { type Program, programRule, type Report } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
+import type { Program, Report } from "../../engine/rule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isRecord, formatJson, valueAt } from "../../../config/base/values";
 import type { Workload } from "../../read/workloads";
@@ -40,7 +41,7 @@ function checkNodeName(workload: Workload, { inputs }: Program, urn: string, rep
 }
 
 /** A pod without a node stays pending, and `pulumi up` fails after minutes. */
-export const podsCanBeScheduled = programRule(
+export const podsCanBeScheduled = contentRule(
   {
     name: "pods-can-be-scheduled",
     description: "Every pod has a node that it can run on.",

@@ -1,6 +1,7 @@
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { toStrings, valueAt } from "../../../config/base/values";
-import { type Program, programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
+import type { Program } from "../../engine/rule";
 import { collectUnknowns, known } from "../../engine/unknown";
 import { isOfHybrid } from "../../read/ancestry";
 import { listAt } from "../../read/lists";
@@ -71,7 +72,7 @@ function sharedClaims(
 }
 
 /** Advisory, because sizes are estimates, and the order in which pods start is unknown. */
-export const podsFitTheirNodes = programRule(
+export const podsFitTheirNodes = contentRule(
   {
     name: "pods-fit-their-nodes",
     description:

@@ -1,11 +1,11 @@
 import { eachMemberGroup } from "../../read/members";
 import { hostLabel } from "../../read/placement";
-import { antiAffinityTerms } from "../../read/podSelectors";
-import { programRule } from "../../engine/rule";
+import { antiAffinityTerms, termSelects } from "../../read/podSelectors";
+import { contentRule } from "../../engine/contentRule";
 import { valueAt } from "../../../config/base/values";
 
 /** Two members on one node fail together, and with them the majority. */
-export const quorumMembersAreKeptApart = programRule(
+export const quorumMembersAreKeptApart = contentRule(
   {
     name: "quorum-members-are-kept-apart",
     description: "Members of a replicated database never share a node.",
@@ -19,10 +19,20 @@ export const quorumMembersAreKeptApart = programRule(
       const { subject, chart, podSpec } = members;
       // The charts have this anti-affinity, unless the values replace it.
       const isCharts = chart !== undefined && valueAt(podSpec, "affinity") === undefined;
+      const terms = antiAffinityTerms(members, hostLabel);
       // `pods-fit-their-nodes` names a term that may select other pods than the members.
-      if (isCharts || antiAffinityTerms(members, hostLabel).length > 0) return;
-      const actual = "members may share a node";
-      report({ subject, actual, expected: "required anti-affinity by host name", urn });
+      if (isCharts || terms.some((term) => termSelects(term, members, members) !== false)) return;
+      const finding = { subject, expected: "required anti-affinity by host name", urn };
+      if (terms.length === 0) {
+        report({ ...finding, actual: "members may share a node", isNew: members.isKnownByImage });
+        return;
+      }
+      report({
+        ...finding,
+        actual: "members may share a node, because their anti-affinity selects only other pods",
+        fix: `add a term to ${members.keyOf("affinity")}.podAntiAffinity whose labelSelector matches the members' own labels.`,
+        isNew: true,
+      });
     });
   },
 );

@@ -1,13 +1,13 @@
 import { eachMemberGroup } from "../../read/members";
 import { eligibleNodes, nodeList, toleratedNodes } from "../../read/placement";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
 /**
  * An even number of members tolerates no more failures than one fewer. Members never share a node, so
  * those without a node of their own only raise the number that a majority needs.
  */
-export const quorumMembersAreOdd = programRule(
+export const quorumMembersAreOdd = contentRule(
   {
     name: "quorum-members-are-odd",
     description: "Replicated databases have an odd number of members, each with a node of its own.",
@@ -27,11 +27,11 @@ export const quorumMembersAreOdd = programRule(
   (program, { minimumMembers }, report) => {
     const hasNodes = program.inputs.some(({ type }) => type === resourceType.talosNode);
     eachMemberGroup(program, (group, nodes, urn) => {
-      const { subject, podSpec } = group;
+      const { subject, podSpec, isKnownByImage: isNew } = group;
       const members = group.replicas();
       if (members < minimumMembers || members % 2 === 0) {
         const expected = `an odd number of at least ${minimumMembers}`;
-        report({ subject, actual: `has ${members} members`, expected, urn });
+        report({ subject, actual: `has ${members} members`, expected, urn, isNew });
         return;
       }
       if (!hasNodes) return;
@@ -39,7 +39,7 @@ export const quorumMembersAreOdd = programRule(
       if (members <= usable.length) return;
       const actual = `has ${members} members, which never share a node`;
       const expected = `no more than its nodes (${nodeList(usable)})`;
-      report({ subject, actual, expected, urn });
+      report({ subject, actual, expected, urn, isNew });
     });
   },
 );

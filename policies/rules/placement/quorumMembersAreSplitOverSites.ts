@@ -1,6 +1,6 @@
 import { majorityOf } from "../../../config/model/nodes/topology";
 import { eachMemberGroup, eligibleBySite } from "../../read/members";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { atSite, coreSetting, otherSite } from "../../engine/siteSetting";
 
 const anyNumber = -1;
@@ -16,7 +16,7 @@ const exactly = (what: string) =>
  * The database outlasts the other site only if a majority of its members is at the core site. A local
  * volume ties each member to its first node, so no other split may be possible at the start.
  */
-export const quorumMembersAreSplitOverSites = programRule(
+export const quorumMembersAreSplitOverSites = contentRule(
   {
     name: "quorum-members-are-split-over-sites",
     description: "Replicated databases always have a majority of their members at the core site.",
@@ -32,7 +32,7 @@ export const quorumMembersAreSplitOverSites = programRule(
   (program, { coreSite, vpsMembers, homeMembers }, report) => {
     eachMemberGroup(program, (group, nodes, urn) => {
       const { vps, home } = eligibleBySite(group, nodes, program);
-      const { subject } = group;
+      const { subject, isKnownByImage: isNew } = group;
       const actual = `may run on ${vps} nodes on VPS and ${home} at home`;
       if (vpsMembers !== anyNumber || homeMembers !== anyNumber) {
         const isRight =
@@ -41,7 +41,7 @@ export const quorumMembersAreSplitOverSites = programRule(
         if (isRight) return;
         const shown = (count: number): string => (count === anyNumber ? "any" : String(count));
         const expected = `${shown(vpsMembers)} on VPS and ${shown(homeMembers)} at home`;
-        report({ subject, actual, expected, urn });
+        report({ subject, actual, expected, urn, isNew });
         return;
       }
       const members = group.replicas();
@@ -50,7 +50,7 @@ export const quorumMembersAreSplitOverSites = programRule(
       const [atCore, elsewhere] = coreSite === "vps" ? [vps, home] : [home, vps];
       if (atCore >= majority && elsewhere <= minority) return;
       const expected = `at least ${majority} ${atSite(coreSite)} and at most ${minority} ${atSite(otherSite(coreSite))}`;
-      report({ subject, actual, expected, urn });
+      report({ subject, actual, expected, urn, isNew });
     });
   },
 );

@@ -1,10 +1,10 @@
 import { prefersSite } from "../../read/placement";
-import { resourceRule } from "../../engine/rule";
+import { objectRule } from "../../engine/contentRule";
 import { isRecord, valueAt } from "../../../config/base/values";
 import { eachWorkload } from "../../read/workloads";
 
 /** The scheduler ignores a preference when the preferred nodes are full, and never moves the pod back. */
-export const sitesAreRequiredNotPreferred = resourceRule(
+export const sitesAreRequiredNotPreferred = objectRule(
   {
     name: "sites-are-required-not-preferred",
     description: "Pods that prefer a site also require one.",

@@ -1,5 +1,5 @@
 import { eachClaim, gibOf, type ProgramClaim } from "../../read/programClaims";
-import { resourceRule } from "../../engine/rule";
+import { objectRule } from "../../engine/contentRule";
 import { featureOf } from "../../read/ancestry";
 
 const gib = (amount: number, description: string) =>
@@ -11,7 +11,7 @@ function isOf({ name, workload }: ProgramClaim, service: RegExp): boolean {
 }
 
 /** A volume cannot shrink, and a service stops when its volume is full. */
-export const claimsKeepAgreedSizes = resourceRule(
+export const claimsKeepAgreedSizes = objectRule(
   {
     name: "claims-keep-agreed-sizes",
     description: "Volumes of Vault are small, and those of services with much data are large.",

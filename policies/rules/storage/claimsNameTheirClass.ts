@@ -1,9 +1,9 @@
 import { classOf, eachClaim } from "../../read/programClaims";
-import { resourceRule } from "../../engine/rule";
+import { objectRule } from "../../engine/contentRule";
 import { valueAt } from "../../../config/base/values";
 
 /** Which class is the default can change, and then new volumes are on another site. */
-export const claimsNameTheirClass = resourceRule(
+export const claimsNameTheirClass = objectRule(
   {
     name: "claims-name-their-class",
     description: "Every claim names its storage class.",

@@ -1,26 +1,75 @@
-import { storageClasses, volumesAbove } from "../../read/hetznerVolumes";
-import { resourceRule } from "../../engine/rule";
+import type {
+  ResourceValidationArgs,
+  ResourceValidationPolicy,
+  StackValidationPolicy,
+} from "@pulumi/policy";
+import { contentRule } from "../../engine/contentRule";
+import { defaultVolumeCap } from "../../engine/stackConfiguration";
+import { currentStack } from "../../engine/currentStack";
+import { shownResource } from "../../engine/namedResource";
+import { programInputs } from "../../engine/program";
+import { type Report, resourceRule, type Settings } from "../../engine/rule";
+import { isOpaqueRelease } from "../../read/contents/sources";
+import { aboveCap, hetznerVolumes, storageClasses } from "../../read/hetznerVolumes";
+import { attachable, moveHome } from "../../read/volumes/attachable";
+import { earlierVolumes } from "../../read/volumes/earlierVolumes";
+import { requestersOf } from "../../read/volumes/requests";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 
-const check = volumesAbove("at most", "maximumVolumes");
+const texts = {
+  name: "hetzner-volumes-are-capped",
+  description: "The program has at most three Hetzner volumes.",
+  severity: "high",
+  remediationSteps: "remove a volume that you do not need.",
+  thresholds: {
+    maximumVolumes: {
+      type: "integer",
+      minimum: 0,
+      default: defaultVolumeCap,
+      description: "Hetzner volumes a program may ask for.",
+    },
+    storageClasses,
+  },
+} as const;
+
+type Inputs = readonly ResourceValidationArgs[];
+
+function check(inputs: Inputs, settings: Settings<typeof texts.thresholds>, report: Report): void {
+  const { claims, totalOf, last, requireAll } = hetznerVolumes(inputs, settings);
+  const [total, limit] = [totalOf(), settings.maximumVolumes];
+  if (last !== undefined && total > limit) {
+    aboveCap.add(inputs);
+    const most = attachable(inputs, "vps");
+    // A higher limit would only leave pods pending.
+    const canAttach = totalOf() - totalOf([]) <= most;
+    const otherwise = canAttach
+      ? texts.remediationSteps
+      : `request fewer volumes, or add a worker to the site: its nodes attach ${most}.`;
+    report({
+      subject: shownResource(last),
+      actual: `raises the program to ${total} Hetzner volumes`,
+      expected: `${limit} at most`,
+      fix: moveHome(inputs) + otherwise,
+      allowedBy: canAttach ? { maximumVolumes: total } : undefined,
+      earlierVolumes: earlierVolumes(claims, "hetzner", (some) => totalOf(some) > limit),
+    });
+  }
+  requireAll();
+}
+
+/** An update knows the values that its preview did not. It stops before it creates the volume above the limit. */
+const beforeCreation = resourceRule(texts, (resource, settings, report) => {
+  if (currentStack().isUpdate !== true) return;
+  if (resource.type !== resourceType.volume && requestersOf(resource).all.length === 0) return;
+  // The values of these releases can show more volumes than the preview has rendered.
+  const inputs = programInputs.resources.filter((other) => !isOpaqueRelease(other));
+  if (hetznerVolumes(inputs, settings).last?.urn === resource.urn) check(inputs, settings, report);
+});
 
 /** Each volume costs money every month, and ties its pod to one location. */
-export const hetznerVolumesAreCapped = resourceRule(
-  {
-    name: "hetzner-volumes-are-capped",
-    description: "The program has at most three Hetzner volumes.",
-    severity: "high",
-    remediationSteps: "raise the limit, or remove a volume that you do not need.",
-    thresholds: {
-      maximumVolumes: {
-        type: "integer",
-        minimum: 0,
-        default: 3,
-        description: "Hetzner volumes a program may ask for.",
-      },
-      storageClasses,
-    },
-  },
-  (resource, settings, report) => {
-    check(resource, settings.maximumVolumes, settings.storageClasses, report);
-  },
-);
+export const hetznerVolumesAreCapped: ResourceValidationPolicy & StackValidationPolicy = {
+  ...beforeCreation,
+  ...contentRule(texts, ({ inputs }, settings, report) => {
+    check(inputs, settings, report);
+  }),
+};

@@ -1,10 +1,9 @@
-import { storageClasses, volumesAbove } from "../../read/hetznerVolumes";
-import { resourceRule } from "../../engine/rule";
-
-const check = volumesAbove("or fewer");
+import { contentRule } from "../../engine/contentRule";
+import { shownResource } from "../../engine/namedResource";
+import { aboveCap, hetznerVolumes, storageClasses } from "../../read/hetznerVolumes";
 
 /** Warns before `hetzner-volumes-are-capped` refuses. */
-export const hetznerVolumesAreFew = resourceRule(
+export const hetznerVolumesAreFew = contentRule(
   {
     name: "hetzner-volumes-are-few",
     description: "The program has few Hetzner volumes: by default at most two.",
@@ -21,7 +20,16 @@ export const hetznerVolumesAreFew = resourceRule(
       storageClasses,
     },
   },
-  (resource, settings, report) => {
-    check(resource, settings.warnAboveVolumes, settings.storageClasses, report);
+  ({ inputs }, settings, report) => {
+    if (aboveCap.has(inputs)) return;
+    const { totalOf, last, requireAll } = hetznerVolumes(inputs, settings);
+    if (last !== undefined && totalOf() > settings.warnAboveVolumes) {
+      report({
+        subject: shownResource(last),
+        actual: `raises the program to ${totalOf()} Hetzner volumes`,
+        expected: `${settings.warnAboveVolumes} or fewer`,
+      });
+    }
+    requireAll();
   },
 );

@@ -1,10 +1,11 @@
 import { nameList } from "../../engine/nameList";
 import { classOf, eachProgramClaim } from "../../read/programClaims";
+import { asMembers } from "../../read/servers";
 import { withClassPlaces } from "../../read/volumes/classes";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 
 /** A local volume is lost with its node. */
-export const localPathIsForReplicatedData = programRule(
+export const localPathIsForReplicatedData = contentRule(
   {
     name: "local-path-is-for-replicated-data",
     description: "Only replicated databases have local volumes.",
@@ -17,9 +18,9 @@ export const localPathIsForReplicatedData = programRule(
   },
   ({ inputs }, { workloads }, report) => {
     withClassPlaces(inputs, (places) => {
-      eachProgramClaim(inputs, ({ subject, name, spec, workload, urn, newTo }) => {
+      eachProgramClaim(inputs, ({ subject, name, spec, workload, urn, resource, newTo }) => {
         if (places.get(classOf(spec) ?? "") !== "node") return;
-        if (workload?.placement === "members") return;
+        if (workload && asMembers(workload, resource)) return;
         // An operator has its own copies or backups.
         if (newTo && ["Cluster", "MariaDB"].includes(workload?.kind ?? "")) return;
         const loser = workload?.name ?? name;

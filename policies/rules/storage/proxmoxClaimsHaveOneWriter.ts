@@ -1,12 +1,12 @@
 import { classOf, eachProgramClaim } from "../../read/programClaims";
 import { withClassPlaces } from "../../read/volumes/classes";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { formatJson, toStrings, valueAt } from "../../../config/base/values";
 
 const single = ["ReadWriteOnce", "ReadWriteOncePod"];
 
 /** Two nodes that write to one disk destroy its file system. */
-export const proxmoxClaimsHaveOneWriter = programRule(
+export const proxmoxClaimsHaveOneWriter = contentRule(
   {
     name: "proxmox-claims-have-one-writer",
     description: "Block volumes have the access mode ReadWriteOnce.",

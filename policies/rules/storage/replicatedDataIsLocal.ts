@@ -1,9 +1,10 @@
 import { classOf, eachProgramClaim } from "../../read/programClaims";
+import { asMembers } from "../../read/servers";
 import { withClassPlaces } from "../../read/volumes/classes";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 
 /** The database already has three copies of its data. */
-export const replicatedDataIsLocal = programRule(
+export const replicatedDataIsLocal = contentRule(
   {
     name: "replicated-data-is-local",
     description: "Replicated databases have local volumes.",
@@ -13,12 +14,14 @@ export const replicatedDataIsLocal = programRule(
   },
   ({ inputs }, _settings, report) => {
     withClassPlaces(inputs, (places) => {
-      eachProgramClaim(inputs, ({ subject, spec, workload, urn }) => {
-        if (workload?.placement !== "members") return;
+      eachProgramClaim(inputs, ({ subject, spec, workload, urn, resource }) => {
+        const members = workload && asMembers(workload, resource);
+        if (members === undefined) return;
         const name = classOf(spec);
         if (name !== undefined && places.get(name) === "node") return;
         const actual = `is of ${name === undefined ? "the default class" : `class ${name}`}`;
-        report({ subject, actual, expected: "a class of the node's own disk", urn });
+        const expected = "a class of the node's own disk";
+        report({ subject, actual, expected, urn, isNew: members.isKnownByImage });
       });
     });
   },

@@ -5,7 +5,7 @@ import { eligibleNodes, nodeList, programNodes, toleratedNodes } from "../../rea
 import { eachClass, eachMount, provisionerPlaces, requestedClass } from "../../read/programClaims";
 import { eachProgramWorkload } from "../../read/programWorkloads";
 import { releaseOf } from "../../read/releases";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { known, collectUnknowns } from "../../engine/unknown";
 import { valueAt } from "../../../config/base/values";
 import { withClassPlaces } from "../../read/volumes/classes";
@@ -40,7 +40,7 @@ const hasTopology = (name: string, inputs: readonly ResourceValidationArgs[]): b
     .some((one) => one.name === name && valueAt(one.object, "allowedTopologies") === undefined);
 
 /** A pod waits forever on a site without its volume. A VPS does not reach the API of Proxmox. */
-export const storageBelongsToItsSite = programRule(
+export const storageBelongsToItsSite = contentRule(
   {
     name: "storage-belongs-to-its-site",
     description: "Pods run at the site of their volumes, and storage drivers at that of their API.",

@@ -1,6 +1,6 @@
 import { nameList } from "../../engine/nameList";
 import { eachClass, knownProvisioners } from "../../read/programClaims";
-import { resourceRule } from "../../engine/rule";
+import { objectRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
 import { formatJson } from "../../../config/base/values";
 
@@ -11,7 +11,7 @@ const replicating = /longhorn|rook|ceph|linstor|openebs|mayastor|glusterfs/i;
  * A volume with a replica on each site waits for the other site at every write. A volume that is created
  * before its pod has a node may be on the wrong site.
  */
-export const storageStaysOnOneSite = resourceRule(
+export const storageStaysOnOneSite = objectRule(
   {
     name: "storage-stays-on-one-site",
     description:

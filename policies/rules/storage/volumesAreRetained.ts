@@ -1,12 +1,12 @@
 import { eachObject } from "../../read/kubernetesObjects";
 import { eachClass } from "../../read/programClaims";
-import { resourceRule } from "../../engine/rule";
+import { objectRule } from "../../engine/contentRule";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { collectUnknowns } from "../../engine/unknown";
 import { formatJson, valueAt } from "../../../config/base/values";
 
 /** With `Delete`, a deleted claim or database takes its data with it. */
-export const volumesAreRetained = resourceRule(
+export const volumesAreRetained = objectRule(
   {
     name: "volumes-are-retained",
     description: "Volumes remain when their claim, database or cluster is deleted.",

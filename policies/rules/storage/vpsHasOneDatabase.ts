@@ -2,7 +2,7 @@ import { repositoryOf } from "../../read/images";
 import { eachObject } from "../../read/kubernetesObjects";
 import { classOf, eachClaim, mountedClaims } from "../../read/programClaims";
 import { withClassPlaces } from "../../read/volumes/classes";
-import { programRule } from "../../engine/rule";
+import { contentRule } from "../../engine/contentRule";
 import { collectUnknowns } from "../../engine/unknown";
 import { toText, valueAt } from "../../../config/base/values";
 import { eachWorkload, someContainer, type Workload } from "../../read/workloads";
@@ -14,7 +14,7 @@ function isPostgres({ podSpec }: Workload): boolean {
 }
 
 /** Each database needs one of the few Hetzner volumes, and memory of a control plane. */
-export const vpsHasOneDatabase = programRule(
+export const vpsHasOneDatabase = contentRule(
   {
     name: "vps-has-one-database",
     description: "At most one PostgreSQL server has a Hetzner volume.",

@@ -10,7 +10,7 @@ function heardBy(rule: Rule): readonly Rule[] {
   if (rule.name.startsWith("monthly-cost-")) {
     return before.filter(({ name }) => /^(hetzner-volumes|monthly-cost)-/.test(name));
   }
-  return "validateStack" in rule && "validateResource" in rule ? before : [];
+  return /^exemptions-are-current$|-are-listed$/.test(rule.name) ? before : [];
 }
 
 /** Verdict of one rule. The rules whose notes it reports run first. */

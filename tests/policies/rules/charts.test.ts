@@ -22,7 +22,7 @@ describeRule(chartsAreKnown, {
     of: `chart ${chart}`,
     resources: [release(chart)],
     findings: [
-      `release '${chart}': has the chart '${chart}', of which only placement and persistence in the values are checked, expected a chart of the catalogue`,
+      `release '${chart}': has the chart '${chart}', of which only placement and persistence in the values are checked, because it is not rendered ("${chart}" is neither a file nor a URL), expected a rendered chart`,
     ],
   })),
   leavesUnchecked: [{ of: "an unknown chart", resources: [release("", {}, { chart: unknown })] }],

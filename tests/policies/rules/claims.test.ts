@@ -101,12 +101,13 @@ describeRule(claimsPerSiteAreBounded, {
     {
       of: "one volume more",
       resources: many(4, "hcloud-volumes", "1Gi"),
+      config: { vpsVolumes: 3 },
       findings: ["volumes of site vps: are 4 with 4 GiB in all, expected at most 3 with 30 GiB"],
     },
     {
       of: "larger volumes",
       resources: many(3, "hcloud-volumes", "11Gi"),
-      findings: ["volumes of site vps: are 3 with 33 GiB in all, expected at most 3 with 30 GiB"],
+      findings: ["volumes of site vps: are 3 with 33 GiB in all, expected at most 30 GiB"],
     },
     {
       of: "a claim times its replicas",
@@ -130,6 +131,7 @@ describeRule(claimsPerSiteAreBounded, {
     {
       of: "an unknown size beside too many",
       resources: [claim("x", claimSpec("proxmox", unknown)), ...many(4, "hcloud-volumes", "1Gi")],
+      config: { vpsVolumes: 3 },
       findings: [
         "volumes of site vps: are at least 4 with 4 GiB in all, expected at most 3 with 30 GiB",
       ],

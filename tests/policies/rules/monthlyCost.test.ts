@@ -113,7 +113,7 @@ describe("monthly-cost-is-within-budget", () => {
     const found = await refused([volume("a"), volume("b"), claim("c", "10Gi"), claim("d", "1Gi")]);
 
     expect(found).toEqual([
-      `monthly cost of storage: is 2.29 EUR, expected 2.00 EUR at most. ${fix({ storageBudgetEuros: 3 })}`,
+      `monthly cost of storage: is 2.29 EUR, expected 2.00 EUR at most. Fix: request smaller or fewer volumes.${toAllow(monthlyCostIsWithinBudget.name, { storageBudgetEuros: 3 })}`,
     ]);
     expect(await refused([volume("a"), volume("b"), volume("c")])).toEqual([]);
     expect(await refused([claim("big", "900Gi", "local-path")])).toEqual([]);
@@ -193,14 +193,16 @@ describe("monthly-cost-is-shown", () => {
       changed: { serverType: "ccx33", location: "fsn1", labels: { [orderedOn]: "2026-01-03" } },
       what: "server a (ccx33 in fsn1, ordered 2026-01-03)",
     },
-  ])("lists $of without a price first", async (one) => {
+  ])("refuses $of without a price, and lists it first", async (one) => {
     const { shown, budget } = await run([vps("a", one.changed)]);
     const [headline = "", next = ""] = shown.violations.join().split("\n");
 
     expect(headline).toContain("at least 0.50 EUR a month, net; headroom at most 154.50");
     expect(next).toBe(`NO PRICE, not in the sum and not checked against the budget: ${one.what}`);
-    // An unknown price is not a violation.
-    expect(budget).toMatchObject({ violations: [], unchecked: [] });
+    const [key] = /\w+ in \w+/.exec(one.what) ?? [];
+    expect(budget.violations).toEqual([
+      expect.stringMatching(`^server 'a': has no price as ${key}.* serverEuros: {${key}: <EUR`),
+    ]);
   });
 
   it("offers a setting for a missing price, and counts its value with backups", async () => {
@@ -237,11 +239,6 @@ describe("monthly-cost-is-shown", () => {
     { of: "a volume's size", subject: volume("v", unknown), what: "size of volume v" },
     { of: "a claim's size", subject: claim("c", unknown), what: "size of the volume of c" },
     {
-      of: "a snapshot's size",
-      subject: { type: "hcloud:index/snapshot:Snapshot", name: "s", inputs: {} },
-      what: "size of snapshot s, unknown until it is created",
-    },
-    {
       of: "an address's family",
       subject: {
         type: "hcloud:index/floatingIp:FloatingIp",
@@ -255,6 +252,37 @@ describe("monthly-cost-is-shown", () => {
 
     expect(shown.violations.join()).toContain(`unknown before the update, not in the sum: ${what}`);
     expect(budget.unchecked.join()).toContain(what);
+  });
+
+  it.each([
+    ["hcloud:index/snapshot:Snapshot", "size of snapshot s"],
+    ["hcloud:index/storageBox:StorageBox", "price of Storage Box s"],
+  ])("names %s as not counted, and promises no later check", async (type, what) => {
+    const { shown, budget } = await run([{ type, name: "s", inputs: {} }]);
+
+    expect(shown.violations.join()).toMatch(RegExp(`at least 0.00[^]*\nnot counted.*: ${what}$`));
+    expect(budget).toMatchObject({ violations: [], unchecked: [] });
+  });
+
+  it.each([
+    [{ location: "hil" }, "lb31 in hil"],
+    [{ networkZone: "eu-central" }, "lb31 in fsn1"],
+  ])("refuses a load balancer in %j until serverEuros has its price", async (place, key) => {
+    const inputs = { loadBalancerType: "lb31", ...place };
+    const balancer = { type: "hcloud:index/loadBalancer:LoadBalancer", name: "edge", inputs };
+
+    expect((await run([balancer])).budget.violations).toEqual([
+      expect.stringMatching(`^load balancer 'edge': has no price .* serverEuros: {${key}: <EUR`),
+    ]);
+    const { budget, shown } = await run([balancer], { serverEuros: { [key]: 200 } });
+    expect(budget.violations[0]).toContain("monthly cost: is 200.00 EUR");
+    expect(shown.violations.join()).not.toContain("NO PRICE");
+  });
+
+  it("refuses a server without a location, which no key can price", async () => {
+    const { budget } = await run([vps("a", { location: undefined })]);
+
+    expect(budget.violations).toEqual([expect.stringMatching(/no price.*Fix: set its `location`/)]);
   });
 
   it("reports only stale prices as stale", async () => {

@@ -1,0 +1,417 @@
+import { hash } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { kindsOfCharts } from "../../catalog/apiVersions";
+import { objectsAt, textAt } from "../../config/base/json";
+import { outputOf } from "../../config/base/processes";
+import { secretSignature, signatureKey } from "../../config/base/pulumi/engineValues";
+import { resourceType } from "../../config/base/pulumi/resourceTypes";
+import { factsVariable } from "../../config/base/pulumi/runFacts";
+import { downloadsVariable } from "../../config/base/render/downloads";
+import type { StatedVolumes } from "../../config/sections/policy";
+import { setCurrentStack } from "../../policies/engine/currentStack";
+import { toolDirectory } from "../../simulation/installation";
+import { costIn, exempting, messagesOn, refusing } from "../../tests/support/packVerdict";
+import { type Subject, unknown, urnOf } from "../../tests/support/violationsOf";
+import { chartModel } from "../kubernetes/models";
+
+/* The rules of the pack with the real Helm and kubectl, and a repository on this machine. */
+
+const directory = mkdtempSync(path.join(tmpdir(), "hybrid-test-"));
+const at = (name: string): string => path.join(directory, name);
+const requests: string[] = [];
+let address = "";
+
+/** An OCI registry with the one chart. */
+function registryFile(url: string): Buffer | undefined {
+  const config = Buffer.from('{"apiVersion":"v2","name":"notes","version":"1.0.0"}');
+  const layer = readFileSync(at("notes-1.0.0.tgz"));
+  const digestOf = (blob: Buffer): string => `sha256:${hash("sha256", blob)}`;
+  const described = (type: string, blob: Buffer): object => ({
+    mediaType: `application/vnd.cncf.helm.${type}`,
+    digest: digestOf(blob),
+    size: blob.length,
+  });
+  const manifest = {
+    schemaVersion: 2,
+    config: described("config.v1+json", config),
+    layers: [described("chart.content.v1.tar+gzip", layer)],
+  };
+  if (url.includes("/manifests/")) return Buffer.from(JSON.stringify(manifest));
+  return [config, layer].find((blob) => url.endsWith(digestOf(blob)));
+}
+
+const server = createServer(({ url = "" }, response) => {
+  requests.push(url);
+  if (url.startsWith("/down")) return void response.writeHead(503).end();
+  const body = (url.startsWith("/v2/") ? registryFile(url) : readFileSync(at(url))) ?? "";
+  const headers = {
+    "Content-Type": "application/vnd.oci.image.manifest.v1+json",
+    "Content-Length": body.length,
+    "Docker-Content-Digest": `sha256:${hash("sha256", body)}`,
+  };
+  response.writeHead(200, headers).end(body);
+});
+
+function write(folder: string, files: Readonly<Record<string, string>>): string {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(at(`${folder}/${name}`)), { recursive: true });
+    writeFileSync(at(`${folder}/${name}`), text);
+  }
+  return at(folder);
+}
+
+const claim = (name: string, size: string, annotations = "{}"): string => `---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: "${name}", annotations: ${annotations} }
+spec: { storageClassName: hcloud-volumes, accessModes: [ReadWriteOnce], resources: { requests: { storage: "${size}" } } }
+`;
+
+const pods = (site: string): string => `---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: notes }
+spec:
+  template:
+    spec:
+      nodeSelector: { hybrid.cluster/site: "${site}" }
+      containers: [{ name: notes, image: "example.org/notes:1.0.0" }]
+      volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
+`;
+
+let charts = 0;
+const chartWith = (template: string, name = `chart-${(charts += 1)}`): string =>
+  write(name, {
+    "Chart.yaml": `{ apiVersion: v2, name: ${name}, version: 1.0.0 }`,
+    "values.yaml": "{ where: vps, disk: 10Gi }",
+    "templates/all.yaml": template,
+  });
+
+const release = (inputs: object): readonly Subject[] => [
+  { type: resourceType.release, name: "notes", inputs: { name: "notes", ...inputs } },
+];
+const v3 = (inputs: object): readonly Subject[] => [
+  { type: resourceType.chartV3, name: "notes", inputs: { ...inputs } },
+];
+function component(type: string, inputs: object): readonly Subject[] {
+  const parent = { type, name: "notes" };
+  return [
+    parent,
+    { ...parent, type: resourceType.unregisteredObjects, parent, inputs: { ...inputs } },
+  ];
+}
+const v4 = (inputs: object): readonly Subject[] => component(resourceType.chart, inputs);
+const kustomize = (folder: string): readonly Subject[] =>
+  component("kubernetes:kustomize/v2:Directory", { directory: folder });
+const secret = (value: unknown): object => ({ [signatureKey]: secretSignature, value });
+const remote = (): object => ({
+  chart: "notes",
+  version: "1.0.0",
+  repositoryOpts: { repo: `http://${address}` },
+});
+
+function setUp(variables: NodeJS.ProcessEnv = {}): void {
+  const HYBRID_CACHE = mkdtempSync(at("cache-"));
+  const env = { PATH: toolDirectory, HOME: directory, HYBRID_CACHE, [downloadsVariable]: "local" };
+  jest.replaceProperty(process, "env", { ...env, ...variables });
+}
+
+function stackWith(deployed: readonly Subject[], statedVolumes: StatedVolumes[] = []): void {
+  const state = deployed.map((subject) => ({ ...subject, urn: urnOf(subject), custom: true }));
+  setCurrentStack({ statedVolumes, deployed: () => state as never });
+}
+
+const notes = at("notes");
+beforeAll(async () => {
+  setUp();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  chartWith(claim("data", "{{ .Values.disk }}") + pods("{{ .Values.where }}"), "notes");
+  await outputOf("helm", ["package", "notes"], { cwd: directory, env: process.env });
+  await outputOf("helm", ["repo", "index", "."], { cwd: directory, env: process.env });
+});
+beforeEach(() => {
+  setUp();
+  stackWith([]);
+  requests.length = 0;
+});
+afterAll(() => {
+  jest.restoreAllMocks();
+  server.close();
+  rmSync(directory, { recursive: true });
+});
+
+/** All messages that name something as not checked. */
+const doubtsOn = async (subjects: readonly Subject[]): Promise<string> => {
+  const messages = await messagesOn(subjects);
+  const rules = ["charts-are-known", "placement-is-checked", "volumes-are-counted"];
+  return rules.flatMap((rule) => messages[rule] ?? []).join("\n");
+};
+
+describe("a pod at home with 20 GiB at Hetzner", () => {
+  const values = { where: "home", disk: "20Gi" };
+  const overlay = (): string => {
+    write("base", { "all.yaml": claim("data", "20Gi") + pods("home") });
+    return write("overlay", {
+      "kustomization.yaml": "resources: [../base/all.yaml]\nnamePrefix: x-",
+    });
+  };
+  const file = { [signatureKey]: "c44067f5952c0a294b673a41bacd8c17", text: JSON.stringify(values) };
+
+  it.each<[string, () => readonly Subject[]]>([
+    ["a Release of a folder", () => release({ chart: notes, values })],
+    ["a Release of an archive", () => release({ chart: at("notes-1.0.0.tgz"), values })],
+    ["a Release of a repository", () => release({ ...remote(), values })],
+    [
+      "a Release of a registry",
+      () => release({ chart: `oci://${address}/notes`, version: "1.0.0", values }),
+    ],
+    ["a Release with a file of values", () => release({ chart: notes, valueYamlFiles: [file] })],
+    ["a helm.v4.Chart", () => v4({ ...remote(), values })],
+    ["a helm.v3.Chart of a folder", () => v3({ path: notes, values })],
+    [
+      "a helm.v3.Chart",
+      () => v3({ chart: "notes", fetchOpts: { repo: `http://${address}` }, values }),
+    ],
+    ["a Kustomize directory", () => kustomize(overlay())],
+    [
+      "a Kustomize directory without v2",
+      () => [
+        { type: "kubernetes:kustomize:Directory", name: "notes", inputs: { directory: overlay() } },
+      ],
+    ],
+  ])("is refused and priced as %s", async (_, subjects) => {
+    const messages = await messagesOn(subjects());
+
+    expect(Object.keys(messages)).toEqual(["storage-belongs-to-its-site", "monthly-cost-is-shown"]);
+    expect(costIn(messages)).toBe("1.14");
+  });
+
+  it("keeps the exemption of the finding by its values", async () => {
+    const persistence = { enabled: true, storageClass: "hcloud-volumes" };
+    const nodeSelector = { "hybrid.cluster/site": "home" };
+    const subjects = release({ chart: notes, values: { ...values, persistence, nodeSelector } });
+    const config = { "storage-belongs-to-its-site": exempting("release 'notes' pods 'notes'") };
+
+    expect(refusing(await messagesOn(subjects))).toHaveLength(1);
+    expect(refusing(await messagesOn(subjects, config))).toEqual([]);
+  });
+
+  it("is an advisory while the release is deployed and unchanged, also above the budget", async () => {
+    const deployed = release({ chart: notes, values: { ...values, disk: "100Gi" } });
+    stackWith(deployed);
+
+    expect(refusing(await messagesOn(deployed))).toEqual([]);
+    expect(
+      refusing(await messagesOn(release({ chart: notes, values: { ...values, disk: "101Gi" } }))),
+    ).toHaveLength(3);
+  });
+});
+
+describe("a download", () => {
+  it("happens once for an exact version, and in each preview for a range", async () => {
+    const downloads = (): number => requests.filter((url) => url.endsWith(".tgz")).length;
+    await messagesOn(release(remote()));
+    expect(downloads()).toBe(1);
+    await messagesOn(release({ ...remote(), version: "1.x" }));
+    expect(downloads()).toBeGreaterThan(2);
+  });
+
+  it("does not happen when it is switched off, but the cache still serves", async () => {
+    const { HYBRID_CACHE } = process.env;
+    setUp({ [downloadsVariable]: "off", HYBRID_CACHE });
+    expect(await doubtsOn(release(remote()))).toContain(`${downloadsVariable} is "off"`);
+    expect(requests).toEqual([]);
+
+    setUp({ HYBRID_CACHE });
+    await messagesOn(release(remote()));
+    setUp({ [downloadsVariable]: "off", HYBRID_CACHE });
+    expect(costIn(await messagesOn(release(remote())))).toBe("0.57");
+  });
+});
+
+describe("a chart", () => {
+  it("gets the stack's version of Kubernetes, and the kinds of its platform", async () => {
+    const condition =
+      'and (eq .Capabilities.KubeVersion.Minor "34") (.Capabilities.APIVersions.Has "cert-manager.io/v1/Certificate")';
+    const own = release({
+      chart: chartWith(`{{ if ${condition} }}\n${claim("data", "10Gi")}{{ end }}`),
+    });
+    const inputs = { cluster: { kubernetesVersion: "v1.34.2" } };
+    const cluster = { type: resourceType.hybridCluster, name: "main", inputs };
+    const certManager = {
+      type: resourceType.release,
+      name: "c",
+      inputs: { chart: "cert-manager" },
+    };
+    const isCounted = async (...others: readonly Subject[]): Promise<boolean> =>
+      (await messagesOn([...others, ...own]))["monthly-cost-is-shown"] !== undefined;
+
+    expect([
+      await isCounted(cluster, certManager),
+      await isCounted(cluster),
+      await isCounted(certManager),
+    ]).toEqual([true, false, false]);
+  });
+
+  it("has only the hooks that Pulumi installs", async () => {
+    const sizes = { "pre-install": "10Gi", "pre-delete": "20Gi", test: "40Gi" };
+    const hooks = Object.entries(sizes).map(([hook, size]) =>
+      claim(hook, size, `{ helm.sh/hook: ${hook} }`),
+    );
+    const chart = chartWith(hooks.join(""));
+    const all = [
+      release({ chart }),
+      release({ chart, disableWebhooks: true }),
+      v4({ chart }),
+      v3({ path: chart }),
+    ];
+    const costs = [];
+    for (const subjects of all) costs.push(costIn(await messagesOn(subjects)));
+
+    expect(costs).toEqual(["0.57", "", "", "1.72"]);
+  });
+
+  it("gets no secret, so its sum is a lower bound until the stack file states it", async () => {
+    const leak = '{{ if eq .Values.password "quiet" }}{{ fail "leak" }}{{ end }}\n';
+    const values = { password: secret("quiet") };
+    const subjects = release({ chart: chartWith(leak + claim("data", "20Gi")), values });
+
+    expect(costIn(await messagesOn(subjects))).toBe("at least 1.14");
+    expect(await doubtsOn(subjects)).toContain("rendered without the secret values.password");
+    stackWith(
+      [],
+      [{ resource: "release 'notes'", count: 1, sizeGiB: 20, storageClass: "hcloud-volumes" }],
+    );
+    expect(costIn(await messagesOn(subjects))).toBe("1.14");
+  });
+
+  it("is not refused for what depends on an unknown value", async () => {
+    const chart = chartWith(
+      `{{ if .Values.big }}\n${claim("big", "900Gi")}{{ end }}\n${claim("data", "10Gi")}${pods("{{ .Values.where }}")}`,
+    );
+    const messages = await messagesOn(release({ chart, values: { big: unknown, where: unknown } }));
+
+    expect([refusing(messages), costIn(messages)]).toEqual([[], "at least 0.57"]);
+  });
+
+  it("that keeps a password with lookup is rendered as for its first installation", async () => {
+    const chart = chartWith(claim("data", "10Gi"));
+    write(path.basename(chart), {
+      "templates/secret.yaml": '{{ $old := lookup "v1" "Secret" "a" "b" }}\nkind: Secret',
+    });
+
+    expect(costIn(await messagesOn(release({ chart })))).toBe("at least 0.57");
+  });
+
+  it("runs no plugin of the user's Helm", async () => {
+    const marker = at("plugin-ran");
+    write("plugins/get", {
+      "plugin.yaml": `{ name: get, version: 1.0.0, downloaders: [{ command: get.sh, protocols: [own] }] }`,
+    });
+    writeFileSync(at("plugins/get/get.sh"), `#!/bin/sh\n: >${marker}\n`, { mode: 0o755 });
+    setUp({ HELM_PLUGINS: at("plugins"), [downloadsVariable]: "on" });
+
+    expect(await doubtsOn(release({ chart: "own://127.0.0.1/notes.tgz" }))).toContain(
+      "not rendered",
+    );
+    expect(existsSync(marker)).toBe(false);
+  });
+});
+
+describe("what cannot be rendered", () => {
+  const persistence = { enabled: true, storageClass: "hcloud-volumes", size: "30Gi" };
+  const lookup = `{{ if not (lookup "v1" "PersistentVolumeClaim" "a" "b") }}\n${claim("data", "900Gi")}{{ end }}`;
+  const withSubchart = async (): Promise<string> => {
+    const [parent, child] = [chartWith(""), chartWith(lookup)];
+    await outputOf("helm", ["package", child, "-d", `${parent}/charts`], { env: process.env });
+    return parent;
+  };
+
+  it.each<[string, () => object | Promise<object>]>([
+    [
+      "needs credentials",
+      () => ({ ...remote(), repositoryOpts: { repo: `http://${address}`, password: "quiet" } }),
+    ],
+    [
+      "needs credentials",
+      () => ({ ...remote(), repositoryOpts: { repo: `http://me:quiet@${address}` } }),
+    ],
+    ["503", () => ({ ...remote(), repositoryOpts: { repo: `http://${address}/down` } })],
+    ["neither a file nor a URL", () => ({ chart: "alias/notes" })],
+    ["a post-renderer", () => ({ chart: notes, postrender: "./change.sh" })],
+    ["all.yaml reads the cluster with lookup", () => ({ chart: chartWith(lookup) })],
+    ["all.yaml reads the cluster with lookup", async () => ({ chart: await withSubchart() })],
+    ["it broke", () => ({ chart: chartWith('{{ fail "it broke" }}') })],
+    [
+      "values.persistence is a secret",
+      () => ({ chart: notes, values: { persistence: secret(persistence) } }),
+    ],
+  ])("is named with '%s', and judged by its values", async (reason, inputs) => {
+    const subjects = release({ values: { persistence }, ...(await inputs()) });
+    const doubts = await doubtsOn(subjects);
+
+    expect(doubts).toContain(reason);
+    expect(doubts).not.toContain("quiet");
+    expect(costIn(await messagesOn(subjects))).toBe("at least 1.72");
+  });
+
+  it.each([
+    ["is remote or missing", () => `resources: ["http://${address}/base.yaml"]`],
+    ["plugin for Helm charts", () => "helmCharts: [{ name: notes }]"],
+    [
+      "plugin",
+      () => 'generators: ["apiVersion: example.org/v1\\nkind: Own\\nmetadata: {name: a}"]',
+    ],
+  ])("is named for Kustomize with '%s'", async (reason, text) => {
+    write("inner", { "kustomization.yaml": text() });
+    const outer = write("outer", { "kustomization.yaml": "resources: [../inner]" });
+
+    expect(await doubtsOn(kustomize(outer))).toContain(reason);
+    expect(requests).toEqual([]);
+  });
+
+  it("is named for transformations", async () => {
+    expect(await doubtsOn(v3({ path: notes, transformations: [{}] }))).toContain("transformations");
+  });
+
+  it("is named without Helm, which `hybrid preview` then installs", async () => {
+    setUp({ PATH: directory, [factsVariable]: at("facts") });
+
+    expect(await doubtsOn(release({ chart: notes }))).toContain(
+      "helm is not installed; run `hybrid tools`",
+    );
+    expect(readFileSync(at("facts"), "utf8")).toContain('{"missingProgram":"helm"}');
+  });
+});
+
+it.each(Object.entries(kindsOfCharts).filter(([chart]) => chart !== "gateway-api-crds"))(
+  "the kinds that Helm is told of %s are those of its model",
+  (chart, kindsByVersion) => {
+    const { definitions = [], objects } = chartModel(chart)?.extras ?? {};
+    const context = {
+      release: "a",
+      fullname: "a",
+      namespace: "a",
+      values: { crds: { enabled: true } },
+    };
+    const served = [...definitions, ...(objects?.(context) ?? [])].flatMap((definition) =>
+      objectsAt(definition, "spec", "versions").map((version) =>
+        [
+          textAt(definition, "spec", "group"),
+          textAt(version, "name"),
+          textAt(definition, "spec", "names", "kind"),
+        ].join("/"),
+      ),
+    );
+    const told = Object.entries(kindsByVersion).flatMap(([version, kinds]) =>
+      kinds.split(" ").map((kind) => `${version}/${kind}`),
+    );
+    expect(served).toEqual(expect.arrayContaining(told));
+  },
+);

@@ -1,0 +1,51 @@
+import type { StateResource } from "../../config/base/pulumi/state";
+import { isRecovery } from "../../config/base/pulumi/recoveryRun";
+import { replacedNode } from "../../config/base/pulumi/replaceRun";
+import { isRestore } from "../../config/base/pulumi/restoreRun";
+import { isRecord } from "../../config/base/values";
+import { upgradeVariable } from "../../config/deployed/state/upgradeRun";
+import { currentStack } from "./currentStack";
+import { isAsset, isSecret, rawInputsOf } from "./rawInputs";
+
+/* What an earlier release did not see stops only the deployment that would create it. */
+
+/** Why this run must not fail for such a finding; undefined for an ordinary preview. */
+export function reasonToGoOn(): string | undefined {
+  const isRepair =
+    isRestore() || isRecovery() || replacedNode() !== undefined || upgradeVariable in process.env;
+  if (isRepair) return "this command must not stop for it";
+  return currentStack().isUpdate ? "the update has ended" : undefined;
+}
+
+const states = new WeakMap<object, readonly StateResource[] | undefined>();
+
+/** Exports the state once. Undefined if that fails. */
+export function deployedState(): readonly StateResource[] | undefined {
+  const stack = currentStack();
+  if (!states.has(stack)) states.set(stack, stack.deployed());
+  return states.get(stack);
+}
+
+/** The inputs that decide on pods, volumes and prices. */
+const decisiveInputs = [
+  ["spec", "chart", "version", "values", "valueYamlFiles"],
+  ["serverType", "loadBalancerType", "location", "datacenter", "networkZone"],
+].flat();
+
+/** The state has secrets only encrypted, so they count as unchanged. */
+function isSame(now: unknown, deployed: unknown): boolean {
+  if (isSecret(now) || isSecret(deployed)) return isSecret(now) === isSecret(deployed);
+  if (isAsset(now) && isAsset(deployed)) return now["hash"] === deployed["hash"];
+  if (Array.isArray(now) && Array.isArray(deployed))
+    return now.length === deployed.length && now.every((item, at) => isSame(item, deployed[at]));
+  if (!isRecord(now) || !isRecord(deployed)) return (now ?? "") === (deployed ?? "");
+  return Object.keys({ ...now, ...deployed }).every((key) => isSame(now[key], deployed[key]));
+}
+
+/** False for a component, whose objects are in the state in its place. */
+export function isDeployedUnchanged(urn: string): boolean {
+  const deployed = deployedState()?.find((resource) => resource.urn === urn);
+  if (deployed?.custom !== true) return false;
+  const now = rawInputsOf(urn);
+  return decisiveInputs.every((key) => isSame(now[key], deployed.inputs?.[key]));
+}

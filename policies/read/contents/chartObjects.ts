@@ -1,0 +1,85 @@
+import { mkdtempSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { type ChartSource, fetchChart } from "../../../config/base/render/fetchChart";
+import { lookupsIn } from "../../../config/base/render/lookups";
+import type { Manifest } from "../../../config/base/render/manifests";
+import { renderChart } from "../../../config/base/render/renderChart";
+import { RenderError, type RenderOptions } from "../../../config/base/render/renderer";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
+import type { ChartRequest } from "./chartRequest";
+import { certainParts, replaceHidden, standIn } from "./hiddenValues";
+import { judgedObjects, type Rendering } from "./rendering";
+
+/** What the charts of one program share. */
+export interface ChartContext extends RenderOptions {
+  readonly kubernetesVersion: string;
+  readonly apiVersions: readonly string[];
+  /** The downloads so far, by source. */
+  readonly downloads: Map<string, Promise<string>>;
+}
+
+function download(source: ChartSource, context: ChartContext): Promise<string> {
+  const key = JSON.stringify(source);
+  const file = context.downloads.get(key) ?? fetchChart(source, context);
+  context.downloads.set(key, file);
+  return file;
+}
+
+function writeValueFiles(texts: readonly string[], scratch: string): readonly string[] {
+  return texts.map((text) => {
+    const file = path.join(mkdtempSync(path.join(scratch, "values-")), "values.yaml");
+    writeFileSync(file, text);
+    return file;
+  });
+}
+
+const identityOf = (object: Manifest): string =>
+  JSON.stringify([object["kind"], valueAt(object, "metadata", "name")]);
+
+const mostPaths = 3;
+
+function listOf(paths: readonly string[]): string {
+  const rest = paths.length - mostPaths;
+  return paths.slice(0, mostPaths).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
+}
+
+/** @throws RenderError or MissingProgramError */
+export async function chartObjects(
+  request: ChartRequest,
+  context: ChartContext,
+): Promise<Rendering> {
+  const { values, secretPaths, unknownPaths } = replaceHidden(request.values, standIn);
+  const chart = await download(request.source, context);
+  const valueFiles = writeValueFiles(request.valueTexts, context.scratch);
+  const renderWith = async (own: unknown): Promise<readonly Manifest[]> => {
+    // A stand-in need not fit the schema. `hybrid up` checks the values.
+    const release = { ...context, ...request, valueFiles, values: own, skipsSchema: true };
+    const all = judgedObjects(await renderChart(chart, release, context), request.namespace);
+    return all.filter((object) => {
+      const hook = textOrEmpty(valueAt(object, "metadata", "annotations", "helm.sh/hook"));
+      return hook === "" || request.installedHooks.test(hook);
+    });
+  };
+  const objects = await renderWith(values);
+  const lookups = lookupsIn(chart);
+  const decisive = lookups.find(({ isForPassword }) => !isForPassword);
+  if (decisive) throw new RenderError(`${decisive.file} reads the cluster with lookup`);
+
+  // An unknown value can also be empty, unless the chart refuses that.
+  const ifEmpty =
+    unknownPaths.length === 0
+      ? objects
+      : await renderWith(replaceHidden(request.values, "").values).catch(() => objects);
+  const others = new Map(ifEmpty.map((object) => [identityOf(object), object]));
+  const certain = objects.flatMap((object) => {
+    const other = ifEmpty === objects ? object : others.get(identityOf(object));
+    return other === undefined ? [] : [certainParts(object, other)];
+  });
+  const missing = [
+    ...(secretPaths.length > 0 ? [`the secret ${listOf(secretPaths)}`] : []),
+    ...(unknownPaths.length > 0 ? [`the unknown ${listOf(unknownPaths)}`] : []),
+    ...(lookups.length > 0 ? ["the Secrets that it reads with lookup"] : []),
+  ];
+  const doubt = `its chart is rendered without ${missing.join(", and without ")}`;
+  return { objects: certain, doubt: missing.length > 0 ? doubt : undefined };
+}

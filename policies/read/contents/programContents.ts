@@ -1,0 +1,112 @@
+// @lazyImports
+import type { PolicyResource, ResourceValidationArgs } from "@pulumi/policy";
+import { apiVersionsWith } from "../../../catalog/apiVersions";
+import { defaultVersions } from "../../../catalog/images";
+import { inParallel } from "../../../config/base/inParallel";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { projectDirectory } from "../../../config/base/root";
+import { withTemporaryFolder } from "../../../config/base/temporaryFolder";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { shownResource } from "../../engine/namedResource";
+import { type RawInputs, rawInputsOf, withInputs } from "../../engine/rawInputs";
+import { assumedValues } from "../../engine/uncheckedValues";
+import { known } from "../../engine/unknown";
+import { releaseOf } from "../releases";
+import { type Assumption, assumptionsOf, withAssumptions } from "./assumedNames";
+import { lookInside, type Source } from "./lookInside";
+import { sourceArguments } from "./sources";
+
+type Inputs = readonly ResourceValidationArgs[];
+
+/** For each start of Helm or kubectl. A repository that does not answer must not hold up a preview. */
+const timeoutSeconds = 15;
+const parallelSources = 8;
+
+export interface Contents {
+  /** The registered list itself, if no resource has objects inside or an assumed name. */
+  readonly inputs: Inputs;
+  /** By URN, what the pack has assumed about a resource. */
+  readonly assumptions: ReadonlyMap<string, readonly string[]>;
+}
+
+function clusterOf(inputs: Inputs): { kubernetesVersion: string; apiVersions: readonly string[] } {
+  const cluster = inputs.find(({ type }) => type === resourceType.hybridCluster);
+  const version = known(() => valueAt(cluster?.props, "cluster", "kubernetesVersion"))?.value;
+  const charts = inputs.flatMap((resource) => known(() => releaseOf(resource))?.value ?? []);
+  return {
+    kubernetesVersion: textOrEmpty(version) || defaultVersions.kubernetes,
+    apiVersions: apiVersionsWith(new Set(charts.map(({ chartName }) => chartName))),
+  };
+}
+
+const lookInsideAll = (sources: readonly Source[], inputs: Inputs): Promise<Inputs> =>
+  withTemporaryFolder("render", (scratch) => {
+    const options = { directory: projectDirectory(), scratch, timeoutSeconds };
+    const context = { ...options, ...clusterOf(inputs), downloads: new Map() };
+    return inParallel(sources, parallelSources, (source) => lookInside(source, context));
+  });
+
+const shownAssumption = ({ path, target, name }: Assumption): string =>
+  `${path} is the name of ${target.type.split(":").at(-1)} '${name}'`;
+
+async function readContents(
+  registered: Inputs,
+  resources: readonly PolicyResource[],
+): Promise<Contents> {
+  const assumed = new Map(
+    resources
+      .map((resource) => [resource.urn, assumptionsOf(resource)] as const)
+      .filter(([, own]) => own.length > 0),
+  );
+  const inputsAt = (urn: string): RawInputs =>
+    withAssumptions(rawInputsOf(urn), assumed.get(urn) ?? []);
+  const namedClasses = new Map(
+    [...assumed.values()]
+      .flat()
+      .filter(({ target }) => target.type.endsWith(":StorageClass"))
+      .map(({ target, name }) => [target.urn, name]),
+  );
+
+  const sources: Source[] = [];
+  const replaced = new Map<string, ResourceValidationArgs>();
+  const assumptions = new Map<string, readonly string[]>();
+  for (const resource of registered) {
+    const { urn, type } = resource;
+    if (type === resourceType.unregisteredObjects) continue;
+    const source = sourceArguments(resource, registered);
+    const own = (assumed.get(source?.urn ?? urn) ?? []).map(shownAssumption);
+    for (const what of own) assumedValues.note(`${shownResource(resource)}: ${what}`);
+    if (own.length > 0) assumptions.set(urn, own);
+    if (source) sources.push({ resource, inputs: { ...inputsAt(source.urn), ...source.without } });
+    else if (own.length > 0) replaced.set(urn, withInputs(resource, inputsAt(urn)));
+    else if (namedClasses.has(urn)) {
+      // The rules take no class without a name for any claim.
+      const inputs = rawInputsOf(urn);
+      const metadata = { ...(inputs["metadata"] as object), name: namedClasses.get(urn) };
+      replaced.set(urn, withInputs(resource, { ...inputs, metadata }));
+    }
+  }
+  if (sources.length > 0)
+    for (const resource of await lookInsideAll(sources, registered))
+      replaced.set(resource.urn, resource);
+  if (replaced.size === 0) return { inputs: registered, assumptions };
+  return {
+    inputs: registered.map((resource) => replaced.get(resource.urn) ?? resource),
+    assumptions,
+  };
+}
+
+const readings = new WeakMap<Inputs, Promise<Contents>>();
+
+/**
+ * The program as the rules on placement, volumes and cost read it: with the objects inside of charts, Kustomize
+ * directories and YAML, and with the names that Outputs stand for.
+ */
+export function programContents(
+  registered: Inputs,
+  resources: readonly PolicyResource[],
+): Promise<Contents> {
+  const contents = readings.get(registered) ?? readContents(registered, resources);
+  readings.set(registered, contents);
+  return contents;
+}

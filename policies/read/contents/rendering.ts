@@ -1,0 +1,32 @@
+import { type Manifest, manifestsIn } from "../../../config/base/render/manifests";
+import { isRecord, textOrEmpty } from "../../../config/base/values";
+
+export interface Rendering {
+  readonly objects: readonly unknown[];
+  /** Why the cluster can get other objects. */
+  readonly doubt?: string | undefined;
+}
+
+/** No rule on placement or volumes reads these, and they can have megabytes. */
+const unread = /^kind: *"?(CustomResourceDefinition|ConfigMap|Secret)"?\s*$/m;
+
+/** The kinds without a namespace that those rules read. */
+const ofCluster = /^(StorageClass|PersistentVolume|Namespace|Node|RuntimeClass|Mutating\w+)$/;
+
+/** Gives an object the namespace that the provider gives it. */
+export function inNamespace(object: Manifest, namespace: string): Manifest {
+  const { kind, metadata, items } = object;
+  if (Array.isArray(items))
+    return { ...object, items: items.filter(isRecord).map((item) => inNamespace(item, namespace)) };
+  if (ofCluster.test(textOrEmpty(kind)) || !isRecord(metadata) || metadata["namespace"])
+    return object;
+  return { ...object, metadata: { ...metadata, namespace } };
+}
+
+/** The objects in the output of Helm or Kustomize that can decide on placement or volumes. */
+export const judgedObjects = (text: string, namespace: string): readonly Manifest[] =>
+  text
+    .split(/^---[ \t]*\r?$/m)
+    .filter((document) => /^---/m.test(document) || !unread.test(document))
+    .flatMap(manifestsIn)
+    .map((object) => inNamespace(object, namespace));

@@ -1,0 +1,79 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { localChart } from "../../../config/base/render/fetchChart";
+import { projectDirectory } from "../../../config/base/root";
+import { textOrEmpty, valueAt } from "../../../config/base/values";
+import { oncePerResource } from "../../engine/oncePerResource";
+import { type RawInputs, rawInputsOf } from "../../engine/rawInputs";
+import { known } from "../../engine/unknown";
+import { isOfPlatform } from "../ancestry";
+import { releaseOf } from "../releases";
+import { unreadInResource } from "../unreadSources";
+import { isBundle, registeredChildren } from "./inside";
+
+type Inputs = readonly ResourceValidationArgs[];
+
+/** Whether the entry of a chart tells all that Helm would. A folder can have any chart under the name of an entry. */
+export function isDescribed(chart: ResourceValidationArgs): boolean {
+  const { props } = chart;
+  const isWhole = (): boolean => {
+    const repository = valueAt(props["repositoryOpts"] ?? props["fetchOpts"], "repo");
+    const source = {
+      chart: textOrEmpty(props["path"] ?? props["chart"]),
+      repository: textOrEmpty(repository ?? props["repo"]),
+    };
+    return (
+      releaseOf(chart)?.chart !== undefined &&
+      unreadInResource(chart) === undefined &&
+      localChart(source, projectDirectory()) === undefined
+    );
+  };
+  return known(isWhole)?.value === true;
+}
+
+const isDescribedOnce = oncePerResource(isDescribed);
+
+/** A Release of the owner whose objects only Helm knows. */
+export const isOpaqueRelease = (resource: ResourceValidationArgs): boolean =>
+  resource.type === resourceType.release && !isOfPlatform(resource) && !isDescribedOnce(resource);
+
+interface Arguments {
+  /** The resource that has them as inputs. */
+  readonly urn: string;
+  /** Those whose objects have registered. */
+  readonly without?: Readonly<Record<string, undefined>>;
+}
+
+/** A `ConfigGroup` without `v2` registers its `files` and `objs` at once, and its `yaml` only with a cluster. */
+function hasUnregisteredYaml({ props }: ResourceValidationArgs, children: Inputs): boolean {
+  const objects = children.filter((child) => !isBundle(child));
+  const isPending = (): boolean =>
+    props["yaml"] !== undefined && objects.length <= [props["objs"] ?? []].flat().length;
+  return known(isPending)?.value === true;
+}
+
+/** Where the arguments of a chart, a directory or YAML are; undefined if its objects need no rendering. */
+export function sourceArguments(
+  resource: ResourceValidationArgs,
+  all: Inputs,
+): Arguments | undefined {
+  const { type, urn, props } = resource;
+  if (!isBundle(resource)) return isOpaqueRelease(resource) ? { urn } : undefined;
+  const children = registeredChildren(urn, all);
+  if (children.length > 0) {
+    const without = { files: undefined, objs: undefined };
+    const isPartly = type.includes(":yaml:") && hasUnregisteredYaml(resource, children);
+    return isPartly ? { urn, without } : undefined;
+  }
+  const carrier = all.find(
+    (child) => child.type === resourceType.unregisteredObjects && child.opts.parent === urn,
+  );
+  if (carrier !== undefined) return { urn: carrier.urn };
+  // All rules read YAML that registers with its files.
+  const isRead = type.includes(":yaml") && !hasTransformations(rawInputsOf(urn));
+  return isRead || Object.keys(props).length === 0 ? undefined : { urn };
+}
+
+/** The engine sends each function as null. */
+export const hasTransformations = ({ transformations }: RawInputs): boolean =>
+  Array.isArray(transformations) ? transformations.length > 0 : Boolean(transformations);

@@ -1,0 +1,39 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { instanceTypeKey, instanceTypes } from "../../../config/model/nodes/labels";
+import { attachmentLimit, attachmentsLabel } from "../../../config/model/storage/volumeAttachments";
+import { eligibleNodes, programNodes, toleratedNodes } from "../placement";
+import { eachMount, requestedClass } from "../programClaims";
+import { storageClassesOf } from "./classes";
+
+/** Volumes that the nodes of a site can attach. A node with a taint counts with the volumes that need it. */
+export function attachable(
+  inputs: readonly ResourceValidationArgs[],
+  site: "vps" | "home",
+): number {
+  const nodes = programNodes(inputs).filter((node) => node.site === site);
+  const open = toleratedNodes({}, nodes);
+  // The volumes of an existing machine are directories.
+  if (open.some(({ labels }) => labels[instanceTypeKey] === instanceTypes.nobody)) return Infinity;
+  let count = open.reduce(
+    (sum, { labels }) => sum + attachmentLimit(site, labels[attachmentsLabel]),
+    0,
+  );
+  if (open.length === nodes.length) return count;
+  const classes = storageClassesOf(inputs);
+  eachMount(inputs, ({ podSpec }, _claim, spec) => {
+    const isOfSite =
+      classes.places.get(requestedClass(spec) ?? classes.defaultClass ?? "") === site;
+    if (isOfSite && eligibleNodes(podSpec, open).length === 0) count += 1;
+  });
+  return count;
+}
+
+/** The first fix for too much at Hetzner, if a node at home runs workloads. */
+export function moveHome(inputs: readonly ResourceValidationArgs[]): string {
+  const hasNodes = inputs.some(({ type }) => type === resourceType.talosNode);
+  const isOpen = toleratedNodes({}, programNodes(inputs)).some(({ site }) => site === "home");
+  return hasNodes && isOpen
+    ? "move a workload home, with `site: home` of an application or the storage class of that site; or "
+    : "";
+}
