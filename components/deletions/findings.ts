@@ -2,7 +2,7 @@ import { type JsonObject, textAt } from "../../config/base/json";
 import type { StateResource } from "../../config/base/pulumi/state";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { nameOfUrn, typeOfUrn, typesOfUrn, urnOfProvider } from "../../config/base/pulumi/urn";
-import { providerComponents } from "../kubernetes/transformations";
+import { providerComponents } from "../kubernetes/unregisteredObjects";
 
 /* Compares what a program has declared with the state, as the engine does before it deletes. */
 

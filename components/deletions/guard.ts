@@ -9,7 +9,7 @@ import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
-import { providerComponents } from "../kubernetes/transformations";
+import { providerComponents } from "../kubernetes/unregisteredObjects";
 import { hasInternals, watchDeclarations } from "./declarations";
 import { engineArguments, scopeOf } from "./engineScope";
 import { Comparison, type Deployed, type Details, isKey } from "./findings";
