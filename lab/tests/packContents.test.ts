@@ -309,6 +309,23 @@ describe("a chart", () => {
     expect(costIn(await messagesOn(release({ chart })))).toBe("at least 0.57");
   });
 
+  it.each(["Secret", "Service"])("is exact if its values reach no lookup of a %s", async (kind) => {
+    const optional = `{{ if .Values.ports }}{{ $old := lookup "v1" "${kind}" "a" "b" }}{{ end }}`;
+    const chart = chartWith(claim("data", "10Gi"));
+    write(path.basename(chart), { "templates/optional.yaml": optional });
+    // Helm does not render a subchart that is switched off.
+    const child = chartWith('{{ $all := lookup "v1" "Node" "" "" }}', `child-${charts}`);
+    await outputOf("helm", ["package", child, "-d", `${chart}/charts`], { env: process.env });
+    const dependencies = [{ name: path.basename(child), version: "1.0.0", condition: "child" }];
+    const description = { apiVersion: "v2", name: "parent", version: "1.0.0", dependencies };
+    write(path.basename(chart), { "Chart.yaml": JSON.stringify(description) });
+
+    expect(costIn(await messagesOn(release({ chart, values: { child: false } })))).toBe("0.57");
+    expect(await doubtsOn(release({ chart, values: { child: false, ports: true } }))).toContain(
+      "with lookup",
+    );
+  });
+
   it("runs no plugin of the user's Helm", async () => {
     const marker = at("plugin-ran");
     write("plugins/get", {

@@ -1,72 +1,59 @@
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import path from "node:path";
-import { gunzipSync } from "node:zlib";
+import { type ChartFile, chartFiles, writeChart } from "./chartFiles";
+import { RenderError } from "./renderer";
 
-/* The function `lookup` of a template reads the cluster. Without one, Helm answers that no object exists. */
+/*
+ * The function `lookup` of a template reads the cluster. Without one, Helm answers that no object exists. Most charts
+ * call it only with certain values. So Helm renders a copy of the chart in which these calls fail.
+ */
 
-interface ChartFile {
-  readonly name: string;
-  readonly read: () => Buffer;
+const comment = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g;
+const action = /\{\{[^]*?\}\}/g;
+const call = /(?<![\w.$"-])lookup(?=\s+(?=["$.(])(?:"[^"]*"\s+"(\w+)")?)/g;
+
+/** The kinds that a file looks up; "" for one that is no literal. */
+function kindsLookedUp({ name, read }: ChartFile): readonly string[] {
+  if (!/(^|\/)templates\//.test(name) || name.endsWith("NOTES.txt")) return [];
+  const actions = read().toString().replaceAll(comment, "").match(action) ?? [];
+  return actions.flatMap((code) => [...code.matchAll(call)].map(([, kind = ""]) => kind));
 }
 
-const blockBytes = 512;
-/** Helm accepts no larger chart. */
-const maxOutputLength = 100 * 2 ** 20;
-
-/** The entries of a tar archive. A header has the name at 0, the size at 124, and the folder of a long name at 345. */
-function* archivedFiles(archive: Buffer): Generator<ChartFile> {
-  const tar = gunzipSync(archive, { maxOutputLength });
-  for (let header = 0; header + blockBytes <= tar.length;) {
-    const field = (start: number, length: number): string =>
-      tar.toString("utf8", header + start, header + start + length).split("\0")[0] ?? "";
-    const start = header + blockBytes;
-    const size = Math.max(0, Number.parseInt(field(124, 12), 8) || 0);
-    const name = path.posix.join(field(345, 155), field(0, 100));
-    yield { name, read: () => tar.subarray(start, start + size) };
-    header = start + Math.ceil(size / blockBytes) * blockBytes;
-  }
+/** It reads only Secrets, and declares no other object. Many charts keep a generated password in that way. */
+function isForPassword(file: ChartFile): boolean {
+  const template = file.read().toString();
+  const declared = [...template.matchAll(/^kind: *"?(\S*?)"?\s*$/gm)].map(([, kind]) => kind);
+  return [...kindsLookedUp(file), ...declared].every((kind) => kind === "Secret");
 }
 
-function* withSubcharts(files: Iterable<ChartFile>): Generator<ChartFile> {
-  for (const file of files) {
-    const isSubchart = /(^|\/)charts\/[^/]+\.tgz$/.test(file.name);
-    yield* isSubchart ? withSubcharts(archivedFiles(file.read())) : [file];
-  }
+function withFailingCalls({ name, read }: ChartFile): ChartFile {
+  const template = read().toString();
+  const changed = template.replaceAll(action, (code) => code.replaceAll(call, "fail"));
+  return { name, read: () => Buffer.from(changed) };
 }
 
-function filesOf(chart: string): Iterable<ChartFile> {
-  if (!statSync(chart).isDirectory()) return archivedFiles(readFileSync(chart));
-  return readdirSync(chart, { recursive: true, encoding: "utf8" })
-    .filter((name) => statSync(path.join(chart, name), { throwIfNoEntry: false })?.isFile())
-    .map((name) => ({ name, read: () => readFileSync(path.join(chart, name)) }));
-}
-
-/** The kinds that a template looks up; "" for one that is no literal. */
-function kindsLookedUp(template: string): readonly string[] {
-  const code = template.replaceAll(/\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g, "");
-  const actions = code.match(/\{\{[^]*?\}\}/g) ?? [];
-  const call = /(?<![\w.$"-])lookup\s+(?=["$.(])(?:"[^"]*"\s+"(\w+)")?/g;
-  return actions.flatMap((action) => [...action.matchAll(call)].map(([, kind = ""]) => kind));
-}
-
-export interface Lookup {
-  /** The template, such as `templates/claim.yaml`. */
-  readonly file: string;
-  /** It reads only Secrets, and declares no other object. Many charts keep a generated password in that way. */
-  readonly isForPassword: boolean;
-}
-
-/** @param chart the path of its folder or archive */
-export function lookupsIn(chart: string): readonly Lookup[] {
-  const templates = [...withSubcharts(filesOf(chart))].filter(
-    ({ name }) => /(^|\/)templates\//.test(name) && !name.endsWith("NOTES.txt"),
-  );
-  return templates.flatMap(({ name, read }) => {
-    const template = read().toString();
-    const kinds = template.includes("lookup") ? kindsLookedUp(template) : [];
-    if (kinds.length === 0) return [];
-    const declared = [...template.matchAll(/^kind: *"?(\S*?)"?\s*$/gm)].map(([, kind]) => kind);
-    const isForPassword = [...kinds, ...declared].every((kind) => kind === "Secret");
-    return { file: name, isForPassword };
-  });
+/**
+ * Whether a chart keeps a password with `lookup`.
+ *
+ * @param chart the path of a folder or an archive that `render` accepts
+ * @param render renders another chart with the same values
+ * @throws RenderError if it reads anything else of the cluster
+ */
+export async function looksUpPasswords(
+  chart: string,
+  scratch: string,
+  render: (copy: string) => Promise<unknown>,
+): Promise<boolean> {
+  const files = chartFiles(chart);
+  /** Helm's error, if it reaches a call in one of these templates. */
+  const errorIn = async (callers: readonly ChartFile[]): Promise<string | undefined> => {
+    if (callers.length === 0) return undefined;
+    const copy = files.map((file) => (callers.includes(file) ? withFailingCalls(file) : file));
+    return render(writeChart(copy, scratch)).then(() => undefined, String);
+  };
+  const callers = files.filter((file) => kindsLookedUp(file).length > 0);
+  if ((await errorIn(callers)) === undefined) return false;
+  const error = await errorIn(callers.filter((file) => !isForPassword(file)));
+  if (error === undefined) return true;
+  // The last place in the error is that of the call.
+  const template = error.match(/\S+\/templates\/[^\s:]+(?=:\d)/g)?.at(-1) ?? "a template";
+  throw new RenderError(`${template} reads the cluster with lookup`);
 }

@@ -1,10 +1,10 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { type ChartSource, fetchChart } from "../../../config/base/render/fetchChart";
-import { lookupsIn } from "../../../config/base/render/lookups";
+import { looksUpPasswords } from "../../../config/base/render/lookups";
 import type { Manifest } from "../../../config/base/render/manifests";
 import { renderChart } from "../../../config/base/render/renderChart";
-import { RenderError, type RenderOptions } from "../../../config/base/render/renderer";
+import type { RenderOptions } from "../../../config/base/render/renderer";
 import { textOrEmpty, valueAt } from "../../../config/base/values";
 import type { ChartRequest } from "./chartRequest";
 import { certainParts, replaceHidden, standIn } from "./hiddenValues";
@@ -51,19 +51,20 @@ export async function chartObjects(
   const { values, secretPaths, unknownPaths } = replaceHidden(request.values, standIn);
   const chart = await download(request.source, context);
   const valueFiles = writeValueFiles(request.valueTexts, context.scratch);
+  // A stand-in need not fit the schema. `hybrid up` checks the values.
+  const release = { ...context, ...request, valueFiles, values, skipsSchema: true };
   const renderWith = async (own: unknown): Promise<readonly Manifest[]> => {
-    // A stand-in need not fit the schema. `hybrid up` checks the values.
-    const release = { ...context, ...request, valueFiles, values: own, skipsSchema: true };
-    const all = judgedObjects(await renderChart(chart, release, context), request.namespace);
+    const text = await renderChart(chart, { ...release, values: own }, context);
+    const all = judgedObjects(text, request.namespace);
     return all.filter((object) => {
       const hook = textOrEmpty(valueAt(object, "metadata", "annotations", "helm.sh/hook"));
       return hook === "" || request.installedHooks.test(hook);
     });
   };
   const objects = await renderWith(values);
-  const lookups = lookupsIn(chart);
-  const decisive = lookups.find(({ isForPassword }) => !isForPassword);
-  if (decisive) throw new RenderError(`${decisive.file} reads the cluster with lookup`);
+  const readsSecrets = await looksUpPasswords(chart, context.scratch, (copy) =>
+    renderChart(copy, release, context),
+  );
 
   // An unknown value can also be empty, unless the chart refuses that.
   const ifEmpty =
@@ -78,7 +79,7 @@ export async function chartObjects(
   const missing = [
     ...(secretPaths.length > 0 ? [`the secret ${listOf(secretPaths)}`] : []),
     ...(unknownPaths.length > 0 ? [`the unknown ${listOf(unknownPaths)}`] : []),
-    ...(lookups.length > 0 ? ["the Secrets that it reads with lookup"] : []),
+    ...(readsSecrets ? ["the Secrets that it reads with lookup"] : []),
   ];
   const doubt = `its chart is rendered without ${missing.join(", and without ")}`;
   return { objects: certain, doubt: missing.length > 0 ? doubt : undefined };
