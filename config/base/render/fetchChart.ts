@@ -1,11 +1,12 @@
 import { hash, randomUUID } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync } from "node:fs";
-import { readdirSync, renameSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
+import { gunzipSync } from "node:zlib";
 import { isExactVersion } from "../../../catalog/chartVersion";
 import { cacheDirectory } from "../cacheDirectory";
 import { forbiddenDownload, isLoopback } from "./downloads";
-import { RenderError, type RenderOptions, runRenderer } from "./renderer";
+import { RenderError, type RenderOptions, RenderTimeout, runRenderer } from "./renderer";
 
 export interface ChartSource {
   /** A folder, an archive, the name of a chart in `repository`, or a URL such as `oci://…`. */
@@ -33,6 +34,15 @@ function cacheEntry({ chart, repository = "", version }: ChartSource): string | 
   return path.join(cacheDirectory(process.env), "charts", `${key}.tgz`);
 }
 
+/** Helm saves whatever a server answers, also a part of an archive or the login page of a proxy. */
+function isArchive(file: string): boolean {
+  try {
+    return gunzipSync(readFileSync(file)).length > 0;
+  } catch {
+    return false;
+  }
+}
+
 /** Another run sees the entry only when it is complete. A cache that is not writable only costs time. */
 function keep(archive: string, entry: string): void {
   const unfinished = `${entry}.${randomUUID()}`;
@@ -54,6 +64,22 @@ async function pull(source: ChartSource, options: RenderOptions): Promise<string
   return path.join(folder, readdirSync(folder)[0] ?? "");
 }
 
+/** Waits only once for a server, however many charts it has. */
+async function pullUnlessSilent(
+  source: ChartSource,
+  host: string,
+  options: RenderOptions,
+): Promise<string> {
+  const earlier = options.silentHosts?.get(host);
+  if (earlier !== undefined) throw earlier;
+  try {
+    return await pull(source, options);
+  } catch (error) {
+    if (error instanceof RenderTimeout) options.silentHosts?.set(host, error);
+    throw error;
+  }
+}
+
 /**
  * @returns the path of the chart's folder or archive
  * @throws RenderError or MissingProgramError
@@ -67,10 +93,11 @@ export async function fetchChart(source: ChartSource, options: RenderOptions): P
   if (!URL.canParse(address))
     throw new RenderError(`${JSON.stringify(address)} is neither a file nor a URL`);
   const entry = cacheEntry(source);
-  if (entry !== undefined && existsSync(entry)) return entry;
+  if (entry !== undefined && isArchive(entry)) return entry;
   const forbidden = forbiddenDownload(address);
   if (forbidden !== undefined) throw new RenderError(forbidden);
-  const archive = await pull(source, options);
+  const archive = await pullUnlessSilent(source, new URL(address).host, options);
+  if (!isArchive(archive)) throw new RenderError("its download is no archive");
   if (entry !== undefined) keep(archive, entry);
   return archive;
 }

@@ -5,6 +5,8 @@ import { run } from "../processes";
 /** Helm or kubectl has refused its input, or has not answered. The message is one line. */
 export class RenderError extends Error {}
 
+export class RenderTimeout extends RenderError {}
+
 export interface RenderOptions {
   /** Relative paths start here. */
   readonly directory: string;
@@ -17,6 +19,8 @@ export interface RenderOptions {
    * programs get none of the user's settings, plugins, logins or clusters.
    */
   readonly isAsProvider?: boolean;
+  /** Collects the hosts whose download has timed out. They get no further request. */
+  readonly silentHosts?: Map<string, RenderTimeout>;
   readonly run?: typeof run;
   readonly signal?: AbortSignal;
 }
@@ -65,6 +69,6 @@ export async function runRenderer(
     ...(signal && { signal }),
   });
   if (code === 0) return stdout;
-  if (isTimedOut) throw new RenderError(`no response within ${timeoutSeconds} s`);
+  if (isTimedOut) throw new RenderTimeout(`no response within ${timeoutSeconds} s`);
   throw new RenderError(reasonIn(stderr) || `exit code ${code}`);
 }

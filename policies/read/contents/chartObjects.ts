@@ -18,9 +18,14 @@ export interface ChartContext extends RenderOptions {
   readonly downloads: Map<string, Promise<string>>;
 }
 
+/** A repository that does not answer must not hold up a preview. */
+const downloadSeconds = 15;
+
 function download(source: ChartSource, context: ChartContext): Promise<string> {
   const key = JSON.stringify(source);
-  const file = context.downloads.get(key) ?? fetchChart(source, context);
+  const file =
+    context.downloads.get(key) ??
+    fetchChart(source, { ...context, timeoutSeconds: downloadSeconds });
   context.downloads.set(key, file);
   return file;
 }

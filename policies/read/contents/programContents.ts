@@ -18,8 +18,8 @@ import { sourceArguments } from "./sources";
 
 type Inputs = readonly ResourceValidationArgs[];
 
-/** For each start of Helm or kubectl. A repository that does not answer must not hold up a preview. */
-const timeoutSeconds = 15;
+/** For each rendering. A slow machine must not change the verdict. */
+const timeoutSeconds = 120;
 const parallelSources = 8;
 
 export interface Contents {
@@ -41,7 +41,12 @@ function clusterOf(inputs: Inputs): { kubernetesVersion: string; apiVersions: re
 
 const lookInsideAll = (sources: readonly Source[], inputs: Inputs): Promise<Inputs> =>
   withTemporaryFolder("render", (scratch) => {
-    const options = { directory: projectDirectory(), scratch, timeoutSeconds };
+    const options = {
+      directory: projectDirectory(),
+      scratch,
+      timeoutSeconds,
+      silentHosts: new Map(),
+    };
     const context = { ...options, ...clusterOf(inputs), downloads: new Map() };
     return inParallel(sources, parallelSources, (source) => lookInside(source, context));
   });
