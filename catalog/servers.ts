@@ -51,7 +51,7 @@ export const servers: readonly Server[] = [
   {
     name: "vault",
     image: image("hashicorp/vault(-enterprise)?|openbao/openbao(-ubi)?"),
-    command: /(^|\s)server\s(?!.*-dev\b)/s,
+    command: /(^|\s)server(?!.*\s-dev\b)(\s|$)/s,
     placement: "members",
   },
   {

@@ -14,9 +14,10 @@ import { factsVariable } from "../../config/base/pulumi/runFacts";
 import { downloadsVariable } from "../../config/base/render/downloads";
 import type { StatedVolumes } from "../../config/sections/policy";
 import { setCurrentStack } from "../../policies/engine/currentStack";
+import { localPathIsForReplicatedData } from "../../policies/rules/storage/localPathIsForReplicatedData";
 import { toolDirectory } from "../../simulation/installation";
 import { costIn, exempting, messagesOn, refusing } from "../../tests/support/packVerdict";
-import { type Subject, unknown, urnOf } from "../../tests/support/violationsOf";
+import { type Subject, unknown, urnOf, violationsOf } from "../../tests/support/violationsOf";
 import { chartModel } from "../kubernetes/models";
 
 /* The rules of the pack with the real Helm and kubectl, and a repository on this machine. */
@@ -213,6 +214,16 @@ describe("a pod at home with 20 GiB at Hetzner", () => {
   });
 });
 
+it("a local volume stays allowed by the name that its values gave it", async () => {
+  const chart = chartWith(claim("data", "1Gi").replace("hcloud-volumes", "local-path"));
+  const subjects = release({ chart, values: { persistence: { storageClass: "local-path" } } });
+  const refusedWith = async (name: string): Promise<number> =>
+    (await violationsOf(localPathIsForReplicatedData, subjects, { workloads: [name] })).violations
+      .length;
+
+  expect([await refusedWith("notes"), await refusedWith("other")]).toEqual([0, 1]);
+});
+
 describe("a download", () => {
   it("happens once for an exact version, and in each preview for a range", async () => {
     const downloads = (): number => requests.filter((url) => url.endsWith(".tgz")).length;
@@ -359,6 +370,7 @@ describe("what cannot be rendered", () => {
       "needs credentials",
       () => ({ ...remote(), repositoryOpts: { repo: `http://me:quiet@${address}` } }),
     ],
+    ["needs credentials", () => ({ chart: `http://:quiet@${address}/notes-1.0.0.tgz` })],
     ["503", () => ({ ...remote(), repositoryOpts: { repo: `http://${address}/down` } })],
     ["neither a file nor a URL", () => ({ chart: "alias/notes" })],
     ["a post-renderer", () => ({ chart: notes, postrender: "./change.sh" })],

@@ -25,6 +25,9 @@ export function unreadInObject({ kind, group, object }: KubernetesObject): strin
   return isRead ? undefined : "no rule knows what its controller creates";
 }
 
+/** The databases that a chart of the catalogue can bring, such as that of Authentik. */
+const subcharts = ["postgresql", "redis"];
+
 const isFilled = (value: unknown): boolean =>
   typeof value === "object" && value !== null ? Object.keys(value).length > 0 : Boolean(value);
 
@@ -60,5 +63,7 @@ export function unreadInResource(resource: ResourceValidationArgs): string | und
   const key = Object.keys(isRecord(values) ? values : {}).find(
     (one) => /^extra(Objects|Deploy|Manifests)$/.test(one) && isFilled(valueAt(values, one)),
   );
-  return key && `it has values.${key}`;
+  if (key !== undefined) return `it has values.${key}`;
+  const subchart = subcharts.find((name) => valueAt(values, name, "enabled") === true);
+  return subchart && `the catalogue does not describe its subchart ${subchart}`;
 }

@@ -5,6 +5,7 @@ import { filesMatching } from "../../config/base/render/filePatterns";
 import { manifestsIn } from "../../config/base/render/manifests";
 import { projectDirectory } from "../../config/base/root";
 import { elementReaders, toText } from "../../config/base/values";
+import { decodeText } from "../../config/file/yamlText";
 import { unchecked } from "../engine/unknown";
 import { insideOf } from "./contents/inside";
 
@@ -27,7 +28,7 @@ function filesOf(pattern: string, type: string): readonly string[] {
 /** Objects of a YAML file of the project. URLs are not read. */
 function objectsOfFile(file: string, owner: string): readonly (() => unknown)[] {
   try {
-    return objectsIn(readFileSync(path.resolve(projectDirectory(), file), "utf8"));
+    return objectsIn(decodeText(readFileSync(path.resolve(projectDirectory(), file))));
   } catch {
     return [
       () => {

@@ -86,6 +86,10 @@ describe("a server of the catalogue as a plain workload", () => {
     ["an outpost", deployment("a", { ...atHome, ...running("ghcr.io/goauthentik/proxy:1") })],
     ["a runner of Gitea", deployment("a", running("gitea/act_runner:0.2.11"))],
     ["a dump of Gitea", deployment("a", running("gitea/gitea:1.24.0", "gitea", "dump"))],
+    [
+      "Vault in memory",
+      statefulSet("a", running("hashicorp/vault:2", "server", "-dev"), hetzner("1Gi")),
+    ],
     ["an agent of Vault", statefulSet("a", running("hashicorp/vault:2", "agent"), hetzner("1Gi"))],
   ])("is not taken for one as %s", async (_, subject) => {
     const { "monthly-cost-is-shown": _cost, ...messages } = await messagesOn([subject]);
@@ -107,13 +111,16 @@ describe("a server of the catalogue as a plain workload", () => {
     expect(refusing(await messagesOn([set("proxmox")]))).toEqual([critical]);
   });
 
-  it("is a quorum if it is a StatefulSet of Vault", async () => {
-    const vault = running("quay.io/openbao/openbao:2.6.6", "bao server -config=/etc/bao.hcl");
-    const set = statefulSet("bao", vault, claimSpec("local-path", "1Gi"), { replicas: 2 });
-    expect(refusing(await messagesOn([...compliantCluster, set]))).toEqual(
-      expect.arrayContaining(["quorum-members-are-odd", "quorum-members-are-kept-apart"]),
-    );
-  });
+  it.each(["bao server -config=/etc/bao.hcl", "server", "server -config=/etc/bao-dev.hcl"])(
+    "is a quorum as a StatefulSet of Vault with '%s'",
+    async (command) => {
+      const vault = running("quay.io/openbao/openbao:2.6.6", command);
+      const set = statefulSet("bao", vault, claimSpec("local-path", "1Gi"), { replicas: 2 });
+      expect(refusing(await messagesOn([...compliantCluster, set]))).toEqual(
+        expect.arrayContaining(["quorum-members-are-odd", "quorum-members-are-kept-apart"]),
+      );
+    },
+  );
 });
 
 describe("much data on a VPS", () => {
@@ -259,6 +266,12 @@ describe("YAML files of a pattern", () => {
     expect(costIn(await messagesOn([old]))).toBe("1.72");
   });
 
+  it.each(["utf8", "utf16le"] as const)("count in %s with a BOM and CRLF", async (encoding) => {
+    const text = `\uFEFF${claimText("e")}\r\n---\r\n${claimText("f")}\r\n`;
+    writeFileSync(path.join(directory, "windows.txt"), text, encoding);
+    expect(costIn(await messagesOn([group, carrier("windows.txt")]))).toBe("1.14");
+  });
+
   it("yield to the objects that the provider has registered", async () => {
     const child = { ...claim("a", hetzner("20Gi")), parent: group };
     expect(costIn(await messagesOn([group, carrier("*.yaml"), child]))).toBe("1.14");
@@ -270,6 +283,14 @@ describe("YAML files of a pattern", () => {
     expect(costIn(messages)).toBe("at least 0.57");
     expect(messages["placement-is-checked"]?.join()).toContain("https://example.org/b.yaml");
   });
+});
+
+it.each([
+  ["its subchart", { postgresql: { enabled: true } }],
+  ["a further volume", { own: { persistence: { storageClass: "hcloud-volumes", size: "10Gi" } } }],
+])("a chart of the catalogue needs Helm for %s", async (_, values) => {
+  const messages = await messagesOn([release("authentik", values)]);
+  expect(messages["volumes-are-counted"]?.join()).toContain("it is not rendered");
 });
 
 describe("a chart of the catalogue that cannot be rendered", () => {

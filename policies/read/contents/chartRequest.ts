@@ -33,7 +33,8 @@ function sourceOf(inputs: RawInputs): ChartSource {
   };
   const [chart = "", repository = "", version = ""] = Object.values(parts).map(textOrEmpty);
   const hasLogin = loginKeys.some((key) => valueAt(options, key));
-  if (hasLogin || URL.parse(repository || chart)?.username)
+  const url = URL.parse(repository || chart);
+  if (hasLogin || url?.username || url?.password)
     throw new RenderError("its repository needs credentials");
   if ([options, ...Object.values(parts)].some(isHidden))
     throw new RenderError("its source is secret or unknown");

@@ -4,6 +4,7 @@ import { unknownValue } from "../../../config/base/pulumi/engineValues";
 import { RenderError } from "../../../config/base/render/renderer";
 import { projectDirectory } from "../../../config/base/root";
 import { isRecord } from "../../../config/base/values";
+import { decodeText } from "../../../config/file/yamlText";
 import { isAsset, isSecret, mapChildren, type RawInputs } from "../../engine/rawInputs";
 
 /* Helm gets no secret, and cannot get an unknown value. */
@@ -20,7 +21,7 @@ export function textOfAsset({ text, path: file }: RawInputs, at: string): string
   if (typeof text === "string") return text;
   if (typeof file !== "string") throw new RenderError(`${at} is remote, secret or unknown`);
   try {
-    return readFileSync(path.resolve(projectDirectory(), file), "utf8");
+    return decodeText(readFileSync(path.resolve(projectDirectory(), file)));
   } catch {
     throw new RenderError(`the file of ${at} is unreadable`);
   }

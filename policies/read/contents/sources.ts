@@ -9,6 +9,7 @@ import { known } from "../../engine/unknown";
 import { isOfPlatform } from "../ancestry";
 import { releaseOf } from "../releases";
 import { unreadInResource } from "../unreadSources";
+import { requestersOf } from "../volumes/requests";
 import { isBundle, registeredChildren } from "./inside";
 
 type Inputs = readonly ResourceValidationArgs[];
@@ -24,6 +25,7 @@ export function isDescribed(chart: ResourceValidationArgs): boolean {
     };
     return (
       releaseOf(chart)?.chart !== undefined &&
+      requestersOf(chart).all.every(({ doubts }) => doubts.every(({ isPending }) => isPending)) &&
       unreadInResource(chart) === undefined &&
       localChart(source, projectDirectory()) === undefined
     );

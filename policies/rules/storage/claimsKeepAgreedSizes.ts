@@ -7,6 +7,9 @@ const gib = (amount: number, description: string) =>
 
 /** Whether a claim belongs to a service, by its name or that of its workload or chart. */
 function isOf({ name, workload }: ProgramClaim, service: RegExp): boolean {
+  // A chart names its database and its cache after the service.
+  if (/-(postgresql|valkey|redis|minio|(chunks|results)-cache)\b/.test(workload?.name ?? name))
+    return false;
   return [name, workload?.name, workload?.chart].some((one) => service.test(one ?? ""));
 }
 

@@ -1,8 +1,27 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { nameList } from "../../engine/nameList";
-import { classOf, eachProgramClaim } from "../../read/programClaims";
+import { programInputs } from "../../engine/program";
+import { known } from "../../engine/unknown";
+import { insideOf } from "../../read/contents/inside";
+import { classOf, eachClaim, eachProgramClaim, type ProgramClaim } from "../../read/programClaims";
 import { asMembers } from "../../read/servers";
 import { withClassPlaces } from "../../read/volumes/classes";
 import { contentRule } from "../../engine/contentRule";
+
+const loserOf = ({ workload, name }: ProgramClaim): string => workload?.name ?? name;
+
+/** Earlier releases named the claims of a rendered release by its values. Settings still have these names. */
+function claimsByValues(resource: ResourceValidationArgs): readonly ProgramClaim[] {
+  const registered = programInputs.byUrn.get(resource.urn);
+  const isRendered = resource.type === resourceType.release && insideOf(resource)?.isRendered;
+  if (!isRendered || registered === undefined) return [];
+  const claims: ProgramClaim[] = [];
+  known(() => {
+    eachClaim(registered, (claim) => claims.push(claim));
+  });
+  return claims;
+}
 
 /** A local volume is lost with its node. */
 export const localPathIsForReplicatedData = contentRule(
@@ -18,13 +37,18 @@ export const localPathIsForReplicatedData = contentRule(
   },
   ({ inputs }, { workloads }, report) => {
     withClassPlaces(inputs, (places) => {
-      eachProgramClaim(inputs, ({ subject, name, spec, workload, urn, resource, newTo }) => {
-        if (places.get(classOf(spec) ?? "") !== "node") return;
+      const isLocal = ({ spec }: ProgramClaim): boolean =>
+        places.get(classOf(spec) ?? "") === "node";
+      eachProgramClaim(inputs, (claim) => {
+        const { subject, workload, urn, resource, newTo } = claim;
+        if (!isLocal(claim)) return;
         if (workload && asMembers(workload, resource)) return;
         // An operator has its own copies or backups.
         if (newTo && ["Cluster", "MariaDB"].includes(workload?.kind ?? "")) return;
-        const loser = workload?.name ?? name;
+        const loser = loserOf(claim);
         if (workloads.includes(loser)) return;
+        const former = claimsByValues(resource).filter(isLocal).map(loserOf);
+        if (former.length > 0 && former.every((name) => workloads.includes(name))) return;
         report({
           subject,
           actual: "would be lost with its node",

@@ -39,6 +39,10 @@ describeRule(claimsKeepAgreedSizes, {
     },
     { of: "the chart's own size", resources: [vault({})] },
     { of: "no volume", resources: [vault({ enabled: false })] },
+    {
+      of: "a service's database",
+      resources: [claim("gitea-postgresql", claimSpec("proxmox", "1Gi"))],
+    },
     { of: "claims of others", resources: [claim("films", claimSpec("proxmox", "1Gi"))] },
   ],
   reports: [
