@@ -1,1 +1,8 @@
-export * from "../../../config/model/cost/lookup";
+export {
+  type Euros,
+  maximumPriceAgeDays,
+  priceAgeDays,
+  priceIn,
+  serverPrice,
+  serverPriceRow,
+} from "../../../config/model/cost/lookup";
