@@ -13,6 +13,7 @@ import type { NodeSettings, Role, Settings } from "../../config/sections/setting
 import { generatorContract } from "../../config/model/nodes/talosLibrary";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { authorityOf } from "../certificates/credentials";
+import { reportTalosOverrides } from "../overrides/report";
 import { talosWaitHooks } from "../talos/configurationErrors";
 import { vpsFirewallRules } from "./firewallRules";
 import { GateHooks } from "../gate/gateHooks";
@@ -133,13 +134,14 @@ export function clusterMembers(
   const vxlanPeers = new VxlanPeers(settings);
   const argsOf = (node: NodeSettings, order: Order, hooks: NodeHooks): NodeArgs => {
     const peer = node.role === "controlplane" ? joinAddress(settings.nodes, node.name) : undefined;
+    const documents = withDeployedTimeSource(nodeDocuments(settings, node, mtu), () =>
+      deployedPatches(node),
+    );
+    reportTalosOverrides(settings, node, documents);
     const common = {
       machineConfiguration: configurations[node.role],
       clientConfiguration,
-      documents: [
-        ...withDeployedTimeSource(nodeDocuments(settings, node, mtu), () => deployedPatches(node)),
-        ...heldVersionPatches(node.role, upgrade),
-      ].map(serializeDocument),
+      documents: [...documents, ...heldVersionPatches(node.role, upgrade)].map(serializeDocument),
       lateDocuments: vxlanPeers.register(node),
       isUpgrade: upgrade !== undefined,
       addressDocument: (address: string) => serializeDocument(addressDocument(node, address)),

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { type InstalledChart, charts } from "../../catalog";
 import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
+import { reportHelmOverrides } from "../overrides/report";
 import { upgradeHooks } from "./chartUpgrade";
 
 /**
@@ -20,8 +21,11 @@ export const withHelmValues =
       (one) => one.release === release.name && one.namespace === release.namespace,
     );
     const overrides = chart && helmValues[chart.name];
-    if (type !== "kubernetes:helm.sh/v3:Release" || overrides === undefined) return undefined;
-    const values = mergeValues((release.values ?? {}) as ChartValues, overrides);
+    if (type !== "kubernetes:helm.sh/v3:Release" || !chart || overrides === undefined)
+      return undefined;
+    const ours = (release.values ?? {}) as ChartValues;
+    reportHelmOverrides(chart, ours, overrides);
+    const values = mergeValues(ours, overrides);
     return { props: { ...release, values }, opts };
   };
 

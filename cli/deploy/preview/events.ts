@@ -90,6 +90,8 @@ export interface PreviewEvents {
   /** One of the errors is the refusal of a guard of the program. */
   readonly isRefusedByGuard?: boolean;
   readonly warnings: readonly string[];
+  /** The values of the program that `helmValues` and `talosPatches` newly replace or remove. */
+  readonly overrides?: readonly string[];
   readonly outputs: Json;
   /** Those of the last deployment. */
   readonly formerOutputs: Json;
@@ -281,6 +283,7 @@ export function readEvents(log: string, facts: readonly RunFact[] = []): Preview
       .map(findingOf),
     errors,
     isRefusedByGuard: facts.some(({ isRefusedByGuard }) => isRefusedByGuard),
+    overrides: facts.flatMap(({ override }) => override ?? []).toSorted(),
     // The output `custom` is undefined if an asynchronous function returns nothing.
     warnings: diagnostics("warning").filter((message) => !message.startsWith("Undefined value (")),
     outputs: objectAt(ofStack, "new", "outputs"),

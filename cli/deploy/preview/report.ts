@@ -212,6 +212,7 @@ export function previewReport(
         groupLines(group, groups.get(group) ?? []),
       ),
     ),
+    ...section("Values of hybrid that your overrides change", preview.overrides ?? []),
     ...section("Becomes public", publicLines(preview)),
     ...section("Opens to your LAN", lanLines(preview, settings)),
     ...section("New privileges and connections", accessLines(preview)),

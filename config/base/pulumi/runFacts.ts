@@ -15,6 +15,8 @@ export interface RunFact {
   readonly leastEuros?: number;
   /** The policy pack needs this program to render a chart or a directory. */
   readonly missingProgram?: string;
+  /** A line that names a value of the program which an override newly replaces or removes. */
+  readonly override?: string;
   /** A node whose VM is on another Proxmox host than the state has. */
   readonly movedVm?: string;
   /** A guard has compared the program with the state, and refuses the change. */
