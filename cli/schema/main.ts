@@ -3,6 +3,7 @@ import path from "node:path";
 import { packageDirectory } from "../../config/base/root";
 import { features } from "../../features";
 import { commandPage, commandReference } from "./commandReference";
+import { talosPage, withOwnedFieldTable } from "./ownedFieldTable";
 import { readyMadePage, withReadyMadeTable } from "./readyMadeTable";
 import { rulePage, withRuleTable } from "./ruleTable";
 import { generatedFiles } from "./schemaFiles";
@@ -13,6 +14,7 @@ const files = {
   ...generatedFiles(),
   [rulePage]: withRuleTable(features),
   [readyMadePage]: withReadyMadeTable(),
+  [talosPage]: withOwnedFieldTable(),
   [commandPage]: commandReference(),
 };
 for (const [name, text] of Object.entries(files)) {

@@ -63,6 +63,9 @@ import { siteSettings } from "./nodes/siteSettings";
 import { ownNames } from "./dns/ownNames";
 import { smtp } from "./platform/smtp";
 import { stoppedApps } from "./applications/stopped";
+import { ownedPatchFields } from "./nodes/ownedFields";
+import { newClusterNeeds } from "./platform/newClusterNeeds";
+import { ownDiscovery } from "./network/ownDiscovery";
 import { talosPatches } from "./nodes/talosPatches";
 import { tenantHostnames } from "./dns/tenantHostnames";
 import { timeouts } from "./nodes/timeouts";
@@ -89,7 +92,9 @@ const inOrder: readonly Check[] = [
   reservedVmId,
   extensions,
   talosPatches,
+  ownedPatchFields,
   helmValues,
+  newClusterNeeds,
   controlPlanes,
   apiEndpointNode,
   workloadNodes,
@@ -150,6 +155,7 @@ const inOrder: readonly Check[] = [
   mailFromVps,
   backupBuckets,
   privateServers,
+  ownDiscovery,
   entryReachability,
 ];
 

@@ -29,6 +29,7 @@ import { checkSkipped } from "./skipped";
 import { applyEdits } from "./stackEdits";
 import { ensureState } from "./state";
 import { type NoLoss, surveyLoss } from "./survey";
+import { unmetNeeds } from "./unmetNeeds";
 import { unfitClaims } from "./unfitClaims";
 
 function refuseIdleOptions({ options }: RestoreInvocation): void {
@@ -125,6 +126,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     terminal.print(
       `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(decided.recovery)}\n`,
     );
+    for (const warning of unmetNeeds(continued, journal.recovery)) terminal.print(warning);
     refuseRestore(unfitClaims(continued.settings, journal.recovery.volumes));
     await terminal.requireConsent(
       `Continue the restore of the stack ${target.stack}?`,
@@ -147,7 +149,10 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const notes = [
     ...found.notes,
     ...checkSkipped(proposed.recovery, options.skip),
-    ...undeployedFaults(directory, target.stack, planned.state.resourcesNow),
+    ...new Set([
+      ...undeployedFaults(directory, target.stack, planned.state.resourcesNow),
+      ...unmetNeeds(planned, proposed.recovery),
+    ]),
   ];
   proposed = await decide(opened, planned, proposed, proposed.recovery.id === proposed.follows);
   planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }));

@@ -1,0 +1,19 @@
+import { ownedFieldFix, patchedFields } from "../../model/nodes/ownedFields";
+import { editFix } from "../../problems/fix";
+import type { Check } from "../common/check";
+import { undeployable } from "../common/tolerance";
+
+/**
+ * Talos refuses a field beside the program's document for it, and the policy pack then does not run. So this also
+ * reports the fields that the pack would refuse next. Without such a conflict, the pack alone judges, with its exemptions.
+ */
+export const ownedPatchFields: Check = (settings) => {
+  const fields = patchedFields(settings);
+  if (fields.every(({ rule }) => rule !== undefined)) return [];
+  return fields.map((patched) => ({
+    path: patched.path,
+    message: `expected no ${patched.field}, which the program configures, got one for ${patched.nodes.join(", ")} (docs/talos.md#fields-that-the-stack-file-owns)`,
+    ...editFix(ownedFieldFix(patched)),
+    deployedAs: undeployable,
+  }));
+};
