@@ -18,6 +18,7 @@ import {
   declaredFeatures,
   initialSettings,
   onStackConfiguration,
+  patchedFieldsIn,
 } from "./engine/stackConfiguration";
 import { policyKey } from "./engine/stackFileLine";
 import { suppressUnknownWarnings } from "./engine/suppressUnknownWarnings";
@@ -37,6 +38,7 @@ export function servePack(features: Features, directory?: string): void {
     const prefix = ["", "organization"].includes(organization) ? "" : `${organization}/`;
     setCurrentStack({
       isUpdate,
+      patchedFields: () => patchedFieldsIn(config, features),
       statedVolumes: statedVolumesIn(parseSection(config[policyKey])),
       statedNodes: parseSection(config["hybrid:nodes"]),
       deployed: () => resourcesSync({ stack: prefix + stack, cwd: projectDirectory() }),

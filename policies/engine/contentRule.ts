@@ -62,10 +62,11 @@ function comparing(contents: Contents, readEarlier: () => readonly Finding[]) {
   };
 }
 
-function toleranceOf({ isNew, urn }: Finding): string | undefined {
+function toleranceOf({ isNew, urn, isDeployed }: Finding): string | undefined {
   if (!isNew) return undefined;
-  const isDeployed = (): boolean => urn !== undefined && isDeployedUnchanged(urn);
-  return reasonToGoOn() ?? (isDeployed() ? "it is deployed and unchanged" : undefined);
+  const isUnchanged = (): boolean =>
+    isDeployed?.() === true || (urn !== undefined && isDeployedUnchanged(urn));
+  return reasonToGoOn() ?? (isUnchanged() ? "it is deployed and unchanged" : undefined);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { StatedVolumes } from "../../config/sections/policy";
+import type { PatchedField } from "../../config/model/nodes/ownedFields";
 import type { StateResource } from "../../config/base/pulumi/state";
 
 interface CurrentStack {
@@ -6,6 +7,8 @@ interface CurrentStack {
   readonly statedVolumes: readonly StatedVolumes[];
   /** `hybrid:nodes`, as written. */
   readonly statedNodes?: unknown;
+  /** The fields of `hybrid:talosPatches` that a key of the stack file owns. */
+  readonly patchedFields?: () => readonly PatchedField[];
   /** False in a preview. */
   readonly isUpdate?: boolean;
   /** The engine shows a pack no state, so this starts Pulumi. Undefined if that fails. */

@@ -19,6 +19,7 @@ import { stableSubject } from "./generatedNames";
 import { settingsOfShape } from "./programShape";
 import { noteUnknownSettings } from "./unknownSettings";
 import { named, shownResource } from "./namedResource";
+import { patchFix } from "./patchFix";
 import { programInputs } from "./program";
 import { RunNotes } from "./runNotes";
 import { offerLine, stackFileLine } from "./stackFileLine";
@@ -44,6 +45,8 @@ export interface Finding {
   readonly earlierVolumes?: readonly string[];
   /** For a `contentRule`: earlier releases accepted this, so it stops only the deployment that would create it. */
   readonly isNew?: boolean | undefined;
+  /** Whether the state has this fault although its resource changes. */
+  readonly isDeployed?: () => boolean;
   /** Returns the reason, if the finding is only an advisory of `tolerated-violations-are-listed`. */
   readonly tolerance?: () => string | undefined;
 }
@@ -127,7 +130,11 @@ function reporter(
     const subjects = [finding.subject, finding.formerSubject ?? finding.subject];
     if (subjects.some(hasExemption)) return;
     if (formerSubjects.length > 0 && formerSubjects.every(hasExemption)) return;
-    const stable = { ...finding, subject: stableSubject(finding.subject) };
+    const stable = {
+      ...finding,
+      subject: stableSubject(finding.subject),
+      fix: patchFix(name, finding.subject) ?? finding.fix,
+    };
     const shown = withoutSecrets(stable, finding.urn ?? ownUrn);
     const { subject, actual, expected, urn, allowedBy, fix = remediationSteps } = shown;
     if (earlierVolumes.length > 0) {

@@ -4,6 +4,8 @@ import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import { withFeatureKeys } from "../../config/model/apps/featureKeys";
 import { appsIn } from "../../config/model/apps/resolved";
 import { cleanForm } from "../../config/sections/values/cleanForm";
+import { validParts } from "../../config/sections/values/validParts";
+import { type PatchedField, patchedFields } from "../../config/model/nodes/ownedFields";
 import { enabledFeatures } from "../../config/model/features/enabled";
 import type { Features } from "../../config/model/features/feature";
 import { stackSchemaOf } from "../../config/sections/stackSchema";
@@ -120,6 +122,12 @@ export function rulesConfiguration(config: Config, features?: Features): PolicyP
     set(rule, { exemptions: [...exemptions, exemption] });
   }
   return settings;
+}
+
+export function patchedFieldsIn(config: Config, features: Features): readonly PatchedField[] {
+  if (config["hybrid:talosPatches"] === undefined) return [];
+  const { core } = stackSchemaOf(features);
+  return patchedFields(validParts(core, sectionsOf(config, features)));
 }
 
 /** What the features declare that the configuration of a stack enables, by key. */

@@ -26,9 +26,9 @@ export function deployedState(): readonly StateResource[] | undefined {
   return states.get(stack);
 }
 
-/** The inputs that decide on pods, volumes and prices. */
+/** The inputs that decide on pods, volumes, nodes and prices. */
 const decisiveInputs = [
-  ["spec", "chart", "version", "values", "valueYamlFiles"],
+  ["spec", "chart", "version", "values", "valueYamlFiles", "configPatches"],
   ["serverType", "loadBalancerType", "location", "datacenter", "networkZone"],
 ].flat();
 

@@ -1,4 +1,5 @@
 import type { PolicyResource } from "@pulumi/policy";
+import { known } from "../engine/unknown";
 import { ancestorOfType } from "./ancestry";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { formatJson } from "../../config/base/values";
@@ -44,6 +45,17 @@ export function nodeText(
 ): string {
   const value: unknown = node.props[key];
   return typeof value === "string" ? value : formatJson(value);
+}
+
+/** The addresses of the control planes, without those that Hetzner has yet to assign. Undefined without a control plane. */
+export function controlPlaneAddresses(
+  resources: readonly PolicyResource[],
+): readonly string[] | undefined {
+  const controlPlanes = clusterNodes(resources).filter(
+    (node) => nodeText(node, "role") === "controlplane",
+  );
+  if (controlPlanes.length === 0) return undefined;
+  return controlPlanes.flatMap((node) => known(() => nodeText(node, "address"))?.value ?? []);
 }
 
 /** Number of control planes on each site. */

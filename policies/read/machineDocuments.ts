@@ -23,8 +23,8 @@ function deletionsBelow(value: unknown): Document | undefined {
 
 function deletionsIn(document: Document): readonly Document[] {
   const below = deletionsBelow(document);
-  const { kind } = document;
-  return below === undefined ? [] : [kind === undefined ? below : { kind, ...below }];
+  const { kind, name } = document;
+  return below === undefined ? [] : [kind === undefined ? below : { kind, name, ...below }];
 }
 
 /** The settings of a document, without the blocks that it deletes. */

@@ -14,6 +14,8 @@ export interface Machine {
    * @throws when it is absent and a patch is unknown
    */
   readonly setting: (kind: string | undefined, ...path: readonly string[]) => unknown;
+  /** The same in the known patches only. */
+  readonly knownSetting: (kind: string | undefined, ...path: readonly string[]) => unknown;
   readonly ofKind: (kind: string) => readonly MachineDocument[];
   /** Throws when a patch is unknown. */
   readonly requireAll: () => void;
@@ -34,6 +36,7 @@ export function machineOf(resource: ResourceValidationArgs): Machine | undefined
       if (value === undefined) requireAll();
       return value ?? undefined;
     },
+    knownSetting: (kind, ...path) => settingAt(ofKind(documents, kind), ...path) ?? undefined,
     ofKind: (kind) => ofKind(documents, kind),
   };
 }

@@ -24,6 +24,7 @@ import { metadataServiceIsDenied } from "./network/metadataServiceIsDenied";
 import { mtuFitsTheMesh } from "./network/mtuFitsTheMesh";
 import { nodesReachHostPorts } from "./network/nodesReachHostPorts";
 import { openPortsAreAllowlisted } from "./network/openPortsAreAllowlisted";
+import { overridesKeepTheClusterWorking } from "./network/overridesKeepTheClusterWorking";
 import { publishedNamesHaveCertificates } from "./network/publishedNamesHaveCertificates";
 import { rejectedNetworksAreAbsent } from "./network/rejectedNetworksAreAbsent";
 import { serversAreBehindManagedFirewalls } from "./network/serversAreBehindManagedFirewalls";
@@ -151,6 +152,7 @@ export const rulesWith = (ofFeatures: Policies): Policies => [
   ciliumVersionIsSupported,
   ciliumIsNotManagedByFlux,
   trafficIsEncryptedOnce,
+  overridesKeepTheClusterWorking,
   rejectedNetworksAreAbsent,
   metadataServiceIsDenied,
   publishedNamesHaveCertificates,

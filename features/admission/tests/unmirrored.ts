@@ -38,6 +38,7 @@ export const unmirrored: Readonly<Record<string, readonly string[]>> = {
       "cilium-tunnels-with-vxlan",
       "cilium-version-is-supported",
       "traffic-is-encrypted-once",
+      "overrides-keep-the-cluster-working",
       "records-come-from-routes",
       "vault-keeps-one-storage",
     ],

@@ -2,7 +2,7 @@ import { absent, all, machineSetting, type Mutation, ofType, property } from "./
 
 const endpoint = ["cluster", "controlPlane", "endpoint"] as const;
 const kubePrism = ["machine", "features", "kubePrism"] as const;
-const patch = (text: string): Mutation =>
+export const patch = (text: string): Mutation =>
   property(ofType("ConfigurationApply"), ["configPatches"], (patches: readonly unknown[]) => [
     ...patches,
     text,
@@ -20,6 +20,7 @@ export const machineFaults: Readonly<Record<string, Mutation>> = {
   "cluster-endpoint-is-kube-prism": all(
     machineSetting(undefined, endpoint, "https://localhost:7445"),
     machineSetting(undefined, endpoint, absent),
+    machineSetting(undefined, endpoint, "https://192.0.2.50:6443"),
     machineSetting(undefined, [...kubePrism, "enabled"], false),
     machineSetting(undefined, [...kubePrism, "port"], 7446),
     patch("machine: { network: { interfaces: [{ interface: eth0, vip: { ip: 10.2.0.9 } }] } }"),

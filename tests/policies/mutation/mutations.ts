@@ -5,6 +5,7 @@ import { machineFaults } from "./machineFaults";
 import type { Mutation } from "./mutants";
 import { networkFaults } from "./networkFaults";
 import { nodeFaults } from "./nodeFaults";
+import { overrideFaults } from "./overrideFaults";
 import { packFaults } from "./packFaults";
 import { placementFaults } from "./placementFaults";
 import { podFaults } from "./podFaults";
@@ -23,5 +24,6 @@ export const mutations: Readonly<Record<string, Mutation>> = {
   ...serviceFaults,
   ...storageFaults,
   ...costFaults,
+  ...overrideFaults,
   ...packFaults,
 };

@@ -58,6 +58,11 @@ const needless: readonly NeedlessRead[] = [
     why: "host-access-is-allowlisted lists unknown ports, and no resolver names an address before it exists",
   },
   {
+    rule: /^(overrides-keep-the-cluster-working|cluster-endpoint-is-kube-prism)$/,
+    kind: /^hybrid:cluster:TalosNode outputs address$/,
+    why: "no override can name an address that Hetzner has yet to assign",
+  },
+  {
     rule: /^kubeconfig-leads-to-vps$/,
     kind: /^pulumi:providers:kubernetes inputs kubeconfig/,
     why: "no first preview knows the program's own kubeconfig, and the update checks it",

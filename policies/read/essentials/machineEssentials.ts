@@ -1,0 +1,96 @@
+import { isIPv4 } from "node:net";
+import { contains, serviceAddress } from "../../../config/base/cidr";
+import { toStrings, valueAt } from "../../../config/base/values";
+import type { Machine } from "../machines";
+import { type Fault, noNames, type Probe } from "./fault";
+
+/** What a machine config does not tell about its node. */
+export interface MachineContext {
+  /** Undefined while it is unknown. */
+  readonly address: string | undefined;
+  /** Whether other nodes reach it only through KubeSpan. */
+  readonly needsTunnel: boolean;
+}
+
+const apiPort = 50_000;
+
+function opensPort(rule: unknown, port: number): boolean {
+  const ranges = toStrings(valueAt(rule, "portSelector", "ports")).map((text) => text.split("-"));
+  return ranges.some(([first, last = first]) => Number(first) <= port && port <= Number(last));
+}
+
+const isInside = (address: string | undefined, network: string): boolean =>
+  address === undefined
+    ? network === "0.0.0.0/0"
+    : isIPv4(network.split("/")[0] ?? "") && contains(network, address);
+
+/** A patch that a preview does not know has only addresses, so the known ones decide. */
+export function machineEssentials(
+  { ofKind, knownSetting }: Machine,
+  { address, needsTunnel }: MachineContext,
+): readonly Probe[] {
+  const at = (path: string): unknown => knownSetting(undefined, ...path.split("."));
+  const faultIf =
+    (isFault: () => boolean, path: string, expected: string, effect: string): Probe =>
+    (): Fault | false =>
+      isFault() && { path, expected, effect };
+  const differs = (path: string, ours: string, effect: string): Probe =>
+    faultIf(() => (at(path) ?? ours) !== ours, path, ours, effect);
+  const hasOtherResolver = (): boolean => {
+    const [services] = toStrings(at("cluster.network.serviceSubnets"));
+    const resolvers = toStrings(at("machine.kubelet.clusterDNS"));
+    return (
+      resolvers.length > 0 &&
+      services !== undefined &&
+      !resolvers.includes(serviceAddress(services, 10))
+    );
+  };
+  const excluded = (): readonly string[] =>
+    ofKind("KubeSpanConfig").flatMap((document) =>
+      toStrings(valueAt(document, "filters", "excludeAdvertisedNetworks")),
+    );
+  const deletesVolume = (name: string) => (): boolean =>
+    ofKind("UserVolumeConfig").findLast((document) => document["name"] === name)?.["$patch"] ===
+    "delete";
+  return [
+    differs(
+      "cluster.network.cni.name",
+      "none",
+      "Talos would install a second network beside Cilium",
+    ),
+    faultIf(
+      () => needsTunnel && excluded().some((network) => isInside(address, network)),
+      "KubeSpanConfig.filters.excludeAdvertisedNetworks",
+      "no network with the address of a node",
+      "the other nodes would not reach it through the tunnel",
+    ),
+    faultIf(
+      () =>
+        knownSetting("NetworkDefaultActionConfig", "ingress") === "block" &&
+        !ofKind("NetworkRuleConfig").some((rule) => opensPort(rule, apiPort)),
+      "NetworkDefaultActionConfig.ingress",
+      `a NetworkRuleConfig for the port ${apiPort} beside it`,
+      "no deployment could reach the node again",
+    ),
+    faultIf(
+      () => at("cluster.coreDNS.disabled") === true,
+      "cluster.coreDNS.disabled",
+      "false",
+      noNames,
+    ),
+    faultIf(hasOtherResolver, "machine.kubelet.clusterDNS", "the address of CoreDNS", noNames),
+    differs(
+      "cluster.network.dnsDomain",
+      "cluster.local",
+      "the platform would not find its own Services",
+    ),
+    ...["local-path", "volumes"].map((name) =>
+      faultIf(
+        deletesVolume(name),
+        `UserVolumeConfig ${name}`,
+        "no deletion",
+        "the node's volumes would lose their disk",
+      ),
+    ),
+  ];
+}

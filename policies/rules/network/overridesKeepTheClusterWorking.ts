@@ -1,0 +1,115 @@
+import type { ResourceValidationArgs } from "@pulumi/policy";
+import { contentRule } from "../../engine/contentRule";
+import type { Program, Report } from "../../engine/rule";
+import { deployedState } from "../../engine/tolerance";
+import { collectUnknowns, known } from "../../engine/unknown";
+import { isOfPlatform } from "../../read/ancestry";
+import { clusterNodes, controlPlaneAddresses, nodeText } from "../../read/clusterNodes";
+import { chartEssentials } from "../../read/essentials/chartEssentials";
+import type { Fault, Probe } from "../../read/essentials/fault";
+import { machineEssentials } from "../../read/essentials/machineEssentials";
+import { machineOf } from "../../read/machines";
+import { programNodes } from "../../read/placement";
+import { programMachines } from "../../read/programMachines";
+import { releaseOf } from "../../read/releases";
+import { storedResource } from "../../read/volumes/storedResource";
+
+type Probes = (resource: ResourceValidationArgs) => readonly Probe[];
+
+/** Whether the state has the same fault, whatever else has changed. */
+function isDeployed({ urn }: ResourceValidationArgs, probesOf: Probes, { path }: Fault): boolean {
+  const stored = deployedState()?.find((resource) => resource.urn === urn);
+  const probes = stored && known(() => probesOf(storedResource(urn, stored)))?.value;
+  return (probes ?? []).some((probe) => {
+    const fault = known(probe)?.value;
+    return fault !== undefined && fault !== false && fault.path === path;
+  });
+}
+
+function chartChecks(program: Program, report: Report): readonly (() => void)[] {
+  const cluster = {
+    machines: programMachines(program),
+    nodes: programNodes(program.inputs),
+    apiServers: (controlPlaneAddresses(program.resources) ?? []).map(
+      (address) => `${address}:6443`,
+    ),
+  };
+  const probesOf: Probes = (resource) => {
+    const release = releaseOf(resource);
+    return (release && chartEssentials[release.name]?.(release, cluster)) ?? [];
+  };
+  return program.inputs.filter(isOfPlatform).map((resource) => () => {
+    const release = releaseOf(resource);
+    if (release === undefined) return;
+    collectUnknowns(
+      probesOf(resource).map((probe) => () => {
+        const fault = probe();
+        if (fault === false) return;
+        report({
+          subject: `${release.subject} ${fault.path}`,
+          actual: `is overridden so that ${fault.effect}`,
+          expected: fault.expected,
+          fix: `remove ${fault.path} from hybrid:helmValues.${release.chartName}. For a replacement of your own, exempt it.`,
+          urn: resource.urn,
+          isNew: true,
+          isDeployed: () => isDeployed(resource, probesOf, fault),
+        });
+      }),
+    );
+  });
+}
+
+/** One finding for all nodes with a fault, so that one exemption allows it. */
+function checkMachines({ inputs, resources }: Program, report: Report): void {
+  const nodes = clusterNodes(resources);
+  const needsTunnel = nodes.length > 1 && nodes.some((node) => nodeText(node, "site") === "vps");
+  const probesOf: Probes = (resource) => {
+    const machine = machineOf(resource);
+    const node = nodes.find(({ name }) => name === resource.name);
+    const address = node && known(() => nodeText(node, "address"))?.value;
+    return machine === undefined ? [] : machineEssentials(machine, { address, needsTunnel });
+  };
+  const found = inputs.flatMap((resource) =>
+    probesOf(resource).flatMap((probe) => {
+      const fault = probe();
+      return fault === false ? [] : [{ resource, fault }];
+    }),
+  );
+  for (const [path, { fault, resource }] of new Map(found.map((each) => [each.fault.path, each]))) {
+    const patched = found
+      .filter((other) => other.fault.path === path)
+      .map((other) => other.resource);
+    report({
+      subject: `machine config ${path}`,
+      actual: `is patched on ${patched
+        .map(({ name }) => name)
+        .toSorted()
+        .join(", ")} so that ${fault.effect}`,
+      expected: fault.expected,
+      fix: `remove ${path} from hybrid:talosPatches. For a replacement of your own, exempt it.`,
+      urn: resource.urn,
+      isNew: true,
+      isDeployed: () => patched.some((machine) => isDeployed(machine, probesOf, fault)),
+    });
+  }
+}
+
+/** People paste whole files into the overrides. The plan names every value that they replace, and this rule the fatal ones. */
+export const overridesKeepTheClusterWorking = contentRule(
+  {
+    name: "overrides-keep-the-cluster-working",
+    description:
+      "No value of a chart and no patch of Talos takes the network, name resolution, storage or Gateway away.",
+    severity: "critical",
+    remediationSteps: "remove the value from hybrid:helmValues or hybrid:talosPatches.",
+    thresholds: {},
+  },
+  (program, _settings, report) => {
+    collectUnknowns([
+      ...chartChecks(program, report),
+      () => {
+        checkMachines(program, report);
+      },
+    ]);
+  },
+);
