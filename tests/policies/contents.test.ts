@@ -293,6 +293,12 @@ it.each([
   expect(messages["volumes-are-counted"]?.join()).toContain("it is not rendered");
 });
 
+it("a chart of Bitnami needs Helm, although the catalogue has one of its name", async () => {
+  const inputs = { chart: "oci://registry.example.org/bitnamicharts/grafana", version: "1.0.0" };
+  const messages = await messagesOn([{ type: resourceType.release, name: "grafana", inputs }]);
+  expect(messages["volumes-are-counted"]?.join()).toContain("it is not rendered");
+});
+
 describe("a chart of the catalogue that cannot be rendered", () => {
   const values = { global: onSite("home") };
   const inputs = { chart: "authentik", version: "2025.8.1", values };

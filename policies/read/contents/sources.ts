@@ -14,6 +14,9 @@ import { isBundle, registeredChildren } from "./inside";
 
 type Inputs = readonly ResourceValidationArgs[];
 
+/** Bitnami has its own charts of Grafana, Harbor and others, with the same names and other values. */
+const ofBitnami = /charts\.bitnami\.com|\bbitnami(charts)?\//;
+
 /** Whether the entry of a chart tells all that Helm would. A folder can have any chart under the name of an entry. */
 export function isDescribed(chart: ResourceValidationArgs): boolean {
   const { props } = chart;
@@ -25,6 +28,7 @@ export function isDescribed(chart: ResourceValidationArgs): boolean {
     };
     return (
       releaseOf(chart)?.chart !== undefined &&
+      !ofBitnami.test(`${source.repository}/${source.chart}`) &&
       requestersOf(chart).all.every(({ doubts }) => doubts.every(({ isPending }) => isPending)) &&
       unreadInResource(chart) === undefined &&
       localChart(source, projectDirectory()) === undefined
