@@ -7,7 +7,8 @@ import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { checkEnd } from "../harness/hybrid";
 import { acceptLoopback } from "../harness/owner";
-import { boundClaims, previewWays, summaryOf, totalOf } from "./ways";
+import { summaryOf } from "./summary";
+import { boundClaims, previewWays, totalOf } from "./ways";
 
 /** The number and the GB of a way's volumes in the printed bill. */
 function billed(output: string, name: string): readonly number[] {

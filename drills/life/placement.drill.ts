@@ -11,7 +11,8 @@ import { type Declaration, ownerTools } from "../harness/declaration";
 import type { DrillContext } from "../harness/drill";
 import { checkEnd } from "../harness/hybrid";
 import { patchedNode, placementSections, placementWays } from "./placementWays";
-import { boundClaims, previewWays, summaryOf, totalOf } from "./ways";
+import { findingsIn, summaryOf } from "./summary";
+import { boundClaims, previewWays, totalOf } from "./ways";
 
 const sites = ["vps", "home"] as const;
 
@@ -47,9 +48,10 @@ function stackFile(): string {
 }
 
 /** The messages of some rules about the subjects that contain a name. */
-const findings = (summary: string, rule: string, name: string): readonly string[] =>
-  [...summary.matchAll(new RegExp(`^ {4}(?:${rule}): .*\\n((?: {6}.*\\n)+)`, "gm"))]
-    .flatMap(([, lines = ""]) => lines.match(/(?<=^ {6})(?!Fix: |To allow it).+/gm) ?? [])
+const findings = (summary: string, rules: string, name: string): readonly string[] =>
+  [...findingsIn(summary, "Violations"), ...findingsIn(summary, "Advisories")]
+    .filter(({ rule }) => rules.split("|").includes(rule))
+    .map(({ message }) => message)
     .filter((message) => message.split(": ")[0]?.includes(name));
 
 const namedNodes = (summary: string, name: string): readonly string[] =>

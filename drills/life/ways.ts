@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { claimedGib } from "../../config/model/cost/quantity";
 import { textAt } from "../../config/base/json";
@@ -6,6 +6,7 @@ import { sum } from "../../config/base/sum";
 import type { WayResource } from "../../tests/support/volumeWays";
 import type { Cluster } from "../grounds/cluster/cluster";
 import type { Owner, Typed } from "../harness/owner";
+import { summaryFile } from "./summary";
 
 type Groups = readonly (readonly WayResource[])[];
 
@@ -27,12 +28,8 @@ export default function ({ inCluster, providers }) {
 export function previewWays(owner: Owner, groups: Groups): Promise<Typed> {
   mkdirSync(path.join(owner.project, "custom"), { recursive: true });
   writeFileSync(path.join(owner.project, "custom", "index.ts"), programOf(groups));
-  return owner.hybrid(["preview", "--live", "--summary", "summary.md"]);
+  return owner.hybrid(["preview", "--live", "--summary", summaryFile]);
 }
-
-/** Of the last preview. */
-export const summaryOf = ({ project }: Owner): string =>
-  readFileSync(path.join(project, "summary.md"), "utf8");
 
 interface BoundClaim {
   readonly name: string;

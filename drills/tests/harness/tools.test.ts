@@ -70,7 +70,9 @@ it("has a rule for each tool of each drill", () => {
   expect(installed(drills.flatMap(({ tools }) => tools))).toContain("weed");
 });
 
-it.each(drills.filter(({ name, programs }) => !programs && name !== "admission"))(
+const withoutCluster = new Set(["admission", "spellings"]);
+
+it.each(drills.filter(({ name, programs }) => !programs && !withoutCluster.has(name)))(
   "make drill NAME=$name installs a control plane and the clients of its runbook steps",
   ({ name, aliases = [] }) => {
     const commands = [name, ...aliases].flatMap(stepsLeftTo).map(stepOf).join("\n");
