@@ -32,10 +32,13 @@ const galera = (spec: JsonObject = {}) =>
       ...spec,
     },
   });
+const labelSelector = { matchLabels: { "app.kubernetes.io/name": "mariadb" } };
 const apartBy = (topologyKey: string) => ({
   affinity: {
     antiAffinityEnabled: true,
-    podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey }] },
+    podAntiAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector }],
+    },
   },
 });
 
