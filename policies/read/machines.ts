@@ -16,7 +16,7 @@ export interface Machine {
   readonly setting: (kind: string | undefined, ...path: readonly string[]) => unknown;
   /** The same in the known patches only. */
   readonly knownSetting: (kind: string | undefined, ...path: readonly string[]) => unknown;
-  readonly ofKind: (kind: string) => readonly MachineDocument[];
+  readonly ofKind: (kind: string | undefined) => readonly MachineDocument[];
   /** Throws when a patch is unknown. */
   readonly requireAll: () => void;
 }

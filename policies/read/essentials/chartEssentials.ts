@@ -31,6 +31,7 @@ function probing({ value }: Release) {
 }
 
 const agentStops = "Cilium's agent would not start";
+const needsOtherRouting = `${agentStops} with the host routing that Talos's resolver needs`;
 
 function ciliumNetwork(
   release: Release,
@@ -40,12 +41,15 @@ function ciliumNetwork(
   const { isTrue, faultIf, notOff, notOn, hasReplicas } = probing(release);
   const usesLegacyRouting = (): boolean =>
     isTrue("bpf.hostLegacyRouting") || !isTrue("bpf.masquerade");
+  const podSubnets = (): readonly string[] =>
+    machines.map(({ knownSetting }) =>
+      toStrings(knownSetting(undefined, "cluster", "network", "podSubnets")).join(),
+    );
+  const lacksIpv6 = (): boolean => !podSubnets().some((subnets) => subnets.includes(":"));
   const hasOwnPool = (): boolean =>
     value("ipam.mode") === "cluster-pool" &&
-    machines.every(
-      ({ knownSetting }) =>
-        toStrings(knownSetting(undefined, "cluster", "network", "podSubnets")).join() ===
-        [value("ipam.operator.clusterPoolIPv4PodCIDRList")].flat().join(),
+    podSubnets().every(
+      (subnets) => subnets === [value("ipam.operator.clusterPoolIPv4PodCIDRList")].flat().join(),
     );
   const usesKubePrism = (): boolean =>
     /^(localhost|127\.0\.0\.1)$/.test(String(value("k8sServiceHost"))) &&
@@ -83,21 +87,26 @@ function ciliumNetwork(
       ),
     ),
     notOff("enableIPv4Masquerade", "no pod would reach the internet or the LAN"),
-    notOn("ipv6.enabled", `${agentStops}, because the nodes have no IPv6 network for pods`),
+    faultIf(
+      () => isTrue("ipv6.enabled") && value("ipam.mode") === "kubernetes" && lacksIpv6(),
+      "ipv6.enabled",
+      "false",
+      `${agentStops}, because the nodes have no IPv6 network for pods`,
+    ),
     faultIf(
       () => value("ipam.mode") !== "kubernetes" && !hasOwnPool(),
       "ipam.mode",
       "kubernetes",
       "pods would get addresses outside of hybrid:network.podCidr",
     ),
-    faultIf(
-      () =>
-        !usesKubePrism() &&
-        !apiServers.includes(["k8sServiceHost", "k8sServicePort"].map(value).join(":")),
-      "k8sServiceHost",
-      "KubePrism or a control plane, with its k8sServicePort",
-      `Cilium would not reach the Kubernetes API, and ${noNetwork}`,
-    ),
+    () =>
+      !usesKubePrism() &&
+      !apiServers.includes(["k8sServiceHost", "k8sServicePort"].map(value).join(":")) && {
+        path: "k8sServiceHost",
+        companion: "k8sServicePort",
+        expected: "KubePrism or a control plane, with its port",
+        effect: `Cilium would not reach the Kubernetes API, and ${noNetwork}`,
+      },
     capabilities("ciliumAgent", ["NET_ADMIN", "NET_RAW"]),
     capabilities("cleanCiliumState", ["NET_ADMIN"]),
     faultIf(
@@ -111,7 +120,7 @@ function ciliumNetwork(
       () => String(value("bpf.datapathMode")).startsWith("netkit") && usesLegacyRouting(),
       "bpf.datapathMode",
       "veth",
-      `${agentStops} with the host routing that Talos's resolver needs`,
+      needsOtherRouting,
     ),
     faultIf(
       () =>
@@ -121,7 +130,10 @@ function ciliumNetwork(
         usesLegacyRouting(),
       "bandwidthManager.bbr",
       "false",
-      `${agentStops} with the host routing that Talos's resolver needs`,
+      needsOtherRouting,
+    ),
+    ...["enableIPv4BIGTCP", "enableIPv6BIGTCP"].map((path) =>
+      faultIf(() => isTrue(path) && usesLegacyRouting(), path, "false", needsOtherRouting),
     ),
     faultIf(
       () => value("policyEnforcementMode") === "always",
@@ -153,13 +165,21 @@ function ciliumGateway(release: Release): readonly Probe[] {
     !isTrue(`${pods}securityContext.privileged`) &&
     !toStrings(value(`${pods}securityContext.capabilities.${container}`)).includes(capability);
   const hasOwnPods = (): boolean => String(value("envoy.enabled")) !== "false";
+  const envoyLacks = (capability: string): boolean =>
+    hasOwnPods() && lacks("envoy.", "envoy", capability);
   const capabilities = "envoy.securityContext.capabilities";
   return [
     faultIf(() => !isTrue("gatewayAPI.enabled"), "gatewayAPI.enabled", "true", noGateway),
     notOff("gatewayAPI.gatewayClass.create", noGateway),
     notOff("l7Proxy", noGateway),
     faultIf(
-      () => hasOwnPods() && onHosts() && lacks("envoy.", "envoy", "NET_BIND_SERVICE"),
+      () => envoyLacks("NET_ADMIN") || (envoyLacks("SYS_ADMIN") && envoyLacks("BPF")),
+      `${capabilities}.envoy`,
+      "a list with NET_ADMIN, and SYS_ADMIN or BPF",
+      `Envoy would not start, so ${noGateway}`,
+    ),
+    faultIf(
+      () => onHosts() && envoyLacks("NET_BIND_SERVICE"),
       `${capabilities}.envoy`,
       "a list with NET_BIND_SERVICE",
       noPorts,

@@ -2,6 +2,8 @@
 export interface Fault {
   /** Its path in the values of a chart, or in the machine config. */
   readonly path: string;
+  /** A value that the fix removes together with it. */
+  readonly companion?: string;
   readonly expected: string;
   /** What stops working. */
   readonly effect: string;

@@ -1,6 +1,8 @@
 import { isIPv4 } from "node:net";
 import { contains, serviceAddress } from "../../../config/base/cidr";
-import { toStrings, valueAt } from "../../../config/base/values";
+import { parseQuantity } from "../../../config/base/quantity";
+import { textOrEmpty, toStrings, valueAt } from "../../../config/base/values";
+import { homeRegion } from "../../../config/model/nodes/labels";
 import type { Machine } from "../machines";
 import { type Fault, noNames, type Probe } from "./fault";
 
@@ -13,6 +15,9 @@ export interface MachineContext {
 }
 
 const apiPort = 50_000;
+const regionLabel = "topology.kubernetes.io/region";
+/** `local-path` accepts a partition that is so much smaller than `localPathGiB`. */
+const spareBytes = 2 ** 30;
 
 function opensPort(rule: unknown, port: number): boolean {
   const ranges = toStrings(valueAt(rule, "portSelector", "ports")).map((text) => text.split("-"));
@@ -49,10 +54,35 @@ export function machineEssentials(
     ofKind("KubeSpanConfig").flatMap((document) =>
       toStrings(valueAt(document, "filters", "excludeAdvertisedNetworks")),
     );
+  const volumes = (kind: string, name: string) =>
+    ofKind(kind).filter((document) => document["name"] === name);
   const deletesVolume = (name: string) => (): boolean =>
-    ofKind("UserVolumeConfig").findLast((document) => document["name"] === name)?.["$patch"] ===
-    "delete";
+    volumes("UserVolumeConfig", name).at(-1)?.["$patch"] === "delete";
+  // The program's own document is the first.
+  const leavesHomeRegion = (): boolean => {
+    const regions = ofKind(undefined).flatMap(
+      (document) => valueAt(document, "machine", "nodeLabels", regionLabel) ?? [],
+    );
+    return regions[0] === homeRegion && regions.at(-1) !== homeRegion;
+  };
+  const displacesLocalPath = (): boolean => {
+    const sizes = volumes("VolumeConfig", "EPHEMERAL")
+      .map((document) => textOrEmpty(valueAt(document, "provisioning", "maxSize")))
+      .filter((size) => size !== "")
+      .map((size) => parseQuantity(size.replace(/B$/, "")) ?? Number.NaN);
+    const isResized = volumes("UserVolumeConfig", "local-path").length > 1;
+    const hasLocalPath = volumes("UserVolumeConfig", "local-path").length > 0;
+    return hasLocalPath && !isResized && Number(sizes.at(-1)) > Number(sizes[0]) + spareBytes;
+  };
   return [
+    ...Object.entries({ "machine.ca": "Talos", "cluster.ca": "Kubernetes" }).map(([path, api]) =>
+      faultIf(
+        () => Boolean(at(`${path}.crt`)),
+        path,
+        "the authority that the program has generated",
+        `the ${api} API would reject every deployment`,
+      ),
+    ),
     differs(
       "cluster.network.cni.name",
       "none",
@@ -83,6 +113,18 @@ export function machineEssentials(
       "cluster.network.dnsDomain",
       "cluster.local",
       "the platform would not find its own Services",
+    ),
+    faultIf(
+      leavesHomeRegion,
+      `machine.nodeLabels.${regionLabel}`,
+      homeRegion,
+      "no Proxmox volume would attach to the node",
+    ),
+    faultIf(
+      displacesLocalPath,
+      "VolumeConfig EPHEMERAL provisioning.maxSize",
+      "at most what localPathGiB leaves of the system disk",
+      "the disk would have no room for the volumes of local-path",
     ),
     ...["local-path", "volumes"].map((name) =>
       faultIf(

@@ -45,11 +45,12 @@ function chartChecks(program: Program, report: Report): readonly (() => void)[] 
       probesOf(resource).map((probe) => () => {
         const fault = probe();
         if (fault === false) return;
+        const removed = [fault.path, fault.companion ?? []].flat().join(" and ");
         report({
           subject: `${release.subject} ${fault.path}`,
           actual: `is overridden so that ${fault.effect}`,
           expected: fault.expected,
-          fix: `remove ${fault.path} from hybrid:helmValues.${release.chartName}. For a replacement of your own, exempt it.`,
+          fix: `remove ${removed} from hybrid:helmValues.${release.chartName}. For a replacement of your own, exempt it.`,
           urn: resource.urn,
           isNew: true,
           isDeployed: () => isDeployed(resource, probesOf, fault),

@@ -26,6 +26,7 @@ export const overrideFaults: Readonly<Record<string, Mutation>> = {
     cilium("bpf.datapathMode", "netkit"),
     cilium("bpf", { masquerade: true, hostLegacyRouting: false }),
     cilium("bandwidthManager", { enabled: true, bbr: true }),
+    cilium("enableIPv4BIGTCP", true),
     cilium("policyEnforcementMode", "always"),
     cilium("gatewayAPI.enabled", false),
     cilium("envoy.enabled", false),

@@ -1,0 +1,85 @@
+import { stringify } from "yaml";
+import { type ChartValues, mergeValues } from "../../../catalog/values";
+import { ciliumValues } from "../../../components/platform/ciliumValues";
+import { localPathVolumes } from "../../../components/talos/volumes";
+import { clusterMtu } from "../../../config/model/network/mtuChain";
+import { overridesKeepTheClusterWorking } from "../../../policies/rules/network/overridesKeepTheClusterWorking";
+import { settings } from "../../support/settings";
+import { violationsOf } from "../../support/violationsOf";
+import { cluster, configuration, node, release } from "../subjects";
+
+const network = { type: "hybrid:cluster:ClusterNetwork", name: "network" };
+const region = (name: string) => ({
+  machine: { nodeLabels: { "topology.kubernetes.io/region": name } },
+});
+const podSubnets = (...subnets: readonly string[]) => ({
+  cluster: { network: { podSubnets: subnets } },
+});
+const ownDocuments = [
+  { machine: { features: { kubePrism: { port: 7445 } } } },
+  podSubnets("10.244.0.0/16"),
+  region("home"),
+  ...localPathVolumes(20, 64),
+];
+
+/** What the fixes remove. */
+async function removals(values: ChartValues, ...patches: readonly object[]) {
+  const merged = mergeValues(ciliumValues(clusterMtu(settings().sites)), values);
+  const { violations, unchecked } = await violationsOf(overridesKeepTheClusterWorking, [
+    cluster,
+    node("home-0", { site: "home" }),
+    configuration(
+      "home-0",
+      [...ownDocuments, ...patches].map((patch) => stringify(patch)),
+    ),
+    { ...release("cilium", merged, { name: "cilium" }), parent: network },
+  ]);
+  expect(unchecked).toEqual([]);
+  expect(violations.join()).not.toContain("quiet");
+  return violations.map((message) => /Fix: remove (.*) from /.exec(message)?.[1]);
+}
+
+const envoy = (...list: readonly string[]) => ({
+  envoy: { securityContext: { capabilities: { envoy: list } } },
+});
+
+it.each<[ChartValues, readonly string[]]>([
+  [{}, []],
+  [{ enableIPv4BIGTCP: true, bpf: { masquerade: true } }, ["enableIPv4BIGTCP"]],
+  [{ enableIPv4BIGTCP: false }, []],
+  [{ k8sServiceHost: "127.0.0.1", k8sServicePort: "7445" }, []],
+  [{ k8sServiceHost: "quiet", k8sServicePort: 6443 }, ["k8sServiceHost and k8sServicePort"]],
+  [{ installNoConntrackIptablesRules: true }, ["installNoConntrackIptablesRules"]],
+  [{ ipv6: { enabled: true } }, ["ipv6.enabled"]],
+  [envoy("NET_ADMIN", "PERFMON", "BPF", "NET_BIND_SERVICE"), []],
+  [envoy("NET_ADMIN", "NET_BIND_SERVICE"), ["envoy.securityContext.capabilities.envoy"]],
+])("Cilium's values %j need the removal of %j", async (values, expected) => {
+  expect(await removals(values)).toEqual(expected);
+});
+
+it("accepts IPv6 if the pods have a network for it", async () => {
+  const dualStack = podSubnets("10.244.0.0/16", "fd00:244::/56");
+  expect(await removals({ ipv6: { enabled: true } }, dualStack)).toEqual([]);
+});
+
+const ephemeral = (maxSize: string) => ({
+  apiVersion: "v1alpha1",
+  kind: "VolumeConfig",
+  name: "EPHEMERAL",
+  provisioning: { maxSize },
+});
+const tooLarge = "VolumeConfig EPHEMERAL provisioning.maxSize";
+
+it.each<[readonly object[], readonly string[]]>([
+  [[{ machine: { ca: { crt: "quiet" } } }], ["machine.ca"]],
+  [[{ cluster: { ca: { crt: "quiet", key: "quiet" } } }], ["cluster.ca"]],
+  [[{ machine: { acceptedCAs: [{ crt: "quiet" }] } }], []],
+  [[region("quiet")], ["machine.nodeLabels.topology.kubernetes.io/region"]],
+  [[region("home")], []],
+  [[ephemeral("50GiB")], [tooLarge]],
+  [[ephemeral("50GB")], [tooLarge]],
+  [[ephemeral("30GiB")], []],
+  [localPathVolumes(5, 64), []],
+])("the patches %j need the removal of %j", async (patches, expected) => {
+  expect(await removals({}, ...patches)).toEqual(expected);
+});
