@@ -20,7 +20,7 @@ export const rejectedShapes: readonly Rejection[] = [
     { talosPatches: { workers: [{ machine: {} }], all: [{ sysctls: { "vm.swappiness": "0" } }] } },
     [
       'talosPatches.workers: expected one of all, controlplane, worker, talos-vps-cp-0, talos-vps-cp-1, talos-pve-cp-0, talos-pve-worker-0, talos-pve-gpu-0, got "workers"; did you mean "worker"?',
-      'talosPatches.all[0]: expected a document with apiVersion and kind, or only the keys machine and cluster, got {"sysctls":{"vm.swappiness":"0"}}',
+      'talosPatches.all[0]: expected a document with apiVersion and kind, or only the keys machine and cluster, got the keys ["sysctls"]',
     ],
   ],
   [

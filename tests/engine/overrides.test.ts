@@ -73,7 +73,7 @@ it("the offline verdict names what overrides change, and refuses what is fatal w
     expect(text).toMatch(/excludeAdvertisedNetworks: is patched on talos-pve-\S+, talos-pve-/);
     expect(text).toMatch(/node 'talos-pve-worker-0': .*which is no control plane/);
     expect(text).toContain(
-      "podSubnets from hybrid:talosPatches.all[1], and use hybrid:network.podCidr",
+      "hybrid:talosPatches.all[1].cluster.network.podSubnets, and use hybrid:network.podCidr",
     );
     expect(text).not.toMatch(/quiet|PERFMON|coreDNS|filters\.endpoints` of/);
   }

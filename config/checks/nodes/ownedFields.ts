@@ -1,4 +1,4 @@
-import { ownedFieldFix, patchedFields } from "../../model/nodes/ownedFields";
+import { ownedFieldFix, patchedFields, pathOfField } from "../../model/nodes/ownedFields";
 import { editFix } from "../../problems/fix";
 import type { Check } from "../common/check";
 import { undeployable } from "../common/tolerance";
@@ -11,8 +11,8 @@ export const ownedPatchFields: Check = (settings) => {
   const fields = patchedFields(settings);
   if (fields.every(({ rule }) => rule !== undefined)) return [];
   return fields.map((patched) => ({
-    path: patched.path,
-    message: `expected no ${patched.field}, which the program configures, got one for ${patched.nodes.join(", ")} (docs/talos.md#fields-that-the-stack-file-owns)`,
+    path: pathOfField(patched),
+    message: `${[patched.field, "is refused", patched.when ?? []].flat().join(" ")}, got it for ${patched.nodes.join(", ")} (docs/talos.md#fields-that-the-stack-file-owns)`,
     ...editFix(ownedFieldFix(patched)),
     deployedAs: undeployable,
   }));

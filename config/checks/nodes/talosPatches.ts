@@ -7,12 +7,12 @@ import { type Check, nodesOf, type PartialSettings } from "../common/check";
 import { undeployable } from "../common/tolerance";
 
 const groups = ["all", "controlplane", "worker"];
+const mainKeys = ["machine", "cluster", "$patch"];
 
 /** A patch is a document with a kind, or a part of the v1alpha1 document, which has none. */
 const isPatch = (patch: Readonly<Record<string, unknown>>): boolean =>
   patch["kind"] === undefined
-    ? Object.keys(patch).length > 0 &&
-      Object.keys(patch).every((key) => ["machine", "cluster", "$patch"].includes(key))
+    ? Object.keys(patch).length > 0 && Object.keys(patch).every((key) => mainKeys.includes(key))
     : typeof patch["apiVersion"] === "string";
 
 const newerKeys = (patch: Readonly<Record<string, unknown>>, at: string): readonly Problem[] =>
@@ -46,6 +46,19 @@ function relativeSize(patch: Readonly<Record<string, unknown>>, at: string): rea
   return [{ path, message, ...editFix(`set hybrid:${path} to the size of /var`), isWarning: true }];
 }
 
+/** Names only the keys: a pasted machine config has the secrets of a cluster. */
+function otherKeys(patch: Readonly<Record<string, unknown>>, path: string): Problem {
+  const keys = Object.keys(patch);
+  const expected = "a document with apiVersion and kind, or only the keys machine and cluster";
+  const message = `expected ${expected}, got the keys ${formatValue(keys)}`;
+  const others = keys.filter((key) => !mainKeys.includes(key));
+  const edit =
+    others.length < keys.length
+      ? `remove ${others.join(", ")} from hybrid:${path}`
+      : `make hybrid:${path} ${expected}`;
+  return { path, message, ...editFix(edit) };
+}
+
 function invalidPatches({ talosPatches = {} }: PartialSettings): readonly Problem[] {
   return Object.entries(talosPatches).flatMap(([target, patches = []]) =>
     patches.flatMap((patch, index) => {
@@ -53,9 +66,7 @@ function invalidPatches({ talosPatches = {} }: PartialSettings): readonly Proble
       const path = `talosPatches.${target}[${String(index)}]`;
       if (isPatch(patch))
         return [unknownKind, newerKeys, relativeSize].flatMap((check) => check(patch, path));
-      const expected = "a document with apiVersion and kind, or only the keys machine and cluster";
-      const message = `expected ${expected}, got ${formatValue(patch)}`;
-      return { path, message, ...editFix(`make hybrid:${path} ${expected}`) };
+      return otherKeys(patch, path);
     }),
   );
 }

@@ -1,5 +1,7 @@
 import { charts } from "../../../catalog";
+import { mergeValues } from "../../../catalog/values";
 import { isRecord, textOrEmpty, valueAt } from "../../base/values";
+import { installedParts } from "../../model/cluster/installedParts";
 import { removalFix } from "../../problems/fix";
 import type { Problem } from "../../problems/problem";
 import type { Check, PartialSettings } from "../common/check";
@@ -17,6 +19,11 @@ type Reader = (path: string) => unknown;
 
 const monitors = "the CRDs of Prometheus";
 
+const ofVault = [
+  "serverTelemetry.serviceMonitor.enabled",
+  "global.serverTelemetry.prometheusOperator",
+];
+
 /** The switch of a monitor, and the switches without which the chart ignores it. Those that are on by default begin with `?`. */
 const monitorSwitches: Readonly<Record<string, readonly string[]>> = {
   cilium: [
@@ -33,8 +40,8 @@ const monitorSwitches: Readonly<Record<string, readonly string[]>> = {
   "external-dns": ["serviceMonitor.enabled"],
   "sealed-secrets": ["metrics.serviceMonitor.enabled"],
   "hcloud-csi": ["metrics.serviceMonitor.enabled metrics.enabled"],
-  openbao: ["serverTelemetry.serviceMonitor.enabled"],
-  vault: ["serverTelemetry.serviceMonitor.enabled"],
+  openbao: ofVault,
+  vault: ofVault,
 };
 
 /** As in a template, an empty list is false. */
@@ -71,10 +78,19 @@ function priorityNeeds(values: unknown, above: readonly string[] = []): readonly
   });
 }
 
-function chartNeeds({ helmValues = {} }: PartialSettings): readonly Need[] {
-  return [...new Set(Object.values(charts).map(({ name }) => name))].flatMap((chart) => {
-    const values = helmValues[chart];
-    const read: Reader = (path) => valueAt(values, ...path.split("."));
+function chartNeeds(settings: PartialSettings): readonly Need[] {
+  const { helmValues = {}, features = [], ...core } = settings;
+  if (Object.keys(helmValues).length === 0) return [];
+  const installed = installedParts(core).flatMap(({ releases }) => releases);
+  // A feature can switch on the metrics that a monitor needs.
+  const ofFeatures = features.reduce(
+    (all, { plan }) => mergeValues(all, plan.ciliumValues ?? {}),
+    {},
+  );
+  return [...new Set(installed.map(({ chart }) => chart.name))].flatMap((chart) => {
+    const values = helmValues[chart] ?? {};
+    const merged = chart === charts.cilium.name ? mergeValues(ofFeatures, values) : values;
+    const read: Reader = (path) => valueAt(merged, ...path.split("."));
     return [
       ...monitorNeeds(chart, read),
       ...(chart === charts.cilium.name ? ciliumNeeds(read) : []),

@@ -1,4 +1,5 @@
 import { toStrings, valueAt } from "../../base/values";
+import { minorDistance } from "../../base/versions";
 import type { CoreSettings, NodeSettings } from "../../sections/settings";
 import type { ValidParts } from "../../sections/values/validParts";
 import { placedPatchesFor } from "./placedPatches";
@@ -15,6 +16,8 @@ export interface OwnedField {
   readonly instead: string;
   /** The rule of the policy pack that refuses it. Without one, Talos does, because the program has a document for it. */
   readonly rule?: string;
+  /** A second rule whose findings it causes. */
+  readonly furtherRule?: string;
   /** For the manual. Default: always. */
   readonly when?: string;
   readonly isRefused?: (value: unknown, node: Node, settings: Settings) => boolean;
@@ -43,15 +46,24 @@ const withOtherTag = (version: "talosVersion" | "kubernetesVersion") => ({
     !String(image).includes(`:${cluster?.[version] ?? ""}`),
 });
 
+const ownKubernetes = {
+  rule: "kubernetes-versions-fit",
+  instead: "`hybrid:cluster.kubernetesVersion`",
+};
+
+/** The version skew that Kubernetes supports. */
+const kubeletMinorsBehind = 3;
+
 const ownAddress = {
   rule: "node-addresses-are-pinned",
   instead: "`hybrid:nodes[].address`, or `primaryIpv4` of a VPS",
 };
 
+/** At home, the node's own address follows the patch, and the rule reads that. */
 const wholeNetwork = {
-  when: "with a whole network",
-  isRefused: (subnets: unknown): boolean =>
-    !toStrings(subnets).every((subnet) => /\/(32|128)$/.test(subnet)),
+  when: "with a whole network on a VPS",
+  isRefused: (subnets: unknown, { site }: Node): boolean =>
+    site === "vps" && !toStrings(subnets).every((subnet) => /\/(32|128)$/.test(subnet)),
 };
 
 const hasKey = (value: unknown, isFound: (key: string, child: unknown) => boolean): boolean =>
@@ -196,12 +208,29 @@ export const ownedFields: readonly OwnedField[] = [
     when: "on an existing machine",
     isRefused: (_value: unknown, node: Node) => valueAt(node, "machine") !== undefined,
   })),
-  ...["machine.kubelet.image", "cluster.apiServer.image"].map((field) => ({
-    field,
-    rule: "kubernetes-versions-fit",
-    instead: "`hybrid:cluster.kubernetesVersion`",
+  {
+    field: "machine.kubelet.image",
+    ...ownKubernetes,
+    when: "with a newer or much older minor version",
+    isRefused: (image, _node, { cluster }) => {
+      const tag = /:(v[\d.]+)/.exec(String(image))?.[1] ?? "";
+      const behind = minorDistance(tag, cluster?.kubernetesVersion ?? tag);
+      return !(behind >= 0 && behind <= kubeletMinorsBehind);
+    },
+  },
+  ...["apiServer", "controllerManager", "scheduler"].map((part) => ({
+    field: `cluster.${part}.image`,
+    ...ownKubernetes,
     ...withOtherTag("kubernetesVersion"),
   })),
+  {
+    field: "cluster.allowSchedulingOnControlPlanes",
+    rule: "pods-can-be-scheduled",
+    furtherRule: "quorum-members-are-odd",
+    instead: "`hybrid:nodes[].workloads`",
+    when: "if pods then have no node",
+    isRefused: (value, node) => value === false && valueAt(node, "workloads") === true,
+  },
   {
     field: "machine.systemDiskEncryption",
     instead: "`hybrid:nodes[].diskEncryption` alone",
@@ -265,5 +294,9 @@ export function patchedFields(settings: Settings): readonly PatchedField[] {
   );
 }
 
-export const ownedFieldFix = ({ field, path, instead }: PatchedField): string =>
-  `remove ${field} from hybrid:${path}, and use ${instead.replaceAll("`", "")}`;
+/** The path of the field in the stack file. A field that is only a kind stands for its whole patch. */
+export const pathOfField = ({ field, path }: PatchedField): string =>
+  `${path}.${field}`.replace(/\]\.[A-Z]\w+/, "]");
+
+export const ownedFieldFix = (patched: PatchedField): string =>
+  `remove hybrid:${pathOfField(patched)}, and use ${patched.instead.replaceAll("`", "")}`;

@@ -36,8 +36,45 @@ describe("a patch of a field that the stack file owns", () => {
     );
 
     expect(problems.map(({ fix }) => fix)).toEqual([
-      expect.stringMatching(/talosPatches\.all\[0\], and use hybrid:sites\.home\.nameservers/),
-      expect.stringMatching(/talosPatches\.all\[1\], and use hybrid:network\.podCidr/),
+      expect.stringMatching(
+        /talosPatches\.all\[0\]\.machine\S+, and use hybrid:sites\.home\.nameservers/,
+      ),
+      expect.stringMatching(/talosPatches\.all\[1\]\.cluster\S+, and use hybrid:network\.podCidr/),
+    ]);
+  });
+
+  const { kubernetesVersion } = settings().cluster;
+  const image = (tag: string) => ({ image: `registry.example.org/part:${tag}` });
+  const lan = { machine: { kubelet: { nodeIP: { validSubnets: ["10.2.0.0/16"] } } } };
+
+  it.each([
+    [{ cluster: { scheduler: image("v1.30.1") } }, [".cluster.scheduler.image"]],
+    [{ cluster: { controllerManager: image(kubernetesVersion) } }, []],
+    [{ machine: { kubelet: image("v1.20.1") } }, [".machine.kubelet.image"]],
+    [{ machine: { kubelet: image(kubernetesVersion.replace(/\d+$/, "999")) } }, []],
+    [lan, []],
+    [{ apiVersion: "v1alpha1", kind: "DHCPv4Config", name: "eth0" }, [""]],
+    [{ apiVersion: "v1alpha1", kind: "HostnameConfig", hostname: "other" }, [".hostname"]],
+  ])("%j at home gets the removal of %j in the same run", (patch, fields) => {
+    const talosPatches = { "talos-pve-cp-0": [nameservers, patch] };
+    const fixes = problemsOf(settingsInput({ talosPatches })).map(({ fix }) => fix);
+
+    expect(fixes.slice(1)).toEqual(
+      fields.map(
+        (field) =>
+          expect.stringContaining(
+            `remove hybrid:talosPatches.talos-pve-cp-0[1]${field},`,
+          ) as unknown,
+      ),
+    );
+  });
+
+  it("leads from a taint on the control planes to `workloads`", () => {
+    const talosPatches = { all: [{ cluster: { allowSchedulingOnControlPlanes: false } }] };
+    const { settings: own } = validate({ ...exampleInput("one-vm"), talosPatches }, features);
+
+    expect(own && patchedFields(own)).toMatchObject([
+      { rule: "pods-can-be-scheduled", instead: "`hybrid:nodes[].workloads`" },
     ]);
   });
 
@@ -90,6 +127,16 @@ describe("a patch of a field that the stack file owns", () => {
   });
 });
 
+it("a whole machine config as a patch gets the keys to remove, and none of its values is printed", () => {
+  const pasted = { version: "v1alpha1", persist: true, cluster: { secret: "quiet" } };
+  const problems = problemsOf(settingsInput({ talosPatches: { all: [pasted] } }));
+
+  expect(problems.map(({ fix }) => fix)).toEqual([
+    expect.stringMatching(/remove (version, persist|persist, version) from hybrid:talosPatches/),
+  ]);
+  expect(JSON.stringify(problems)).not.toContain("quiet");
+});
+
 describe("a discovery service behind the cluster's own Gateway", () => {
   const gateway = { hostnames: ["ai.example.org", "find.example.org"] };
   const endpoint = "https://find.example.org/";
@@ -126,6 +173,7 @@ describe("an override that needs what a new cluster lacks", () => {
     { helmValues: { "cert-manager": { prometheus: { servicemonitor: { enabled: true } } } } },
     { helmValues: { "cert-manager": { global: { priorityClassName: "high" } } } },
     { helmValues: { cilium: { dashboards: { enabled: true, namespace: "monitoring" } } } },
+    { helmValues: { openbao: { global: { serverTelemetry: { prometheusOperator: true } } } } },
     { talosPatches: { all: [rotation] } },
   ])("%j is refused for a new cluster only, and a restore names it", (overrides) => {
     const context = { stack: "main", settings: settings(overrides) };
@@ -134,6 +182,19 @@ describe("an override that needs what a new cluster lacks", () => {
     expect(pathsOf(overrides, running)).toEqual([]);
     expect(unmetNeeds(context, { isNewCluster: true })).toEqual([expect.stringContaining("needs")]);
     expect(unmetNeeds(context, { isNewCluster: false })).toEqual([]);
+  });
+
+  it("is refused if a feature has switched on the metrics of the monitor", () => {
+    const helmValues = { cilium: { prometheus: monitor } };
+    expect(pathsOf({ helmValues, monitoring: {} })).toContain(
+      "helmValues.cilium.prometheus.serviceMonitor.enabled",
+    );
+  });
+
+  it("passes for a chart that the stack does not install", () => {
+    const helmValues = { "hcloud-csi": { metrics: { enabled: true, ...monitor } } };
+    expect(problemsOf({ ...exampleInput("one-vm"), helmValues })).toEqual([]);
+    expect(problemsOf({ ...exampleInput("one-vps"), helmValues })).toHaveLength(1);
   });
 
   it.each([
