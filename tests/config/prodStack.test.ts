@@ -26,7 +26,10 @@ describe("Pulumi.prod.yaml", () => {
     expect(validate(sections).settings?.nodes).toEqual(Object.values(prodNodes));
   });
 
-  test.each(text.match(/# +[a-z]\w*:( .*)?$/gm)?.filter((one) => !one.includes("yours")) ?? [])(
+  // The block of the policy has several lines, and tests/engine/packContents.test.ts switches it on.
+  const comments = text.replace(/# hybrid:policy:[^]*/, "").match(/# +[a-z]\w*:( .*)?$/gm) ?? [];
+
+  test.each(comments.filter((comment) => !comment.includes("yours")))(
     "is valid without the comment mark of '%s'",
     (example) => {
       expect(parseSettings(text.replace(example, example.slice(2)))).not.toEqual(settings());
