@@ -1,5 +1,7 @@
+import { archiverLog } from "../../cli/health/backupSteps";
 import { type Check, type Finding, ok, problem, unknown } from "../../cli/health/checks/check";
 import { deployedCluster } from "../../cli/health/doctor/deployedCluster";
+import { judgedBackups } from "../../cli/health/doctor/judgedBackups";
 import { isUndeployed } from "../../cli/health/doctor/undeployed";
 import { messageOf } from "../../config/base/messageOf";
 import type { SyncResult } from "../../config/base/processes";
@@ -20,17 +22,21 @@ type Exec = (...command: readonly string[]) => Promise<SyncResult>;
 
 const listPods = `kubectl -n ${namespace} get pods`;
 
-async function checkArchive(exec: Exec, cluster: string): Promise<Finding> {
+/** @param isFailing the operator reports that uploads fail */
+async function checkArchive(exec: Exec, cluster: string, isFailing: boolean): Promise<Finding> {
   const subject = `WAL of ${cluster}`;
   const { code, stdout, stderr } = await exec("psql", "-qAtc", archiveAges);
   if (code !== 0) return unknown(subject, stderr.trim(), listPods);
   const [archived = "", waiting = ""] = stdout.trim().split("|");
   const last = archived === "" ? "none is archived yet" : `last archived ${archived} minutes ago`;
-  if (Number(waiting) < maximumWaitMinutes) return ok(subject, last);
+  if (Number(waiting) < maximumWaitMinutes)
+    return isFailing
+      ? problem(subject, `${last}; the last upload failed`, archiverLog(cluster))
+      : ok(subject, last);
   return problem(
     subject,
     `${last}; newer WAL has waited for ${waiting} minutes, and fills the disk`,
-    `kubectl -n ${namespace} logs service/${cluster}-rw -c plugin-barman-cloud --tail=20`,
+    archiverLog(cluster),
   );
 }
 
@@ -59,13 +65,18 @@ const primaries: Check = {
       cluster
         .kubectl(args, { readsOnly: true })
         .catch((error: unknown) => ({ code: 1, stdout: "", stderr: messageOf(error) }));
+    // The primary is asked also if the objects cannot be listed.
+    const { verdicts } = await judgedBackups(context).catch(() => ({ verdicts: [] }));
+    const failing = verdicts
+      .filter(({ isArchiveFailing }) => isArchiveFailing)
+      .map(({ database }) => database);
     const findings = clustersOf(own, settings).map(async ({ name }) => {
       const exec: Exec = (...command) =>
         kubectl(...inPrimary(name, ...command).filter((one) => one !== "-i"));
       // The check of the base backups reports a missing bucket.
       const found = await Promise.all([
         checkDisk(kubectl, exec, name),
-        ...(own.backup ? [checkArchive(exec, name)] : []),
+        ...(own.backup ? [checkArchive(exec, name, failing.includes(name))] : []),
       ]);
       const isNew =
         found.some(({ outcome }) => outcome === "unknown") &&

@@ -2,6 +2,7 @@ import type { Connection } from "../../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { ignoreMissing } from "../../stack/cluster/cluster";
+import { labelOf } from "../../stack/cluster/objects";
 
 type Requests = Pick<Connection, "ask">;
 
@@ -45,24 +46,25 @@ export const maintenanceCronJob = (connection: Requests): Promise<Json | undefin
     .ask({ method: "GET", path: `${batch}/cronjobs/${maintenanceName}` })
     .catch(ignoreMissing);
 
-async function endOfScript(connection: Requests, job: string): Promise<JsonObject> {
-  const pods = await connection.ask({
-    method: "GET",
-    path: `/api/v1/namespaces/${backupNamespace}/pods`,
-    query: { labelSelector: `batch.kubernetes.io/job-name=${job}` },
-  });
-  const [container] = objectsAt(objectsAt(pods, "items")[0], "status", "containerStatuses");
+const jobNameLabel = "batch.kubernetes.io/job-name";
+
+function endOfScript(pods: readonly JsonObject[], job: string): JsonObject {
+  const pod = pods.find((candidate) => labelOf(candidate, jobNameLabel) === job);
+  const [container] = objectsAt(pod, "status", "containerStatuses");
   return objectAt(container, "state", "terminated");
 }
 
-export async function readMaintenance(connection: Requests): Promise<MaintenanceRun | undefined> {
-  const jobs = await connection.ask({ method: "GET", path: `${batch}/jobs` });
-  const last = lastEndOf(jobs, maintenanceName);
+/** The last run among the Jobs and pods of the backup server's namespace. */
+export function maintenanceRunIn(
+  jobs: readonly JsonObject[],
+  pods: readonly JsonObject[],
+): MaintenanceRun | undefined {
+  const last = lastEndOf({ items: jobs }, maintenanceName);
   if (last === undefined) return undefined;
   const job = textAt(last.job, "metadata", "name");
   const repaired: readonly string[] =
     textAt(last.job, "metadata", "annotations", repairedKey).match(/\S+/g) ?? [];
-  const end = last.type === "Failed" ? await endOfScript(connection, job) : {};
+  const end = last.type === "Failed" ? endOfScript(pods, job) : {};
   const faults = [...textAt(end, "message").matchAll(/^(\w+) (\S+)$/gm)].map(
     ([, fault = "", repository = ""]) => ({ fault, repository }),
   );
@@ -73,6 +75,18 @@ export async function readMaintenance(connection: Requests): Promise<Maintenance
     faults: faults.filter(({ repository }) => !repaired.includes(repository)),
     repaired,
   };
+}
+
+export async function readMaintenance(connection: Requests): Promise<MaintenanceRun | undefined> {
+  const jobs = objectsAt(await connection.ask({ method: "GET", path: `${batch}/jobs` }), "items");
+  const run = maintenanceRunIn(jobs, []);
+  if (run === undefined || run.isComplete) return run;
+  const pods = await connection.ask({
+    method: "GET",
+    path: `/api/v1/namespaces/${backupNamespace}/pods`,
+    query: { labelSelector: `${jobNameLabel}=${run.job}` },
+  });
+  return maintenanceRunIn(jobs, objectsAt(pods, "items"));
 }
 
 /** Takes a repository out of the faults of the last run. */

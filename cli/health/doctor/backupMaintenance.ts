@@ -1,11 +1,11 @@
 import { allRepositories } from "../../../components/backup/scripts";
-import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
+import { backupNamespace } from "../../../config/model/backups/server";
 import { type Json, textAt } from "../../../config/base/json";
-import { maintenanceCronJob, readMaintenance } from "../../backups/server/maintenance";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
-import { createdAt } from "../../stack/cluster/objects";
+import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";
+import { runAgain } from "../backupSteps";
 import { type Finding, ok, problem } from "../checks/check";
-import { hoursSince, limitOf } from "./otherBackups";
+import { hoursOld } from "./judgedBackups";
 
 const subject = "verification";
 const kubectl = `kubectl -n ${backupNamespace}`;
@@ -17,13 +17,19 @@ function bucketOf(cronJob: Json): string {
 }
 
 /** Reports each repository in which the last maintenance found a fault, and a maintenance that does not run. */
-export async function checkMaintenance(
-  connection: Parameters<typeof readMaintenance>[0],
-  now: Date,
-): Promise<readonly Finding[]> {
-  const cronJob = await maintenanceCronJob(connection);
-  if (cronJob === undefined) return [];
-  const run = await readMaintenance(connection);
+export function maintenanceFindings(
+  cluster: BackupObjects,
+  verdict: BackupVerdict,
+): readonly Finding[] {
+  const { cronJob = {}, lastRun: run, state, time } = verdict;
+  if (state !== "failed") {
+    const seen = time === undefined ? "no run yet" : `the last run is ${hoursOld(cluster, time)}`;
+    return [
+      isFault(verdict)
+        ? problem(subject, seen, runAgain(cronJob, cluster.time))
+        : ok(subject, seen),
+    ];
+  }
   const logs = `${kubectl} logs job/${run?.job}`;
   const findings = (run?.faults ?? []).map(({ fault, repository }) => {
     if (fault === "damaged") {
@@ -38,14 +44,5 @@ export async function checkMaintenance(
       `check its key, its limit of downloads and its storage class. The error is in: ${logs}`,
     );
   });
-  if (run?.isComplete === false)
-    return [...findings, problem(subject, "the last run failed", logs)];
-  const ageHours = hoursSince(run?.time ?? createdAt(cronJob), now);
-  const seen =
-    run === undefined ? "no run yet" : `the last run is ${ageHours.toFixed(1)} hours old`;
-  if (ageHours > limitOf(cronJob, now)) {
-    const fix = `${kubectl} create job --from=cronjob/${maintenanceName} ${maintenanceName}-${now.getTime()}`;
-    return [...findings, problem(subject, seen, fix)];
-  }
-  return findings.length > 0 ? findings : [ok(subject, seen)];
+  return run?.isComplete ? findings : [...findings, problem(subject, "the last run failed", logs)];
 }

@@ -1,15 +1,25 @@
 import { inventoryOf } from "../../../config/model/backups/inventory";
+import { retentionJob } from "../../../features/postgres/databases";
 import { maximumAgeHours } from "../../backups/age";
 import { type BackupJob, backupJobs } from "../../backups/jobs";
 import { UnavailableError } from "../../base/unavailableError";
 import { RcloneError } from "../../stack/bucket/bucket";
+import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";
+import { archiverLog, retentionLog } from "../backupSteps";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { sharedFolders } from "./bucket";
+import { deployedCluster } from "./deployedCluster";
+import { findingOf, isOfFiles, type JudgedBackups, judgedBackups } from "./judgedBackups";
 import { isUndeployed } from "./undeployed";
 
+const undeployedJob = "its backup is not deployed yet";
+
+const subjectOf = ({ name, settings }: BackupJob): string =>
+  `${name} in ${settings.bucket}/${settings.prefix}`;
+
 async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding> {
-  const { name, settings, pattern, command, schedule } = job;
-  const subject = `${name} in ${settings.bucket}/${settings.prefix}`;
+  const { settings, pattern, command, schedule } = job;
+  const subject = subjectOf(job);
   const limit = maximumAgeHours(settings.cron, context.now);
   if (limit === undefined) {
     const fix = "set cron to five fields that match a date, in UTC, such as '23 3 * * *'";
@@ -20,7 +30,7 @@ async function checkAge(context: CheckContext, job: BackupJob): Promise<Finding>
     if ((await context.state.outputs())["kubeconfig"] === undefined)
       return ok(subject, "no backup, because the cluster is not deployed yet");
     return schedule !== undefined && (await isUndeployed(context, schedule))
-      ? ok(subject, "its backup is not deployed yet")
+      ? ok(subject, undeployedJob)
       : problem(subject, "no backup", command);
   }
   const ageHours = (context.now.getTime() - newest) / 3_600_000;
@@ -47,17 +57,84 @@ function missingJobs({ settings }: CheckContext): readonly Finding[] {
   ].map((finding) => ({ ...finding, isUnset: true }));
 }
 
+const checkBucket = (context: CheckContext, job: BackupJob): Promise<Finding> =>
+  checkAge(context, job).catch((error: unknown) => {
+    if (!(error instanceof UnavailableError)) throw error;
+    const finding = error instanceof RcloneError && error.isMissing ? problem : unknown;
+    return finding(job.name, error.problem, error.fix);
+  });
+
+/** This check also runs where only the bucket can be reached, as in CI. */
+const judgedIfReachable = (
+  context: CheckContext,
+): Promise<JudgedBackups | "undeployed" | "unread"> =>
+  deployedCluster(context)
+    .then<JudgedBackups | "undeployed">((cluster) =>
+      cluster ? judgedBackups(context) : "undeployed",
+    )
+    .catch(() => "unread");
+
+const isOfJob = ({ key }: BackupVerdict, { schedule }: BackupJob): boolean =>
+  key === `${schedule?.namespace}/${schedule?.name}`;
+
+/** A second base backup would only wait for the one that does not end. */
+function fixOf(verdict: BackupVerdict, command = `hybrid backup ${verdict.owner}`): string {
+  const { database, isArchiveFailing, unfinishedSince } = verdict;
+  return database && (isArchiveFailing || unfinishedSince) ? archiverLog(database) : command;
+}
+
+const withoutVerdict = (finding: Finding): Finding =>
+  finding.outcome === "ok" && finding.seen !== undeployedJob
+    ? {
+        ...finding,
+        seen: `${finding.seen}; its last job is not checked, because the cluster cannot be read`,
+      }
+    : finding;
+
+/** A fault of a job whose files this check does not list. */
+function otherFault(cluster: BackupObjects, verdict: BackupVerdict): Finding {
+  if (verdict.kind !== retentionJob)
+    return findingOf(cluster, verdict, verdict.owner, fixOf(verdict));
+  const fault = verdict.state === "failed" ? "has failed" : "is overdue";
+  return problem(
+    retentionJob,
+    `the deletion of PostgreSQL's expired backups ${fault}`,
+    retentionLog,
+  );
+}
+
+/** The files in a bucket can add a problem to the verdicts on the cluster, and never remove one. */
+async function checkJobs(context: CheckContext): Promise<readonly Finding[]> {
+  const jobs = backupJobs(context.settings);
+  if (jobs.length === 0) return [];
+  const [judged, ...looks] = await Promise.all([
+    judgedIfReachable(context),
+    ...jobs.map(async (job) => ({ job, finding: await checkBucket(context, job) })),
+  ]);
+  if (judged === "undeployed") return looks.map(({ finding }) => finding);
+  if (judged === "unread") return looks.map(({ finding }) => withoutVerdict(finding));
+  const { cluster, verdicts } = judged;
+  const faults = verdicts.filter((verdict) => isOfFiles(verdict) && isFault(verdict));
+  const ofJobs = looks.flatMap(({ job, finding }) => {
+    const fault = faults.find((verdict) => isOfJob(verdict, job));
+    const isUnread = job.schedule?.kind === "ScheduledBackup" && cluster.unread.databases;
+    if (fault === undefined) return isUnread ? withoutVerdict(finding) : finding;
+    const ofCluster = findingOf(cluster, fault, subjectOf(job), fixOf(fault, job.command));
+    // A bucket that cannot be listed has a fix of its own.
+    return finding.subject === ofCluster.subject ? ofCluster : [finding, ofCluster];
+  });
+  const others = faults
+    .filter((verdict) => !jobs.some((job) => isOfJob(verdict, job)))
+    .map((verdict) => otherFault(cluster, verdict));
+  return [...ofJobs, ...others];
+}
+
 /** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */
 export const copies: Check = {
   name: "copies",
-  run: async (context) => {
-    const findings = backupJobs(context.settings).map((job) =>
-      checkAge(context, job).catch((error: unknown) => {
-        if (!(error instanceof UnavailableError)) throw error;
-        const finding = error instanceof RcloneError && error.isMissing ? problem : unknown;
-        return finding(job.name, error.problem, error.fix);
-      }),
-    );
-    return [...missingJobs(context), ...sharedFolders(context), ...(await Promise.all(findings))];
-  },
+  run: async (context) => [
+    ...missingJobs(context),
+    ...sharedFolders(context),
+    ...(await checkJobs(context)),
+  ],
 };

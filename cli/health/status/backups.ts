@@ -1,179 +1,62 @@
-import { ownerLabel } from "../../../config/model/backups/buckets";
-import { reportsConfigMap, reportsOf } from "../../../config/model/backups/reports";
 import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
-import {
-  databasesOf,
-  namespace as databaseNamespace,
-  retentionJob,
-} from "../../../features/postgres/databases";
-import { maximumAgeHours } from "../../backups/age";
-import { platformJobs } from "../../backups/jobs";
+import { retentionJob } from "../../../features/postgres/databases";
 import { groupBy } from "../../base/groupBy";
 import { ageText } from "../../base/terminal/amounts";
-import { isVolumeBackup } from "../../stack/cluster/cronJob";
+import { nameOf } from "../../stack/cluster/objects";
 import {
-  conditionOf,
-  controllerOf,
-  createdAt,
-  findNamed,
-  hasCondition,
-  labelOf,
-  nameOf,
-  namespaceOf,
-  qualifiedName,
-} from "../../stack/cluster/objects";
-import { claimKey, type RunningBackup } from "../runningBackups";
-import { daySeconds, type StatusContext } from "./context";
+  type BackupVerdict,
+  claimsKind,
+  isFault,
+  isOfSharedJob,
+  judgeBackups,
+} from "../backupJudge";
+import { archiverLog, retentionLog, runAgain } from "../backupSteps";
+import type { RunningBackup } from "../runningBackups";
+import type { StatusContext } from "./context";
 import { platformParts } from "./platformParts";
-import {
-  type BackupStatus,
-  type Problem,
-  type Report,
-  type ServiceStatus,
-  worstOf,
-} from "./report";
+import { type Problem, type Report, type ServiceStatus, worstOf } from "./report";
 
-/* The last backups, as the objects of the snapshot record them. It reads no bucket. */
-
-interface Found extends Omit<BackupStatus, "ageSeconds"> {
-  /** Its name for `hybrid backup`: a namespace, or a part of the platform. */
-  readonly owner: string;
-  /** That of its `RunningBackup`. */
-  readonly key?: string;
-}
-
-/** The owners of the platform's CronJobs, by `<namespace>/<name>`. */
-const platformOwners: ReadonlyMap<string, string> = new Map(
-  Object.entries(platformJobs).map(([owner, { namespace, name }]) => [
-    `${namespace}/${name}`,
-    owner,
-  ]),
-);
-
-const latest = (times: readonly string[]): string => times.toSorted().at(-1) ?? "";
-
-const limits = new Map<string, number>();
-
-function limitSeconds(cron: string, now: number): number {
-  const limit = limits.get(cron) ?? (maximumAgeHours(cron, new Date(now)) ?? Infinity) * 3_600;
-  limits.set(cron, limit);
-  return limit;
-}
-
-/** What a CronJob backs up. */
-function subjectOf(
+function faultOf(
   { cluster }: StatusContext,
-  cronJob: Json,
-): Pick<Found, "owner" | "kind"> | undefined {
-  const namespace = namespaceOf(cronJob);
-  const part = platformOwners.get(qualifiedName(cronJob));
-  if (part !== undefined) return { owner: part, kind: "snapshot" };
-  if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
-  if (qualifiedName(cronJob) === `${backupNamespace}/${maintenanceName}`)
-    return { owner: namespace, kind: maintenanceName };
-  if (qualifiedName(cronJob) === `${databaseNamespace}/${retentionJob}`)
-    return { owner: namespace, kind: retentionJob };
-  const owner = labelOf(cronJob, ownerLabel);
-  if (owner === "" || cluster.isOfTenant(namespace)) return undefined;
-  return { owner, kind: labelOf(cronJob, "hybrid.cluster/backup-kind") };
-}
-
-function ofCronJob(context: StatusContext, cronJob: JsonObject): readonly Found[] {
-  const { cluster } = context;
-  const [namespace, name] = [namespaceOf(cronJob), nameOf(cronJob)];
-  const subject = subjectOf(context, cronJob);
-  if (subject === undefined) return [];
-  const jobs = cluster
-    .in(namespace, "jobs")
-    .filter((job) => textAt(controllerOf(job), "name") === name);
-  const ends = (type: string): readonly string[] =>
-    jobs.map((job) => textAt(conditionOf(job, type), "lastTransitionTime"));
-  const time = latest([textAt(cronJob, "status", "lastSuccessfulTime"), ...ends("Complete")]);
-  const age = cluster.secondsSince(time || createdAt(cronJob));
-  const isOld = age > limitSeconds(textAt(cronJob, "spec", "schedule"), cluster.time);
-  const state = latest(ends("Failed")) > time ? "failed" : isOld ? "overdue" : "ok";
-  // A maintenance that succeeds is no backup.
-  if ([maintenanceName, retentionJob].includes(subject.kind) && state === "ok") return [];
-  return [{ ...subject, key: qualifiedName(cronJob), state, ...(time && { time }) }];
-}
-
-/** One CronJob backs up the claims of many namespaces, and reports the result for each. */
-function ofReports({ cluster, settings }: StatusContext): readonly Found[] {
-  const reports = reportsOf(findNamed(cluster.lists.backupReports, reportsConfigMap));
-  const { cron } = settings.appBackups ?? {};
-  if (cron === undefined || settings.backup === undefined) return [];
-  return reports
-    .filter(({ isGone }) => !isGone)
-    .map(({ owner, kind, name, lastSuccess: time, error }) => {
-      const isOld =
-        time !== undefined && cluster.secondsSince(time) > limitSeconds(cron, cluster.time);
-      const state = error === undefined ? (isOld ? "overdue" : "ok") : "failed";
-      const claim = { owner, kind, name };
-      return { ...claim, key: claimKey(claim), state, ...(time && { time }) };
-    });
-}
-
-/** The condition is also false while a base backup runs. */
-function ofDatabase(
-  { cluster }: StatusContext,
-  object: Json | undefined,
-  owner: string,
-): readonly Found[] {
-  if (!objectsAt(object, "spec", "plugins").some(({ isWALArchiver }) => isWALArchiver)) return [];
-  const base = conditionOf(object, "LastBackupSucceeded");
-  const hasFailed =
-    textAt(base, "reason") === "LastBackupFailed" ||
-    hasCondition(object, "ContinuousArchiving", "False");
-  const time = textAt(base, "status") === "True" && textAt(base, "lastTransitionTime");
-  const first = cluster.secondsSince(createdAt(object ?? null)) > daySeconds ? "overdue" : "ok";
-  const state = hasFailed ? "failed" : base === undefined ? first : "continuous";
-  return [{ owner, kind: "database", state, ...(time && { time }) }];
-}
-
-function ofDatabases(context: StatusContext): readonly Found[] {
-  const { cluster, settings } = context;
-  const clusters = cluster.in(databaseNamespace, "databases");
-  if (clusters.length === 0) return [];
-  return databasesOf(settings).flatMap(({ app, cluster: name }) =>
-    ofDatabase(context, findNamed(clusters, name), app),
-  );
-}
-
-function problemOf({ cluster }: StatusContext, found: Found): readonly Problem[] {
-  const { owner, kind, name, state, time } = found;
-  if (state !== "failed" && state !== "overdue") return [];
-  const problem = { kind: "backup", state: "degraded" } as const;
+  verdict: BackupVerdict,
+): Pick<Problem, "cause" | "next"> {
+  const { owner, kind, name, state, time, cronJob = {}, database = "", unfinishedSince } = verdict;
+  const fault = state === "failed" ? "has failed" : "is overdue";
   if (kind === maintenanceName) {
-    const cause = `the check of the backups ${state === "failed" ? "has failed, or has found damage" : "is overdue"}`;
-    return [{ ...problem, cause, next: "hybrid doctor --only app-backups" }];
+    const cause = `the check of the backups ${fault}${state === "failed" ? ", or has found damage" : ""}`;
+    return { cause, next: "hybrid doctor --only app-backups" };
   }
   if (kind === retentionJob) {
-    const cause = `the deletion of expired backups ${state === "failed" ? "has failed" : "is overdue"}, so the bucket grows`;
-    return [
-      {
-        ...problem,
-        cause,
-        next: `kubectl -n ${owner} logs -l 'job-name,!cnpg.io/cluster' --tail=20`,
-      },
-    ];
+    const cause = `the deletion of expired backups ${fault}, so the bucket grows`;
+    return { cause, next: retentionLog };
+  }
+  if (kind === claimsKind) {
+    const cause = `the job ${nameOf(cronJob)}, which backs up claims, ${fault}`;
+    return { cause, next: runAgain(cronJob, cluster.time) };
   }
   const what = kind === "snapshot" ? owner : `the ${[kind, name].join(" ").trim()} of ${owner}`;
-  const since =
-    time === undefined ? "" : `; the last good one ended ${ageText(cluster.secondsSince(time))}`;
-  const cause =
-    state === "failed"
-      ? `the last backup of ${what} has failed`
-      : `the backup of ${what} is overdue`;
-  return [{ ...problem, cause: cause + since, next: `hybrid backup ${owner}` }];
+  const ago = (timestamp: string): string => ageText(cluster.secondsSince(timestamp));
+  if (state === "overdue" && unfinishedSince !== undefined) {
+    const cause = `a base backup of ${what} began ${ago(unfinishedSince)}, and none has ended since`;
+    return { cause, next: archiverLog(database) };
+  }
+  const since = time === undefined ? "" : `; the last good one ended ${ago(time)}`;
+  const cause = `the ${state === "failed" ? "last " : ""}backup of ${what} ${fault}${since}`;
+  return { cause, next: `hybrid backup ${owner}` };
 }
+
+const problemOf = (context: StatusContext, verdict: BackupVerdict): Problem => ({
+  kind: "backup",
+  state: "degraded",
+  ...faultOf(context, verdict),
+});
 
 /** Data without pods has no row, so that of the backup server gets its problem. */
 function byRow(
   { cluster, settings }: StatusContext,
   report: Report,
-  all: readonly Found[],
-): ReadonlyMap<string, readonly Found[]> {
+  all: readonly BackupVerdict[],
+): ReadonlyMap<string, readonly BackupVerdict[]> {
   const rows = new Set([...report.platform, ...report.applications].map(({ name }) => name));
   const parts = all.every(({ owner }) => rows.has(owner)) ? [] : platformParts(settings);
   return groupBy(all, ({ owner, state, progress }) => {
@@ -187,15 +70,20 @@ function byRow(
   });
 }
 
-/** A claim has no report before the end of its first backup. */
-function withProgress(all: readonly Found[], running: readonly RunningBackup[]): readonly Found[] {
-  const first = running.flatMap(({ key, claim }): readonly Found[] =>
-    claim && !all.some((one) => one.key === key) ? [{ ...claim, key, state: "ok" }] : [],
-  );
-  return [...all, ...first].map((one) => {
-    const { progress } = running.find(({ key }) => key === one.key) ?? {};
-    return progress ? { ...one, progress, state: one.state === "ok" ? "ok" : "running" } : one;
-  });
+/** The rows that the faults need, and the report lacks. */
+function missingRows(
+  { cluster }: StatusContext,
+  report: Report,
+  found: ReadonlyMap<string, readonly BackupVerdict[]>,
+): readonly ServiceStatus[] {
+  const rows = [...report.platform, ...report.applications].map(({ name }) => name);
+  const counts = { version: "", urls: [], readyPods: 0, wantedPods: 0 };
+  return [...found]
+    .filter(([name, verdicts]) => !rows.includes(name) && verdicts.some(isFault))
+    .map(([name]) => {
+      const source = cluster.isOfTenant(name) ? "tenant" : "stack";
+      return { name, source, state: "ready", problems: [], ...counts };
+    });
 }
 
 /** Adds the backups to the rows. One that has failed or is overdue is a problem, unless the next one is under way. */
@@ -205,16 +93,15 @@ export function withBackups(
   running: readonly RunningBackup[],
 ): Report {
   const { cluster } = context;
-  const all = [
-    ...cluster.lists.cronJobs.flatMap((one) => ofCronJob(context, one)),
-    ...ofDatabases(context),
-    ...ofReports(context),
-  ];
-  const found = byRow(context, report, withProgress(all, running));
+  // A job that serves other backups is no backup of its own row.
+  const verdicts = judgeBackups(cluster, context.settings, running).filter(
+    (verdict) => !isOfSharedJob(verdict) || isFault(verdict),
+  );
+  const found = byRow(context, report, verdicts);
   const add = (service: ServiceStatus): ServiceStatus => {
     const own = found.get(service.name);
     if (own === undefined) return service;
-    const problems = own.flatMap((one) => problemOf(context, one));
+    const problems = own.filter(isFault).map((verdict) => problemOf(context, verdict));
     return {
       ...service,
       state: problems.length > 0 ? worstOf([service.state, "degraded"]) : service.state,
@@ -231,9 +118,10 @@ export function withBackups(
       })),
     };
   };
+  const missing = groupBy(missingRows(context, report, found), ({ source }) => source);
   return {
     ...report,
-    platform: report.platform.map(add),
-    applications: report.applications.map(add),
+    platform: [...report.platform, ...(missing.get("stack") ?? [])].map(add),
+    applications: [...report.applications, ...(missing.get("tenant") ?? [])].map(add),
   };
 }

@@ -4,10 +4,16 @@ import { Application } from "../../../cli/stack/cluster/application";
 import { runStep } from "../../../cli/stack/cluster/job";
 import { serverTemplate } from "../../../cli/backups/server/jobs";
 import { readMaintenance } from "../../../cli/backups/server/maintenance";
-import { checkAppBackup } from "../../../cli/health/doctor/appBackups";
-import { checkMaintenance } from "../../../cli/health/doctor/backupMaintenance";
+import { judgeCronJob } from "../../../cli/health/backupJudge";
+import { appBackupFindings } from "../../../cli/health/doctor/appBackups";
+import { readBackupObjects } from "../../../cli/health/doctor/judgedBackups";
 import { Connection } from "../../../components/kubernetes/connection";
-import { backupNamespace, repositoryUrl, serverPort } from "../../../config/model/backups/server";
+import {
+  backupNamespace,
+  maintenanceName,
+  repositoryUrl,
+  serverPort,
+} from "../../../config/model/backups/server";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { program, root } from "../../../config/base/root";
@@ -184,12 +190,25 @@ export class VolumeStage implements DaemonStage {
   }
 
   public async findings(): Promise<readonly string[]> {
-    const findings = await checkMaintenance(this.api, new Date());
+    const findings = await this.#findingsOf(backupNamespace, maintenanceName);
     return findings.flatMap((one) => (one.outcome === "ok" ? [] : [`${one.subject}: ${one.seen}`]));
   }
 
   public async doctor(app: string, daysLater = 0): Promise<string> {
-    const now = new Date(Date.now() + daysLater * 86_400_000);
-    return (await checkAppBackup(this.api, app, now)).outcome;
+    return (await this.#findingsOf(app, "backup", daysLater)).map(({ outcome }) => outcome).join();
+  }
+
+  /** What the doctor reports about a CronJob. */
+  async #findingsOf(namespace: string, name: string, daysLater = 0) {
+    const snapshot = await readBackupObjects(this.api);
+    const secondsSince = snapshot.secondsSince.bind(snapshot);
+    const cluster = Object.assign(snapshot, {
+      secondsSince: (time: string) => secondsSince(time) + daysLater * 86_400,
+    });
+    return cluster
+      .in(namespace, "cronJobs")
+      .filter((cronJob) => textAt(cronJob, "metadata", "name") === name)
+      .flatMap((cronJob) => judgeCronJob(cluster, cronJob))
+      .flatMap((verdict) => appBackupFindings(cluster, verdict));
   }
 }

@@ -266,7 +266,7 @@ describe("hybrid status", () => {
     ["backup FAILED", job("Failed", 120), succeeded(5 * hours), []],
     ["backup OVERDUE", [], succeeded(50 * hours), []],
     [
-      "backup 5 h ago",
+      "no backup yet",
       [],
       succeeded(5 * hours),
       [archiver, conditions("LastBackupSucceeded", "False", { reason: "BackupStarted" })],

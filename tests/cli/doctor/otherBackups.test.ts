@@ -1,14 +1,16 @@
-import { checkOtherBackups, runningKeys } from "../../../cli/health/doctor/otherBackups";
+import type { CheckContext } from "../../../cli/health/checks/check";
+import { appBackups } from "../../../cli/health/doctor/appBackups";
+import { extended } from "../../../cli/stack/context";
 import { backupLabel } from "../../../components/backup/names";
 import { reportsPath } from "../../../config/model/backups/reports";
 import type { Json, JsonObject } from "../../../config/base/json";
 import { closeFakes } from "../../support/fakeCluster";
+import { ago } from "../../support/statusCluster";
 import { BackupCluster, bucket } from "../backups/cluster";
 
 afterEach(closeFakes);
 
-const now = new Date("2026-03-10T12:00:00Z");
-const [today, old] = ["2026-03-10T03:20:00Z", "2026-03-01T03:20:00Z"];
+const [today, old] = [ago(9 * 3_600), ago(225 * 3_600)];
 const cronJobs = (namespace: string): string => `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
 
 const cronJob = (name: string, lastSuccessfulTime: string, labels: JsonObject = {}) => ({
@@ -22,8 +24,15 @@ async function findings(objects: Readonly<Record<string, JsonObject>>) {
   for (const [path, object] of Object.entries(objects)) cluster.api.set(path, object);
   cluster.answer = ({ path }) =>
     path.endsWith("/log") ? "[1:00] 3 files 5 B, 0 errors\n" : undefined;
-  const api = cluster.context().cluster;
-  const all = await checkOtherBackups(api, now, await runningKeys(api));
+  const own = cluster.context();
+  const context = extended(own, {
+    administrator: () => Promise.resolve({ cluster: own.cluster }),
+    state: {
+      outputs: () => Promise.resolve({ kubeconfig: "" }),
+      overview: () => Promise.resolve({ deployment: { resources: [] } }),
+    },
+  });
+  const all = await appBackups.run(context as unknown as CheckContext);
   return all.map(({ outcome, subject, seen, fix = "" }) => [outcome, subject, seen, fix].join("|"));
 }
 
@@ -55,7 +64,7 @@ it("names each claim whose backup has failed or is too old, but no deleted one",
   );
   expect(await findings(objects)).toEqual([
     expect.stringMatching(/^problem\|blog\/full\|.* failed: exceeded[ -~]+\|hybrid backup blog$/),
-    expect.stringMatching(/^problem\|blog\/stale\|.* 224.7 hours old\|hybrid backup blog$/),
+    expect.stringMatching(/^problem\|blog\/stale\|.* 225.0 hours old\|hybrid backup blog$/),
   ]);
 });
 

@@ -1,0 +1,19 @@
+import { type Json, objectsAt, textAt } from "../../config/base/json";
+import { namespace as databaseNamespace } from "../../features/postgres/databases";
+import { nameOf, namespaceOf } from "../stack/cluster/objects";
+
+/* The steps for a fault of a backup that `status` and `doctor` both print. */
+
+export const archiverLog = (database: string): string =>
+  `kubectl -n ${databaseNamespace} logs service/${database}-rw -c plugin-barman-cloud --tail=20`;
+
+export const retentionLog = `kubectl -n ${databaseNamespace} logs -l 'job-name,!cnpg.io/cluster' --tail=20`;
+
+/** A Job that is created by hand ignores the `concurrencyPolicy`, so it would run beside an active one. */
+export function runAgain(cronJob: Json, time: number): string {
+  const [kubectl, name] = [`kubectl -n ${namespaceOf(cronJob)}`, nameOf(cronJob)];
+  const [active] = objectsAt(cronJob, "status", "active");
+  return active === undefined
+    ? `${kubectl} create job --from=cronjob/${name} ${name}-${Math.floor(time)}`
+    : `a run has not ended: ${kubectl} describe job ${textAt(active, "name")}`;
+}
