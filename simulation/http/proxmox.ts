@@ -1,6 +1,7 @@
 import { prefixLengthOf } from "../../config/base/cidr";
 import { ProxmoxCluster } from "../proxmox/cluster";
 import { getHost, hosts, isHostDown, type ProxmoxHost } from "../proxmox/home";
+import { listPciDevices } from "../proxmox/pciDevices";
 import { checkPrivileges, hasPrivilege } from "../proxmox/permissions";
 import { setting } from "../settings";
 import type { Store } from "../store";
@@ -99,6 +100,8 @@ const routes: Routes<Call> = {
   "GET nodes": ({ cluster }) => listedHosts(cluster),
   "GET nodes/*/network": ({ cluster }, host) =>
     interfacesOf(cluster, getHost(cluster.store, host), lanOf(cluster)),
+  "GET nodes/*/hardware/pci": ({ cluster, sent }, host) =>
+    listPciDevices(cluster, host, sent["pci-class-blacklist"]?.split(/[,; ]/).filter(Boolean)),
   "GET nodes/*/dns": ({ cluster }, host) => {
     checkPrivileges(cluster, `/nodes/${host}`, "Sys.Audit");
     return Object.fromEntries(

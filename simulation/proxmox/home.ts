@@ -17,6 +17,8 @@ export interface PciDevice {
   readonly id: string;
   readonly subsystemId: string;
   readonly iommuGroup: number;
+  /** The class of each function, such as `0x010802`. Default: those of a graphics card. */
+  readonly classes?: readonly string[];
 }
 
 export type ContentType = "images" | "import" | "iso";

@@ -9,6 +9,7 @@ import {
   updateMapping,
 } from "../../proxmox/hostObjects";
 import type { PciMapping } from "../../proxmox/objects";
+import { listPciDevices } from "../../proxmox/pciDevices";
 import { hasPrivilege } from "../../proxmox/permissions";
 import type { Store } from "../../store";
 import { VendorError } from "../../vendorError";
@@ -176,6 +177,20 @@ export function proxmoxve(world: Store): ProviderModel {
     name: "proxmoxve",
     resource: withOfficialBehavior(proxmoxveTable, Object.fromEntries(models)),
     functions: {
+      "proxmoxve:hardware/getPci:getPci": async ({ args, ...subject }) => {
+        const host = text(args["nodeName"]) ?? "";
+        const { pciClassBlacklists } = args;
+        const blacklist = pciClassBlacklists === undefined ? undefined : texts(pciClassBlacklists);
+        const context = { ...subject, type: "PCI devices", name: host };
+        const listed = await new Requests(accessOf(subject.config), context).send("list", (api) =>
+          listPciDevices(api, host, blacklist),
+        );
+        const devices = listed.map(({ iommugroup, ...same }) => ({
+          ...same,
+          iommuGroup: iommugroup,
+        }));
+        return { ...args, devices };
+      },
       "proxmoxve:index/getVmsLegacy:getVmsLegacy": async ({ args, ...subject }) => {
         const tags = texts(args["tags"]);
         const context = { ...subject, type: "VMs", name: tags.join(",") };

@@ -29,6 +29,7 @@ func main() {
 			"proxmox_virtual_environment_vm":   {Tok: "proxmoxve:index/vmLegacy:VmLegacy"},
 		},
 		DataSources: map[string]*tfbridge.DataSourceInfo{
+			"proxmox_hardware_pci":            {Tok: "proxmoxve:hardware/getPci:getPci"},
 			"proxmox_virtual_environment_vms": {Tok: "proxmoxve:index/getVmsLegacy:getVmsLegacy"},
 		},
 	}, provider.ProxmoxVirtualEnvironment(), fwprovider.New(version)())
