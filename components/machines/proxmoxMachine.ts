@@ -14,6 +14,7 @@ import {
 import { highAvailability } from "./highAvailability";
 import type { Machine, MachineOptions } from "./machine";
 import { listVms, rejectStaleHost } from "./movedVms";
+import { rejectSharedIommuGroup } from "./sharedIommuGroup";
 import { systemDiskError, systemDiskInterface } from "./systemDisk";
 import { rejectUnreadVm } from "./unsafeUpdates";
 
@@ -32,7 +33,7 @@ function gpuMapping(
   node: HomeNodeSettings,
   gpu: NonNullable<HomeNodeSettings["gpu"]>,
   proxmoxNode: string,
-  parent: pulumi.Resource,
+  opts: pulumi.CustomResourceOptions,
 ): proxmox.hardware.mapping.Pci {
   const { pciPath, deviceId, subsystemId, iommuGroup } = gpu;
   return new proxmox.hardware.mapping.Pci(
@@ -41,7 +42,7 @@ function gpuMapping(
       name: gpuMappingName(node),
       maps: [{ id: deviceId, subsystemId, iommuGroup, node: proxmoxNode, path: pciPath }],
     },
-    { parent },
+    opts,
   );
 }
 
@@ -55,7 +56,13 @@ export function proxmoxMachine(
   const { clusterName, home, imageId } = args;
   const { bridge, vlanId, diskDatastore, endpoint } = home.proxmox;
   const proxmoxNode = hostOf(node, { home });
-  const mapping = node.gpu && gpuMapping(node, node.gpu, proxmoxNode, parent);
+  const { gpu } = node;
+  const gpuChecks = gpu
+    ? [rejectSharedIommuGroup(node.name, { gpu, host: proxmoxNode, endpoint }, parent)]
+    : [];
+  // A changed mapping gives the VM another card at its next start.
+  const mappingHooks = { beforeCreate: gpuChecks, beforeUpdate: gpuChecks };
+  const mapping = gpu && gpuMapping(node, gpu, proxmoxNode, { parent, hooks: mappingHooks });
   const vm = new proxmox.VmLegacy(
     node.name,
     {
@@ -123,6 +130,7 @@ export function proxmoxMachine(
       parent,
       hooks: {
         ...opts.hooks,
+        ...(gpu && { beforeCreate: [...gpuChecks, ...(opts.hooks?.beforeCreate ?? [])] }),
         // Before the gate waits for the control planes.
         beforeUpdate: [
           rejectStaleHost(node.name, () => listVms(clusterName, endpoint, parent)),

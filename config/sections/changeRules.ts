@@ -295,6 +295,7 @@ const rules = {
   "nodes[].gpu.memoryMiB": inPlace,
   "nodes[].gpu.driverBranch": upgrade,
   "nodes[].gpu.allowReboot": inPlace,
+  "nodes[].gpu.allowSharedIommuGroup": inPlace,
 
   "certificates.email": inPlace,
   "certificates.environment": { ...inPlace, note: "Issues all certificates again." },

@@ -108,6 +108,12 @@ const gpu = z.strictObject({
     .describe(
       "Whether `hybrid up` can reboot this node. Otherwise a change that needs a reboot fails, because the GPU may not work after a reset.",
     ),
+  allowSharedIommuGroup: z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether the GPU can share its IOMMU group with other devices, which the host loses when the VM starts. Otherwise a disk controller or a network card in the group stops the creation of the VM. Default: false.",
+    ),
 });
 
 const vmId = z.int().min(100).max(999_999_999);

@@ -156,9 +156,9 @@ describe("HybridCluster", () => {
       "talos-vps-cp-0": gated,
       "talos-vps-cp-1": gated,
       "talos-pve-cp-0": gated,
-      // Only the check of the VM's host.
+      // Only the checks of the VM's host and of its GPU.
       "talos-pve-worker-0": ["beforeUpdate"],
-      "talos-pve-gpu-0": ["beforeUpdate"],
+      "talos-pve-gpu-0": ["beforeCreate", "beforeUpdate"],
     });
   });
 

@@ -1,15 +1,17 @@
 import { deployedStackOf } from "../../../config/deployed/changes/deployedSettings";
 import { fixedSettingProblems } from "../../../config/deployed/changes/fixedSettings";
+import { hasGpu } from "../../../config/model/nodes/labels";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
 import type { Loss } from "../../backups/loss/loss";
 import { maskSecrets } from "../../base/terminal/printable";
 import { foreignLan, soldOut } from "../../deploy/nodes/newMachines";
-import { findingText } from "../../health/checks/check";
+import { type CheckContext, findingText } from "../../health/checks/check";
 import { runChecks } from "../../health/checks/runChecks";
 import { bucket } from "../../health/doctor/bucket";
 import { hetznerTokens } from "../../health/doctor/hetznerTokens";
+import { iommuGroups } from "../../health/doctor/iommuGroups";
 import { proxmoxHosts } from "../../health/doctor/proxmoxHosts";
 import { proxmoxToken } from "../../health/doctor/proxmoxToken";
 import { secretsSet } from "../../health/doctor/secretsSet";
@@ -87,6 +89,19 @@ export async function roomNotes(
   const kept = loss?.storage.claims.filter((one) => !loss.lostClaims.includes(qualifiedName(one)));
   const findings = await claimsWithoutRoom(run, () => Promise.resolve(kept ?? []));
   return findings.map((one) => `warning: ${findingText(one)}`);
+}
+
+/** A GPU that shares its IOMMU group only warns. @param created the nodes that get a new machine */
+export async function gpuNotes(
+  run: CheckContext,
+  created: readonly string[],
+): Promise<readonly string[]> {
+  if (!run.settings.nodes.some((node) => hasGpu(node) && created.includes(node.name))) return [];
+  return (await runChecks(run, [iommuGroups]))
+    .filter(
+      ({ outcome, node }) => outcome !== "ok" && (node === undefined || created.includes(node)),
+    )
+    .map((finding) => `warning: ${findingText(finding)}`);
 }
 
 /** The edits of the stack file that the surviving resources cannot take, such as another datastore for the volumes. */

@@ -31,7 +31,7 @@ import { withDataDisks } from "./newDataDisks";
 import { assumptionNotes, erasureNotes } from "./ownMachines";
 import { deployedAppsIn, mainImagesIn, pendingEditsOf } from "./pendingEdits";
 import { endedPrices, type Proposal } from "./proposal";
-import { refusedEdits, roomNotes, unmetRequirements } from "./requirements";
+import { gpuNotes, refusedEdits, roomNotes, unmetRequirements } from "./requirements";
 import { surveyShares, survivalNotes } from "./shares";
 import type { StackEdits } from "./stackEdits";
 import { askVendors } from "./vendors";
@@ -252,6 +252,7 @@ async function propose(
       ...notesOf(verdict, lost),
       ...harmless,
       ...(await roomNotes(run, data)),
+      ...(await gpuNotes(run, created)),
       ...(isNewCluster ? [] : ofShares),
       ...survivalNotes(data),
       ...newDataDisks.map(

@@ -7,9 +7,11 @@ import { checksFor } from "../../health/doctor";
 import { skippable } from "./skippableChecks";
 
 /** The checks that can pass before a first deployment. */
-const required = ["secrets", "lock", ...skippable];
-/** Pulumi Cloud has no lock files, not every server sends its time, and not every machine reaches a NAS. */
-const mayBeUnknown = ["lock", "clock", "bucket"];
+const required = ["secrets", "lock", "iommu", ...skippable];
+/** Pulumi Cloud has no lock files, not every server sends its time, not every machine reaches a NAS, and not every token lists PCI devices. */
+const mayBeUnknown = ["lock", "clock", "bucket", "iommu"];
+/** Of the required checks, these also show their findings that do not stop a deployment. */
+const alsoWarn = ["machines", "iommu"];
 /** `hybrid up` installs the tools, refuses placeholders, renews the certificates and backs up the state. */
 const covered = ["versions", "placeholders", "certificates", "state-backup"];
 /** Their results do not depend on a deployment. */
@@ -53,7 +55,7 @@ export async function checkRequirements(
     .map((result) => ({ ...result, seen: maskSecrets(result.seen, secrets) }));
   const stopping = findings.filter(stopsDeployment);
   if (stopping.length === 0)
-    return findings.filter(({ check }) => check === "machines" || !required.includes(check));
+    return findings.filter(({ check }) => alsoWarn.includes(check) || !required.includes(check));
   // Without the secrets, every check of a vendor repeats their error.
   const ofSecrets = stopping.filter(({ check }) => check === "secrets");
   const shown = ofSecrets.length > 0 ? ofSecrets : stopping;

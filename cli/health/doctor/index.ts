@@ -11,6 +11,7 @@ import { certificates } from "./certificates";
 import { clock } from "./clock";
 import { hardware } from "./hardware";
 import { hetznerTokens } from "./hetznerTokens";
+import { iommuGroups } from "./iommuGroups";
 import { lock } from "./lock";
 import { type AskMachines, askMachines, machineDisks, machines } from "./machines";
 import { pins } from "./pins";
@@ -42,6 +43,7 @@ export const coreChecks = (hasMachines = true): readonly Check[] => [
   addresses,
   proxmoxToken,
   proxmoxHosts,
+  iommuGroups,
   ...(hasMachines ? machineChecks() : []),
   space,
   clock,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { PciFunction } from "../../../config/model/nodes/iommuGroup";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import type { Settings } from "../../../config/sections/settings";
 import {
@@ -40,6 +41,19 @@ const interfaceSchema = z.object({
 });
 
 export type HostInterface = z.infer<typeof interfaceSchema>;
+
+const pciFunctionSchema = z
+  .object({
+    id: z.string(),
+    class: z.string(),
+    iommugroup: z.number(),
+    device_name: z.string().optional(),
+  })
+  .transform(({ iommugroup, device_name, ...same }): PciFunction => ({
+    ...same,
+    iommuGroup: iommugroup,
+    deviceName: device_name,
+  }));
 
 const textsSchema = z.record(z.string(), z.unknown());
 
@@ -179,6 +193,15 @@ export class Proxmox {
       `nodes/${host}/network`,
       z.array(interfaceSchema),
       `the addresses of ${host}`,
+    );
+  }
+
+  /** Without memory controllers, bridges and processors. It needs Sys.Audit or Sys.Modify at `/`. */
+  public pciDevices(host: string): Promise<readonly PciFunction[]> {
+    return this.#list(
+      `nodes/${host}/hardware/pci`,
+      z.array(pciFunctionSchema),
+      `the PCI devices of ${host}`,
     );
   }
 

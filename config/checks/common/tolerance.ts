@@ -37,12 +37,12 @@ export const tolerateDeployed =
 /** Environment variable of an offline preview whose empty state stands for that of a real stack. */
 export const unknownStateVariable = "HYBRID_UNKNOWN_STATE";
 
-/** For the program. During a restore, a recovery or a replacement, the state lacks resources that were deployed. */
+/** Whether the program runs for a restore, a recovery or the replacement of a node. */
+export const isRepair = (): boolean => isRestore() || isRecovery() || replacedNode() !== undefined;
+
+/** For the program. During a repair, the state lacks resources that were deployed. */
 export const toleranceOfRun = (readState: ReadState): Tolerance =>
-  isRestore() ||
-  isRecovery() ||
-  replacedNode() !== undefined ||
-  process.env[unknownStateVariable] === "true"
+  isRepair() || process.env[unknownStateVariable] === "true"
     ? tolerateAll
     : tolerateDeployed(readState);
 

@@ -16,7 +16,7 @@ import { disksOfNewCluster } from "../disks";
 import { erasureNotes } from "../ownMachines";
 import { deployedAppsIn, mainImagesIn, pendingEditsOf } from "../pendingEdits";
 import { endedPrices, type Proposal } from "../proposal";
-import { roomNotes, unmetRequirements } from "../requirements";
+import { gpuNotes, roomNotes, unmetRequirements } from "../requirements";
 import { surveyShares, survivalNotes } from "../shares";
 import { withPending } from "../stackEdits";
 import { askVendors, type Views } from "../vendors";
@@ -159,6 +159,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
     pending: pendingEditsOf(settings, resources, recovery),
     notes: [
       ...(await roomNotes(run)),
+      ...(await gpuNotes(run, created)),
       ...erasureNotes(machines, created),
       ...survivalNotes({ shares }),
       `The new cluster gets new authorities, the generated keys of ${old.stack}, and a copy of its backups.`,
