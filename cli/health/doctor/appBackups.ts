@@ -15,6 +15,7 @@ import { type Check, type CheckContext, type Finding, ok, problem, unknown } fro
 import { maintenanceFindings } from "./backupMaintenance";
 import { deployedCluster } from "./deployedCluster";
 import { findingOf, isOfFiles, judgedBackups } from "./judgedBackups";
+import { restoreFirst } from "./unfinishedRestore";
 
 /** Words a verdict on volumes, claims, buckets or their verification. */
 export function appBackupFindings(
@@ -65,12 +66,19 @@ async function deployedFindings(
   ]);
   const known = [...verdicts.map(({ key }) => key), ...deleted.map(({ subject }) => subject)];
   const unread = cluster.unread.backupReports;
+  const own = verdicts.filter((verdict) => !isOfFiles(verdict));
+  const restore = deleted.length > 0 || own.some(isFault) ? await restoreFirst(context) : undefined;
+  const advised = (finding: Finding): Finding =>
+    restore !== undefined && finding.outcome === "problem" ? { ...finding, fix: restore } : finding;
+  const ofVerdicts = own.flatMap((verdict) => {
+    const findings = appBackupFindings(cluster, verdict);
+    // Damage can be what has stopped the restore.
+    return verdict.lastRun?.faults.length ? findings : findings.map(advised);
+  });
   return [
-    ...deleted,
+    ...deleted.map(advised),
     ...names.filter((name) => !known.includes(`${name}/backup`)).map(notDeployed),
-    ...verdicts
-      .filter((verdict) => !isOfFiles(verdict))
-      .flatMap((verdict) => appBackupFindings(cluster, verdict)),
+    ...ofVerdicts,
     ...(unread === undefined ? [] : [unknown("claims and buckets", unread, "hybrid status")]),
   ];
 }

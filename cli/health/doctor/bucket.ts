@@ -33,7 +33,8 @@ export function sharedFolders({ directory, stack }: CheckContext): readonly Find
     const other = others.find((one) => one.host === host && one.folder === folder);
     if (other === undefined) return [];
     const seen = `Pulumi.${other.name}.yaml names the same folder, ${folder}, so a restore can take the data of the other cluster`;
-    return problem(setting, seen, otherPrefix(setting, stack));
+    const fix = `change the prefix in the stack that has no backups there, because a restore looks only at the new one. For this stack: ${otherPrefix(setting, stack)}`;
+    return problem(setting, seen, fix);
   });
 }
 
@@ -59,7 +60,10 @@ export async function folderFindings(
     return [ok(subject, "no other cluster uses it")];
   }
   const seen = "has the backups of another cluster, or of a former one with this name";
-  return [problem(subject, seen, otherPrefix("backup", context.stack))];
+  const move = otherPrefix("backup", context.stack);
+  // A restore looks only in the folder of the stack file.
+  const fix = `to get the cluster of these backups back, keep the prefix, and follow docs/runbooks/lost-state.md. For a separate cluster: ${move}`;
+  return [problem(subject, seen, fix)];
 }
 
 /** Checks that the bucket of `hybrid:backup` accepts the key, and that no other cluster writes to the same folder. */

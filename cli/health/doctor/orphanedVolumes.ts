@@ -9,7 +9,9 @@ export interface VolumeSource {
 }
 
 /** A disk that a CSI driver created and that no PersistentVolume of the cluster uses. */
-interface OrphanedVolume {
+export interface OrphanedVolume {
+  /** At its vendor. */
+  readonly id: string;
   readonly subject: string;
   readonly seen: string;
   /** The command that deletes the disk. */
@@ -50,6 +52,7 @@ export function orphanedVolumes(
     ...hetzner
       .filter((volume) => isFromHetznerDriver(volume) && !used.hetzner.has(`${volume.id}`))
       .map(({ id, name, size, labels }) => ({
+        id: `${id}`,
         subject: `Hetzner volume ${name}`,
         seen: `${size} GB, not used by a PersistentVolume${claimOf(labels)}`,
         removal: `hcloud volume delete ${id}`,
@@ -57,6 +60,7 @@ export function orphanedVolumes(
     ...proxmox
       .filter((disk) => isCsiDisk(disk.volid) && !used.proxmox.has(disk.volid))
       .map(({ volid, size, host }) => ({
+        id: volid,
         subject: `Proxmox disk ${volid}`,
         seen: `${gib(size)}, not used by a PersistentVolume`,
         removal: `${host === undefined ? "" : `on ${host}: `}pvesm free ${volid}`,

@@ -1,23 +1,38 @@
 import { enabledFeatures, neededSecrets } from "../../../config/model/features/enabled";
 import type { Features } from "../../../config/model/features/feature";
 import { neededCoreSecrets } from "../../../config/model/cluster/neededSecrets";
+import type { SecretSpec } from "../../../config/base/secrets/coreSecrets";
 import { secretCommand } from "../../../config/problems/secretFixes";
 import { features as allFeatures } from "../../../features";
-import { type Check, ok, problem } from "../checks/check";
+import { type Check, type CheckContext, ok, problem } from "../checks/check";
+
+/** A new key does not open what a deployed cluster has encrypted with the former one. */
+async function fixOf({ stack, state }: CheckContext, secret: SecretSpec): Promise<string> {
+  const command = `${secretCommand(secret)} --stack ${stack}`;
+  if (!secret.isGenerated) return command;
+  const mayBeDeployed = await state.outputs().then(
+    (outputs) => outputs["kubeconfig"] !== undefined,
+    () => true,
+  );
+  return mayBeDeployed
+    ? `if the cluster already uses one, take it from an earlier Pulumi.${stack}.yaml, in Git or a backup. Otherwise: ${command}`
+    : command;
+}
 
 /** Checks that all secrets that the settings require are set and can be decrypted. */
 export const secretsSetWith = (features: Features): Check => ({
   name: "secrets",
   run: async (context) => {
-    const { settings, stack } = context;
+    const { settings } = context;
     const secrets = await context.secrets();
     const sections = Object.fromEntries(settings.features?.map(({ key, own }) => [key, own]) ?? []);
     const ofFeatures = neededSecrets(enabledFeatures(sections, features));
-    return [...neededCoreSecrets(settings), ...ofFeatures].map((secret) =>
+    const findings = [...neededCoreSecrets(settings), ...ofFeatures].map(async (secret) =>
       (secrets[secret.key] ?? "").trim() === ""
-        ? problem(secret.key, "is not set", `${secretCommand(secret)} --stack ${stack}`)
+        ? problem(secret.key, "is not set", await fixOf(context, secret))
         : ok(secret.key, "is set"),
     );
+    return Promise.all(findings);
   },
 });
 

@@ -141,7 +141,7 @@ export function imageFindings(settings: Settings): readonly Finding[] {
     return warning(
       nodes.map(({ name }) => name).join(", "),
       `the images of the applications take about ${Math.ceil(wanted)} GiB, and ${Math.max(0, Math.floor(room))} GiB are left for them`,
-      "give the node a larger disk or a smaller 'localPathGiB', or move applications to another node (docs/runbooks/alerts.md#diskfillsup)",
+      "give the node a larger disk, or move applications to another node (docs/runbooks/alerts.md#diskfillsup). Lower 'localPathGiB' only before the node is deployed",
     );
   });
   return [...new Map(findings.toReversed().map((one) => [one.subject, one])).values()];

@@ -107,7 +107,7 @@ export const stateBackup: Check = {
       problem(
         "keys",
         `the backups of the state, with all keys of the cluster, exist only on this machine, in ${local}`,
-        "set hybrid:backup (docs/backups.md), or 'remote' in backup.yaml. Then run: hybrid up && hybrid sheet",
+        `set hybrid:backup (docs/backups.md), or 'remote' in backup.yaml. Then run: hybrid up --stack ${context.stack} && hybrid sheet --stack ${context.stack}`,
       ),
     ];
   },

@@ -4,6 +4,7 @@ import { csiGuestId } from "../../../config/model/nodes/proxmoxHosts";
 import { hasAccountAt, topologyOf } from "../../../config/model/nodes/topology";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret } from "../../stack/secrets";
+import { type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
 import {
   type Check,
   type CheckContext,
@@ -14,7 +15,13 @@ import {
   warning,
 } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
-import { type Disks, orphanedVolumes, type VolumeSource } from "./orphanedVolumes";
+import {
+  type Disks,
+  type OrphanedVolume,
+  orphanedVolumes,
+  type VolumeSource,
+} from "./orphanedVolumes";
+import { restoreFirst } from "./unfinishedRestore";
 
 /** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
 export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
@@ -33,6 +40,20 @@ async function disksAt(context: CheckContext, vendor: keyof Disks): Promise<Disk
   return { hetzner: await project.volumes(), proxmox: [] };
 }
 
+/** Why no disk may be deleted, although no PersistentVolume uses it. */
+async function reasonToKeep(context: CheckContext): Promise<string | undefined> {
+  const restore = await restoreFirst(context);
+  if (restore !== undefined || (await deployedCluster(context)) !== undefined) return restore;
+  return "keep it: this state has no cluster, so the disk can belong to another one, or to one that you will restore. If you have destroyed its cluster for good, delete it at its vendor";
+}
+
+function deletionFix({ id, removal }: OrphanedVolume, holders: readonly Holder[]): string {
+  const holder = holders.find(({ disks }) => disks.some((disk) => disk.id === id));
+  return holder === undefined
+    ? `check that no other cluster uses this disk and that nobody needs its data, then ${removal}`
+    : `keep it while it is attached to ${holder.title}, and find out what uses it there`;
+}
+
 async function checkVendor(
   context: CheckContext,
   vendor: keyof Disks,
@@ -41,13 +62,11 @@ async function checkVendor(
   try {
     const orphaned = orphanedVolumes(await disksAt(context, vendor), used);
     if (orphaned.length === 0) return [ok(vendor, "no orphaned disks")];
-    return orphaned.map(({ subject, seen, removal }) =>
-      problem(
-        subject,
-        seen,
-        `check that no other cluster uses this disk and that nobody needs its data, then ${removal}`,
-      ),
-    );
+    const keep = await reasonToKeep(context);
+    if (keep !== undefined)
+      return orphaned.map(({ subject, seen }) => problem(subject, seen, keep));
+    const holders = await holdersAt(context, vendor === "hetzner" ? "vps" : "home");
+    return orphaned.map((disk) => problem(disk.subject, disk.seen, deletionFix(disk, holders)));
   } catch (error) {
     if (error instanceof UnavailableError) return [unknown(vendor, error.problem, error.fix)];
     throw error;
@@ -63,8 +82,9 @@ export const reservedGuest: Check = {
     const guest = (await proxmox.resources()).find(({ vmid }) => vmid === csiGuestId);
     if (guest === undefined) return [ok(`${csiGuestId}`, "no guest owns the disks of volumes")];
     const seen = `the guest '${guest.name ?? ""}' has the ID of all volumes' disks, so its deletion can delete them`;
-    const fix =
-      "clone it to another ID, then delete it without 'Destroy unreferenced disks', while no volume is attached to it";
+    // Proxmox deletes every disk that the settings of the guest list, also as unused. `qm rescan` lists them all.
+    const settings = `/etc/pve/${guest.type === "lxc" ? "lxc" : "qemu-server"}/${csiGuestId}.conf`;
+    const fix = `do not delete it. Stop it, and make a full clone with another ID. Then, on ${guest.node}: mv -n ${settings} /root/`;
     return [warning(`${csiGuestId}`, seen, fix)];
   },
 };

@@ -106,13 +106,14 @@ async function judgedByBoth(change: (api: StatusCluster) => void) {
   change(api);
   const kubectl = (args: readonly string[]) =>
     Promise.resolve({ code: 0, stdout: args.includes("df") ? "5%" : "1|", stderr: "" });
+  const find = () => Promise.resolve(undefined);
   const context = {
     directory: root,
     stack: "main",
     settings,
     now: new Date(),
     administrator: () =>
-      Promise.resolve({ cluster: { impatient: Object.assign(api, { kubectl }) } }),
+      Promise.resolve({ cluster: { impatient: Object.assign(api, { kubectl, find }) } }),
     state: {
       outputs: () => Promise.resolve({ kubeconfig: "" }),
       overview: () => Promise.resolve({ deployment: { resources: [] } }),

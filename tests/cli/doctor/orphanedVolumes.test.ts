@@ -31,16 +31,19 @@ describe("a disk is orphaned", () => {
     const bound = [hetznerVolume("1"), proxmoxVolume("home/atlas/local-zfs/vm-9999-pvc-bound")];
     expect(orphanedVolumes(disks, bound)).toEqual([
       {
+        id: "2",
         subject: "Hetzner volume pvc-orphaned",
         seen: "10 GB, not used by a PersistentVolume, created for the claim shop/cache",
         removal: "hcloud volume delete 2",
       },
       {
+        id: "3",
         subject: "Hetzner volume renamed",
         seen: "10 GB, not used by a PersistentVolume, created for the claim ?/old",
         removal: "hcloud volume delete 3",
       },
       {
+        id: "local-zfs:vm-9999-pvc-orphaned",
         subject: "Proxmox disk local-zfs:vm-9999-pvc-orphaned",
         seen: "5 GiB, not used by a PersistentVolume",
         removal: "pvesm free local-zfs:vm-9999-pvc-orphaned",
