@@ -180,6 +180,14 @@ const readyPods = (namespace: string): string =>
 const vaultMembers = (count: number): string => `min(${readyPods("vault")}
   or (vault_autopilot_failure_tolerance and on (pod) vault_core_active == 1) + ${Math.floor(count / 2) + 1})`;
 
+/** The quota applies to the size of the file, with its free pages. */
+const etcdFillsUp = critical(
+  "EtcdFillsUp",
+  10,
+  "etcd on {{ $labels.node }} has used {{ $value | humanizePercentage }} of its quota. When it is full, the cluster stores no change.",
+  "max by (node) (etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes) > 0.8",
+);
+
 function quorumAlerts(core: CoreSettings): readonly Alert[] {
   const members = core.nodes.filter(({ role }) => role === "controlplane").length;
   const { length } = topologyOf(core).quorum;
@@ -290,6 +298,7 @@ export const coreAlerts = (core: CoreSettings): readonly Alert[] => [
   ...(lanPeers(core).length > 0 ? [{ ...tunnelBypassed, labels: { traffic: "unencrypted" } }] : []),
   ...serviceAlerts,
   ...quorumAlerts(core),
+  etcdFillsUp,
   ...backupAlerts(core),
   ...(hasGpu(core) ? [gpuGone(core), withoutGpu] : []),
 ];

@@ -43,6 +43,7 @@ export const alertNames = [
   "LinkSlow",
   "TunnelDown",
   "QuorumAtRisk",
+  "EtcdFillsUp",
   "DiskFillsUp",
   "VolumeFillsUp",
   "CertificateExpires",

@@ -100,6 +100,14 @@ export const scenarios: readonly Scenario[] = [
     summary: "Node a has 5% of its memory left.",
   },
   {
+    rule: ["EtcdFillsUp"],
+    series: {
+      'etcd_mvcc_db_total_size_in_bytes{job="etcd",node="a"}': ["79", "85"],
+      'etcd_server_quota_backend_bytes{job="etcd",node="a"}': ["100"],
+    },
+    summary: "etcd on a has used 85% of its quota. When it is full, the cluster stores no change.",
+  },
+  {
     rule: ["DiskFillsUp"],
     series: {
       [`node_filesystem_avail_bytes${disk}`]: ["50", "4"],
