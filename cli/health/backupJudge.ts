@@ -36,6 +36,7 @@ export type BackupObjects = Pick<Snapshot, "lists" | "in" | "time" | "secondsSin
 export const judgedLists = [
   "nodes",
   "heartbeats",
+  "systemLeases",
   "namespaces",
   "pods",
   "cronJobs",

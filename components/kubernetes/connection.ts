@@ -140,6 +140,12 @@ export class Connection {
     }
   }
 
+  /** The clock of the API server in milliseconds, to the second. Undefined if its response has no date. */
+  public async serverTime(): Promise<number | undefined> {
+    const { date = "" } = await this.#exchange({ method: "GET", path: "/version" });
+    return Date.parse(date) || undefined;
+  }
+
   /** The lines of a streamed response, until the server, `close` or the signal ends it. */
   public async *lines(
     path: string,
@@ -192,7 +198,9 @@ export class Connection {
     return new URL(this.server.replace(/\/+$/, "") + path);
   }
 
-  async #exchange(call: Call): Promise<{ status: number; text: string }> {
+  async #exchange(
+    call: Call,
+  ): Promise<{ status: number; text: string; date?: string | undefined }> {
     const { method, path, query = {}, body, contentType, accept, seconds = 30 } = call;
     const url = this.#url(path);
     for (const [key, value] of Object.entries(query)) {
@@ -222,7 +230,8 @@ export class Connection {
           response.on("data", (chunk: Buffer) => chunks.push(chunk));
           response.on("error", fail);
           response.on("end", () => {
-            resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() });
+            const text = Buffer.concat(chunks).toString();
+            resolve({ status: response.statusCode ?? 0, text, date: response.headers.date });
           });
         },
       );

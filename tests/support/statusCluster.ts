@@ -6,6 +6,7 @@ import { type ListName, listPaths } from "../../cli/health/status/snapshot";
 import { ApiError } from "../../components/kubernetes/connection";
 import { appsIn } from "../../config/model/apps/resolved";
 import { type Json, type JsonObject, mergeJson, ownValue, textAt } from "../../config/base/json";
+import { gpuLabelKey } from "../../config/model/nodes/labels";
 import type { Settings } from "../../config/sections/settings";
 import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import { FakeCluster, type FakeClusterOptions } from "./fakeCluster";
@@ -41,12 +42,14 @@ export class StatusCluster implements ClusterReader {
   readonly #objects = new Map<string, Map<string, JsonObject>>();
 
   public constructor(settings: Settings) {
-    for (const { name, site } of settings.nodes) {
+    for (const node of settings.nodes) {
+      const { name, site } = node;
+      const gpus = "gpu" in node && node.gpu ? { [gpuLabelKey]: "1" } : {};
       const addresses = [{ type: "InternalIP", address: "192.0.2.1" }];
       const nodeInfo = { osImage: "Talos (v1.13.9)", kubeletVersion: "v1.36.8" };
       this.set("nodes", name, conditions("Ready", "True"), {
         metadata: { labels: { [siteLabelKey]: site, "kubernetes.io/hostname": name } },
-        status: { addresses, nodeInfo },
+        status: { addresses, nodeInfo, capacity: gpus, allocatable: gpus },
       });
     }
     const nodeAt = (site: string): string =>

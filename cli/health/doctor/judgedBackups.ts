@@ -23,6 +23,7 @@ export function readBackupObjects(api: ClusterReader): Promise<Snapshot> {
   return readSnapshot({
     ask: (call) => (paths.includes(call.path) ? api.ask(call) : Promise.resolve({ items: [] })),
     askText: (call) => api.askText(call),
+    serverTime: async () => api.serverTime?.(),
   });
 }
 

@@ -8,6 +8,9 @@ import { safeLogLine, safeMessage, secretForms, tellingLines } from "./podText";
 export interface ClusterReader extends Pick<Connection, "ask" | "askText"> {
   /** The same without repetitions, for a request that a node answers. */
   readonly impatient?: ClusterReader;
+  /** Without it, the clock of this machine counts. */
+  readonly serverTime?: Connection["serverTime"];
+  readonly lacksEtcd?: () => Promise<boolean>;
 }
 
 /** Why a pod is not ready. */

@@ -2,6 +2,7 @@ import type { Wanted } from "../../stack/wantedSettings";
 import type { ClusterReader } from "../pods/podReport";
 import { runningBackups } from "../runningBackups";
 import { withBackups } from "./backups";
+import { frozenReport } from "./components/etcd";
 import { askEnvoys, withEnvoys } from "./envoy";
 import { judge } from "./judge";
 import { withModels } from "./models";
@@ -25,6 +26,9 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
+  const { frozenSeconds } = cluster;
+  if (frozenSeconds !== undefined)
+    return { cluster, report: await withQuotes(api, frozenReport(judge(context), frozenSeconds)) };
   const [own, envoys, running] = await Promise.all([
     withModels(api, context, judge(context)),
     askEnvoys(api, context),

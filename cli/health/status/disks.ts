@@ -36,6 +36,8 @@ export const askNode = (
 
 export const shareOf = ({ usedBytes, sizeBytes }: DiskUse): number => usedBytes / sizeBytes;
 
+export const isFull = (disk: DiskUse): boolean => shareOf(disk) > 0.99;
+
 function useOf(stats: Json | undefined, name: string, namespace?: string): readonly DiskUse[] {
   const usedBytes = numberAt(stats, "usedBytes");
   const sizeBytes = usedBytes + numberAt(stats, "availableBytes");

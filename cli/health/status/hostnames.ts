@@ -76,10 +76,23 @@ function certificateProblem(
     next: `${isPublic ? "check its DNS record, and without a VPS the port forward of port 80: " : ""}${command}`,
   } as const;
   const subject = `the certificate of ${name}`;
-  if (expired > 0) return { ...seen, state: "down", cause: `${subject} has expired` };
+  const renew = { ...seen, next: `${seen.next} (docs/runbooks/alerts.md#certificateexpires)` };
+  if (expired > 0)
+    return {
+      ...renew,
+      state: "down",
+      cause: `${subject} has expired`,
+      impact: "its clients refuse to connect",
+    };
   if (isReady(certificate)) {
     const cause = `${subject} is not renewed, and expires within ${plural(Math.ceil(-expired / daySeconds), "day")}`;
-    return { ...seen, state: "degraded", cause, isOverdue: true };
+    return {
+      ...renew,
+      state: "degraded",
+      cause,
+      impact: "its clients connect until then",
+      isOverdue: true,
+    };
   }
   const wait: Problem = lacksRecord.test(seen.detail)
     ? {

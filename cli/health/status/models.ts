@@ -10,6 +10,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import * as objects from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import { jobCause } from "./applications";
+import { lostGpuProblem } from "./components/gpu";
 import { daySeconds, limited, recreate, type StatusContext, up } from "./context";
 import { askNode } from "./disks";
 import { settlingSeconds } from "./podCause";
@@ -76,8 +77,12 @@ export async function withModels(
   const asked = pod ? askNode(api, path, query) : undefined;
   const log = (await asked?.catch((error: unknown) => void (silence = messageOf(error)))) ?? "";
   const [, gpus, list] = [...log.matchAll(/^hybrid: (?:\w+ (\d))? models (.*)/gm)].at(-1) ?? [];
-  const problems: Problem[] = [...row.problems, ...(gpus === "0" ? [noGpu] : [])];
+  // The server looks for its GPU only at its start. Without one on the node, a restart would leave it pending.
+  const lostGpu = pod && lostGpuProblem(context, objects.nodeNameOf(pod));
+  const ofGpu = lostGpu ?? (gpus === "0" ? noGpu : undefined);
+  const problems: Problem[] = [...row.problems, ...(ofGpu ? [ofGpu] : [])];
   const models = settings.inference.models.map(({ name }): ModelStatus => {
+    if (lostGpu) return { name, state: "unknown" };
     if (list?.split(" ").map(listedName).includes(listedName(name)))
       return { name, state: "ready" };
     const problem = problemOf(context, name, list !== undefined);

@@ -13,6 +13,7 @@ import {
   nameOf,
   nodeAddressOf,
 } from "../../stack/cluster/objects";
+import { lostGpuProblem } from "./components/gpu";
 import { daySeconds, deployOr, limited, type StatusContext } from "./context";
 import { outOfService } from "./placementCause";
 import { type NodeStatus, type Problem, worstOf } from "./report";
@@ -61,7 +62,7 @@ function problemsOf(
       { kind: "node", state, cause: "it responds, but is not ready", detail, next: describe },
     ];
   }
-  const short = Object.entries(pressures)
+  const pressed = Object.entries(pressures)
     .filter(([type]) => hasCondition(node, type))
     .map(([type, resource]): Problem => ({
       kind: "room",
@@ -69,6 +70,7 @@ function problemsOf(
       cause: `it is short of ${resource}, and evicts pods`,
       next: type === "DiskPressure" ? roomOnNode(context, nameOf(node)) : describe,
     }));
+  const short = [...pressed, lostGpuProblem(context, nameOf(node)) ?? []].flat();
   if (!isCordoned(node)) return short;
   const cause = "it is cordoned, and takes no new pods";
   const next = `after the maintenance: kubectl uncordon ${nameOf(node)}`;

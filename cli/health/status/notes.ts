@@ -44,10 +44,10 @@ const diskNotes = (context: StatusContext): readonly Note[] =>
         text: `its ${what} is ${Math.floor(100 * shareOf(disk))} % full`,
         next,
       });
-      if (share) return note(`share ${share}`, "disk", roomInVolume(context, name));
+      if (share) return note(`share ${share}`, "disk", roomInVolume(context, disk));
       if (machine) return note(machine, "partition for volumes", roomOnMachine);
       return namespace
-        ? note(namespace, `volume ${name}`, roomInVolume(contextOf(context, namespace), name))
+        ? note(namespace, `volume ${name}`, roomInVolume(contextOf(context, namespace), disk))
         : note(name, "system disk", roomOnNode(context, name));
     });
 
@@ -69,6 +69,13 @@ const clockNotes = ({ cluster, stack }: StatusContext): readonly Note[] =>
     const next = `hybrid doctor --stack ${stack} --only clock. If this machine is right, let the node reach its time server at 123/udp`;
     return [{ name, kind: "clock", text, next }];
   });
+
+function leaseNotes({ cluster }: StatusContext): readonly Note[] {
+  if (!cluster.reading.lacksLeases) return [];
+  const text =
+    "not checked, because your role may not list leases. If etcd is full, all states are old";
+  return [{ name: "etcd", kind: "role", text, next: "run 'hybrid status' as the administrator" }];
+}
 
 function bucketNotes({ settings }: StatusContext): readonly Note[] {
   const isLacking = inventoryOf(settings).some(
@@ -124,6 +131,6 @@ function scratchNotes({ cluster }: StatusContext): readonly Note[] {
 }
 
 export const notesOf = (context: StatusContext): readonly Note[] =>
-  [diskNotes, restartNotes, clockNotes, bucketNotes, testNotes, scratchNotes].flatMap((notes) =>
-    notes(context),
+  [diskNotes, restartNotes, clockNotes, leaseNotes, bucketNotes, testNotes, scratchNotes].flatMap(
+    (notes) => notes(context),
   );

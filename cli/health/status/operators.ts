@@ -1,8 +1,10 @@
+import { dnsNamespace } from "../../../components/dns/names";
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, objectsAt, textAt } from "../../../config/base/json";
 import { createdAt, isDeleted, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
+import { galeraLacksPod } from "./components/galera";
 import { lastWarning, type StatusContext, up } from "./context";
 import { type Reader, readers } from "./operatorKinds";
 import { settlingSeconds } from "./podCause";
@@ -84,8 +86,14 @@ export function withOperators(
   const failedStores = lists
     .filter(({ resource }) => resource.startsWith("clustersecretstores."))
     .flatMap(({ objects }) => objects.filter((one) => !isReady(one)).map(nameOf));
+  const hasGaleraProblem = galeraLacksPod(context.cluster);
+  const followsGalera = ({ resource }: Listed, object: Json): boolean =>
+    hasGaleraProblem &&
+    resource.endsWith(".k8s.mariadb.com") &&
+    namespaceOf(object) === dnsNamespace;
   const objects = lists.flatMap((list) =>
     list.objects
+      .filter((object) => !followsGalera(list, object))
       .filter((one) => !failedStores.includes(textAt(one, "spec", "secretStoreRef", "name")))
       .flatMap((one) => judgeObject(context, list, one)),
   );

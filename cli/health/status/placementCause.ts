@@ -1,6 +1,6 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import { deviceDomain } from "../../../config/model/nodes/labels";
+import { deviceDomain, gpuLabelKey } from "../../../config/model/nodes/labels";
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import { hasVendor } from "../../../config/model/nodes/topology";
 import {
@@ -16,6 +16,7 @@ import {
   requestedSize,
 } from "../../stack/cluster/objects";
 import { mayRunOn, requestOf } from "../pods/podFit";
+import { lostGpuProblem } from "./components/gpu";
 import { lastWarning, recreate, type StatusContext, up } from "./context";
 import type { Problem } from "./report";
 import { roomOnNode } from "./room";
@@ -90,7 +91,10 @@ function claimCause(context: StatusContext, pod: Json): Cause | undefined {
   const claims = claimsOf(context.cluster, pod);
   const absent = claimNamesOf(pod).find((name) => !claims.some((one) => nameOf(one) === name));
   if (absent !== undefined) {
-    const next = context.entry ? recreate(context) : describePod(pod);
+    const restore = `hybrid app restore ${context.entry?.app.name ?? ""}`;
+    const next = context.entry
+      ? `${recreate(context)}, which creates an empty one. If it had data, then: ${restore}`
+      : describePod(pod);
     return { kind: "volume", cause: `its volume claim ${absent} does not exist`, next };
   }
   for (const claim of claims.filter((one) => phaseOf(one) !== "Bound")) {
@@ -204,7 +208,10 @@ export function unscheduledCause(context: StatusContext, pod: Json): Cause | und
   }
   const other: Cause = { kind: "node", cause: "it matches no node", next: describePod(pod) };
   if (full === undefined) return other;
-  return deviceCause(context, full, detail) ?? roomCause(context, pod, detail) ?? other;
+  const ofGpu = detail.includes(`Insufficient ${gpuLabelKey}`)
+    ? lostGpuProblem(context, full)
+    : undefined;
+  return ofGpu ?? deviceCause(context, full, detail) ?? roomCause(context, pod, detail) ?? other;
 }
 
 /** The most telling of several causes. */

@@ -2,6 +2,8 @@ import { imageNameOf } from "../../../config/model/images/imageName";
 import { imageVersion } from "../../../config/model/images/version";
 import { textAt } from "../../../config/base/json";
 import { annotationOf, labelOf } from "../../stack/cluster/objects";
+import { componentProblems } from "./components";
+import { etcdProblems, kubernetesRow } from "./components/etcd";
 import { deployOr, recreate, type StatusContext } from "./context";
 import { routeProblems, urlsOf, visitProblems } from "./hostnames";
 import { storageProblems } from "./needs";
@@ -84,6 +86,7 @@ export function judgePlatform(
     const workloads = [...expected.flatMap((one) => found?.get(one) ?? []), ...others];
     const names = [...new Set(hostnames.map(({ hostname }) => hostname))];
     const problems = [
+      ...(name === kubernetesRow ? etcdProblems(context) : []),
       ...expected.flatMap((one) => differences(context, one, found?.get(one))),
       ...hostnames.flatMap(({ hostname, namespace }) =>
         namespace === undefined ? [] : routeProblems(context, namespace, [hostname]),
@@ -100,7 +103,9 @@ export function judgePlatform(
     if (workloads.length === 0 && problems.length === 0) return [];
     const main = workloads.find((one) => one.name.startsWith("kube-apiserver")) ?? workloads[0];
     const version = versionOfPart(part, main ? imageOf(context.cluster, main) : "");
-    const health = healthOf(context, workloads, problems);
+    const health = healthOf(context, workloads, problems, "ready", (workload) =>
+      componentProblems(context, name, workload),
+    );
     return [{ name, source: "stack", version, urls: urlsOf(names), ...health }];
   });
 }

@@ -12,6 +12,7 @@ import {
   installedParts,
 } from "../../../config/model/cluster/installedParts";
 import { workloadsOf } from "../../../config/model/cluster/memory";
+import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { valueAt } from "../../../config/base/values";
 
@@ -63,7 +64,8 @@ function ofCore(settings: Settings, section: string): readonly Expected[] {
   if (section === "inference") return all("Deployment", inferenceNamespace, inferenceName);
   if (section === "vault" && vault.external === undefined) {
     const { namespace, release } = charts[vault.flavor];
-    return [{ kind: "StatefulSet", namespace, name: release, release }];
+    const replicas = topologyOf(settings).quorum.length;
+    return [{ kind: "StatefulSet", namespace, name: release, release, replicas }];
   }
   if (section === backupNamespace) {
     return all("Deployment", backupNamespace, ...backupSites(settings).map(serverName));
@@ -80,7 +82,8 @@ function ofCore(settings: Settings, section: string): readonly Expected[] {
   const servers = dns.nameServers.map(({ node }) => `pdns-${node}`);
   return [
     ...all("Deployment", dnsNamespace, ...servers, apiName),
-    ...all("StatefulSet", dnsNamespace, galeraName),
+    // Its operator scales it to 0 in a recovery, which nobody may disturb.
+    { kind: "StatefulSet", namespace: dnsNamespace, name: galeraName, replicas: 0 },
   ];
 }
 

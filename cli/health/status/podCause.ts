@@ -1,7 +1,5 @@
 import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { servicesMountOf } from "../../../components/vault/external";
-import { vaultNamespace } from "../../../components/vault/names";
 import { defaults } from "../../../config/model/apps/app";
 import {
   type Json,
@@ -12,7 +10,6 @@ import {
   valueAt,
 } from "../../../config/base/json";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
-import { secretsOf } from "../../../config/model/apps/secrets";
 import { ageText } from "../../base/terminal/amounts";
 import {
   claimNamesOf,
@@ -28,8 +25,8 @@ import {
   uidOf,
 } from "../../stack/cluster/objects";
 import { hasUnknownSecrets, isOrdinaryWait } from "../pods/podReport";
-import { entryOr, lastWarning, recreate, type StatusContext, timeOf, up } from "./context";
-import { shareOf } from "./disks";
+import { entryOr, lastWarning, type StatusContext, timeOf, up } from "./context";
+import { isFull } from "./disks";
 import { imageCause } from "./imageCause";
 import { missingDiskCause } from "./missingDisk";
 import {
@@ -43,6 +40,7 @@ import {
   unscheduledCause,
 } from "./placementCause";
 import { roomInVolume } from "./room";
+import { secretCause } from "./secretCause";
 
 /** Volumes are attached and nodes are chosen within this time. */
 export const settlingSeconds = 60;
@@ -115,38 +113,6 @@ function logOf(
   };
 }
 
-/** @param message of the kubelet, about a variable or a volume @returns undefined if it names no Secret */
-function secretCause(context: StatusContext, pod: Json, message: string): Cause | undefined {
-  const { entry, settings } = context;
-  const [, key, ofKey] = /couldn't find key (\S+) in Secret [^/]+\/(\S+)/.exec(message) ?? [];
-  const name = ofKey ?? /secret "([^"]+)" not found/.exec(message)?.[1];
-  const isMounted = message.includes("failed to mount secrets store objects");
-  if (name === undefined && !isMounted) return undefined;
-  const keys = (entry ? secretsOf(entry.app) : []).flatMap(({ source }) =>
-    "vault" in source ? source.vault : [],
-  );
-  if (entry !== undefined && (isMounted || (name === entry.app.name && keys.length > 0))) {
-    const [mount, service] = [servicesMountOf(settings.vault), entry.app.name];
-    const what = key === undefined ? "the entry" : `the key ${key} of`;
-    const pairs = (key === undefined ? [...new Set(keys)] : [key]).map((one) => `${one}=@<file>`);
-    const write = `bao kv ${key === undefined ? "put" : "patch"} -mount=${mount} ${service} ${pairs.join(" ")}`;
-    return {
-      kind: "secret",
-      cause: `missing secret: Vault has not delivered ${what} ${mount}/${service}`,
-      detail: message,
-      next: `${isMounted ? "write its keys to Vault" : write} (docs/secrets.md)`,
-    };
-  }
-  const fault = key === undefined ? "does not exist" : `has no key ${key}`;
-  const sources = `kubectl -n ${namespaceOf(pod)} describe externalsecrets`;
-  return {
-    kind: "secret",
-    cause: `missing secret: ${name === undefined ? "Vault does not deliver its files" : `the Secret ${name} ${fault}`}`,
-    detail: message,
-    next: entry ? `${sources}. If none of them creates it: ${recreate(context)}` : sources,
-  };
-}
-
 function waitingCause(context: StatusContext, container: Container): Cause | undefined {
   const { pod, status, spec } = container;
   const waiting = objectAt(status, "state", "waiting");
@@ -215,11 +181,11 @@ function withFullVolume(context: StatusContext, pod: Json, cause: Cause): Cause 
       (one.share
         ? claimNamesOf(pod).map(savedNameIn).includes(one.name)
         : one.namespace === namespaceOf(pod) && claimNamesOf(pod).includes(one.name)) &&
-      shareOf(one) > 0.99,
+      isFull(one),
   );
   if (full === undefined) return cause;
   const text = `${cause.cause}, and its ${full.share ? `share ${full.share}` : `volume ${full.name}`} is full`;
-  return { ...cause, kind: "volume", cause: text, next: roomInVolume(context, full.name) };
+  return { ...cause, kind: "volume", cause: text, next: roomInVolume(context, full) };
 }
 
 /** Talos stops containers in order before a reboot, and a power cut leaves the reason `Unknown`. */
@@ -270,20 +236,11 @@ function endCause(context: StatusContext, container: Container): Cause | undefin
 }
 
 function runningCause(context: StatusContext, container: Container): Cause | undefined {
-  const { cluster, entry, settings } = context;
+  const { cluster, entry } = context;
   const { pod, status, spec } = container;
   const age = runningSeconds(context, container);
   if (age === undefined) return undefined;
   const log = logOf(context, container, false);
-  if (namespaceOf(pod) === vaultNamespace && settings.vault.unseal.by === "shamir") {
-    const next = "unseal it: docs/runbooks/vault.md#vault-is-sealed";
-    return {
-      kind: "secret",
-      cause: "Vault is not ready, and is probably sealed",
-      logCommand: log.logCommand,
-      next,
-    };
-  }
   const subject = subjectOf(context, container);
   const probed = textAt(lastWarning(cluster, pod, ["Unhealthy"]), "message");
   const isStep =
@@ -402,13 +359,20 @@ function pendingCause(context: StatusContext, pod: Json): Cause {
   return { detail: schedulerMessage(pod), ...(cause ?? other) };
 }
 
-/** Why a pod does not serve; undefined if it does, or ends as it should. */
-export function podCause(context: StatusContext, pod: Json): Cause | undefined {
+/**
+ * Why a pod does not serve; undefined if it does, or ends as it should.
+ *
+ * @param main the container whose cause comes before those of the others
+ */
+export function podCause(context: StatusContext, pod: Json, main?: string): Cause | undefined {
   const { cluster } = context;
   if (isOnLostNode(cluster, pod)) return lostNodeCause(context, pod, [nodeNameOf(pod)]);
   const ofDisk = missingDiskCause(context, pod);
   if (ofDisk || isReady(pod) || !isActive(pod)) return ofDisk;
   if (nodeNameOf(pod) === "") return pendingCause(context, pod);
-  const causes = containersIn(pod).flatMap((one) => containerCause(context, one) ?? []);
-  return firstCause(causes) ?? preparationCause(context, pod);
+  const causesOf = (containers: readonly Container[]): readonly Cause[] =>
+    containers.flatMap((container) => containerCause(context, container) ?? []);
+  const containers = containersIn(pod);
+  const [ofMain] = causesOf(containers.filter(({ name }) => name === main));
+  return ofMain ?? firstCause(causesOf(containers)) ?? preparationCause(context, pod);
 }

@@ -111,12 +111,13 @@ export async function withQuotes(api: ClusterReader, report: Report): Promise<Re
       detail: isQuoting(problem) ? "" : safeMessage(problem.detail ?? "", []),
     };
     const { detail, lastLines: lines = [] } = quotes.get(problem) ?? unquoted;
-    const { kind, state, cause, next, logCommand, isOverdue } = problem;
+    const { kind, state, cause, impact, next, logCommand, isOverdue } = problem;
     const guess = guessOf(problem, lines);
     return {
       kind,
       state,
       cause,
+      ...(impact && { impact }),
       ...(detail && { detail }),
       ...(lines.length > 0 && { lastLines: lines }),
       ...(guess && { guess }),

@@ -9,6 +9,7 @@ const outcomes = {
   missing: "failure",
   down: "failure",
   degraded: "failure",
+  unknown: "incomplete",
   starting: "incomplete",
   pending: "incomplete",
   ready: "success",
@@ -33,6 +34,7 @@ export type ProblemKind =
   | "volume"
   | "device"
   | "database"
+  | "quorum"
   | "secret"
   | "unready"
   | "refused"
@@ -54,6 +56,8 @@ export interface Problem {
   /** The state that it causes. */
   readonly state: State;
   readonly cause: string;
+  /** What still works, and what does not. */
+  readonly impact?: string;
   readonly next: string;
   /** In the words of Kubernetes or of an operator. */
   readonly detail?: string | undefined;

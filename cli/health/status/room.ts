@@ -1,7 +1,11 @@
+import { textAt } from "../../../config/base/json";
 import { volumeName } from "../../../config/model/apps/names";
 import { vendorOf } from "../../../config/model/nodes/topology";
 import { savedNameIn } from "../../../config/model/storage/sharedVolume";
+import { namespace as databaseNamespace } from "../../../features/postgres/databases";
+import { findNamed } from "../../stack/cluster/objects";
 import { type StatusContext, up } from "./context";
+import type { DiskUse } from "./disks";
 
 /* The next step for a full disk. */
 
@@ -17,7 +21,18 @@ export function roomOnNode({ settings }: StatusContext, name: string): string {
 export const roomOnMachine =
   "delete files, or move large ones to a share on a further disk (docs/apps.md#a-share-on-a-machine)";
 
-export function roomInVolume(context: StatusContext, claim: string): string {
+/** The volumes of Vault, Galera and PostgreSQL on a node share one partition, which does not grow. */
+export const roomOnLocalPath =
+  "delete no file of a database. Find what fills the partition, or replace the node with a larger localPathGiB (docs/runbooks/alerts.md#diskfillsup)";
+
+export function roomInVolume(
+  context: StatusContext,
+  { namespace = "", name: claim }: DiskUse,
+): string {
+  const object = findNamed(context.cluster.in(namespace, "claims"), claim);
+  if (namespace === databaseNamespace)
+    return "delete no file of PostgreSQL, and follow docs/runbooks/postgres-disk.md";
+  if (textAt(object, "spec", "storageClassName") === "local-path") return roomOnLocalPath;
   if (savedNameIn(claim))
     return "delete files in the share, or move it to a larger disk (docs/apps.md#a-share-on-a-machine)";
   const { entry } = context;

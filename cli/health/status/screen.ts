@@ -33,7 +33,7 @@ function backupText({ backups = [] }: ServiceStatus): string {
   const has = (state: string): boolean => backups.some((one) => one.state === state);
   if (has("failed")) return "backup FAILED";
   if (has("overdue")) return "backup OVERDUE";
-  if (backups.some(({ progress }) => progress)) return "backup running";
+  if (has("running") || backups.some(({ progress }) => progress)) return "backup running";
   if (!has("ok")) return has("continuous") ? "backup continuous" : "";
   const ages = backups
     .filter(({ state }) => state === "ok")
@@ -61,14 +61,17 @@ function runningSection({ platform, applications }: Report): readonly string[] {
   return titledTable("\nRunning backups", rows);
 }
 
-const problemText = ({ cause, detail, lastLines = [], guess, logCommand, next }: Problem): string =>
-  [
+function problemText(problem: Problem): string {
+  const { cause, impact, detail, lastLines = [], guess, logCommand, next } = problem;
+  return [
     cause,
     ...(detail ? [detail] : []),
     ...lastLines.map((line) => `| ${line}`),
     ...(guess ? [`Guess: ${guess}`] : []),
+    ...(impact ? [`Impact: ${impact}`] : []),
     ...(logCommand && !next.includes(logCommand) ? [`Log: ${logCommand}`] : []),
   ].join("\n    ");
+}
 
 /** Subjects with the same problem share its lines, as many do while a node is lost. Problems share their next step. */
 function problemSection(report: Report, title: string, isFailure: boolean): readonly string[] {
@@ -116,7 +119,7 @@ const noteSection = (notes: Report["notes"]): readonly string[] => [
 
 function conclusion(report: Report): string {
   const own = subjectsOf(report).filter(isOfOwner);
-  const counts = (["down", "missing", "degraded", "starting", "pending"] as const)
+  const counts = (["down", "missing", "degraded", "unknown", "starting", "pending"] as const)
     .map((state) => [own.filter((one) => one.state === state).length, state] as const)
     .filter(([count]) => count > 0)
     .map(([count, state]) => `${count} ${state}`);

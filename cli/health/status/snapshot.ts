@@ -40,6 +40,7 @@ const optional = {
   warnings: "/api/v1/events",
   kills: "/api/v1/events",
   heartbeats: "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
+  systemLeases: "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases",
   services: "/api/v1/services",
   gateways: `${gatewayApi}/gateways`,
   gatewayClasses: `${gatewayApi}/gatewayclasses`,
@@ -72,16 +73,27 @@ const selectors: Readonly<Partial<Record<ListName, string>>> = {
 };
 
 /** These only change the advice or a note, so a role may lack them. */
-const dispensable: readonly ListName[] = ["restores", "kills", "heartbeats"];
+const dispensable: readonly ListName[] = ["restores", "kills", "heartbeats", "systemLeases"];
 
-/** A kubelet renews its Lease every 10 seconds, and its node is ready for 50 more. */
-const toleratedSkewSeconds = 90;
+/** A kubelet and an API server renew their Lease every 10 seconds, and a node is ready for 50 more. */
+export const leaseSeconds = 90;
+
+/** How the lists were read. */
+interface Reading {
+  /** By how much the API server's clock is ahead of this machine. Undefined if it has not told. */
+  readonly serverAheadSeconds?: number | undefined;
+  /** How long it took. A broken connection can make the first list minutes older than the last. */
+  readonly seconds?: number;
+  /** The role may list no Lease, so a cluster that stores nothing goes unnoticed. */
+  readonly lacksLeases?: boolean;
+}
 
 type Lists = Readonly<Record<ListName, readonly JsonObject[]>>;
 
 /** The objects of a cluster at one moment. */
 export class Snapshot {
   readonly #byNamespace = once((list: ListName) => groupBy(this.lists[list], namespaceOf));
+  readonly #writes = once(() => ({ isFrozen: this.frozenSeconds !== undefined }));
 
   public constructor(
     public readonly lists: Lists,
@@ -90,6 +102,7 @@ export class Snapshot {
     /** In milliseconds. */
     public readonly time: number,
     public readonly disks: readonly DiskUse[] = [],
+    public readonly reading: Reading = {},
   ) {}
 
   public in(namespace: string, list: ListName): readonly JsonObject[] {
@@ -99,18 +112,55 @@ export class Snapshot {
   public readonly isOfTenant = (namespace: string): boolean =>
     labelOf(findNamed(this.lists.namespaces, namespace), tenantLabel) !== "";
 
+  /** Those that the API servers write about themselves. */
+  public get serverLeases(): readonly JsonObject[] {
+    return this.lists.systemLeases.filter(
+      (lease) => labelOf(lease, "apiserver.kubernetes.io/identity") === "kube-apiserver",
+    );
+  }
+
+  /**
+   * How long the cluster has stored nothing; undefined if it does. The API server that has answered renews a Lease by
+   * its own clock, so one Lease at least is current by that clock, whatever the other clocks show.
+   */
+  public get frozenSeconds(): number | undefined {
+    const { serverAheadSeconds = 0, seconds = 0 } = this.reading;
+    const ofReadyNodes = this.lists.heartbeats.filter((lease) =>
+      isReady(findNamed(this.lists.nodes, nameOf(lease))),
+    );
+    const ages = [...this.serverLeases, ...ofReadyNodes]
+      .map((lease) => Date.parse(textAt(lease, "spec", "renewTime")))
+      .map((renewed) => (this.time - renewed) / 1_000 + serverAheadSeconds)
+      // A clock that is ahead has left its last renewal in the future.
+      .filter((age) => age > -leaseSeconds);
+    const youngest = Math.min(...ages);
+    return ages.length > 0 && youngest > leaseSeconds + seconds ? youngest : undefined;
+  }
+
   /** The seconds by which the clock of a ready node is ahead of this machine. 0 for a small difference. */
   public skewOf(name: string): number {
     const node = findNamed(this.lists.nodes, name);
     const lease = findNamed(this.lists.heartbeats, name);
     const skew = (Date.parse(textAt(lease, "spec", "renewTime")) - this.time) / 1_000;
-    return isReady(node) && Math.abs(skew) > toleratedSkewSeconds ? skew : 0;
+    return isReady(node) && Math.abs(skew) > leaseSeconds ? skew : 0;
   }
 
-  /** Infinite for an empty timestamp. @param node whose clock has written it; by default a control plane */
-  public secondsSince(timestamp: string, node = this.#controlPlane()): number {
+  /** Infinite for an empty timestamp. @param node whose clock has written it; by default the API server */
+  public secondsSince(timestamp: string, node?: string): number {
     if (timestamp === "") return Infinity;
-    return (this.time - Date.parse(timestamp)) / 1_000 + this.skewOf(node);
+    return (this.time - Date.parse(timestamp)) / 1_000 + this.#aheadSeconds(node);
+  }
+
+  /** Only a Lease that advances shows the clock of its node. */
+  #aheadSeconds(node: string | undefined): number {
+    const { serverAheadSeconds } = this.reading;
+    if (this.#writes().isFrozen) return serverAheadSeconds ?? 0;
+    const showsClock =
+      isReady(findNamed(this.lists.nodes, node ?? "")) &&
+      findNamed(this.lists.heartbeats, node ?? "");
+    if (node !== undefined && showsClock) return this.skewOf(node);
+    if (serverAheadSeconds === undefined) return this.skewOf(this.#controlPlane());
+    return Math.abs(serverAheadSeconds) > leaseSeconds ? serverAheadSeconds : 0;
   }
 
   #controlPlane(): string {
@@ -124,6 +174,7 @@ export class Snapshot {
 /** Reads each kind with one request for all namespaces, and the use of the disks with one for each node. */
 export async function readSnapshot(api: ClusterReader, exports: Exports = {}): Promise<Snapshot> {
   const unread: Partial<Record<ListName, string>> = {};
+  const refused = new Set<ListName>();
   const read = once(async (name: ListName): Promise<readonly JsonObject[]> => {
     const fieldSelector = selectors[name];
     const query = fieldSelector === undefined ? {} : { fieldSelector };
@@ -131,15 +182,23 @@ export async function readSnapshot(api: ClusterReader, exports: Exports = {}): P
       return objectsAt(await api.ask({ method: "GET", path: listPaths[name], query }), "items");
     } catch (error) {
       if (name in required || !(error instanceof ApiError)) throw error;
+      if (!isNotFound(error)) refused.add(name);
       if (!isNotFound(error) && !dispensable.includes(name)) unread[name] = error.message;
       return [];
     }
   });
   const names = Object.keys(listPaths) as ListName[];
-  const [lists, ...disks] = await Promise.all([
+  const startedAt = Date.now();
+  const [serverAheadSeconds, lists, ...disks] = await Promise.all([
+    api.serverTime?.().then((time) => time && (time - Date.now()) / 1_000),
     Promise.all(names.map(async (name) => [name, await read(name)])),
     Promise.all([read("nodes"), read("claims")]).then((both) => readDisks(api, ...both)),
     read("pods").then((pods) => readShares(api, pods, exports)),
   ]);
-  return new Snapshot(Object.fromEntries(lists) as Lists, unread, Date.now(), disks.flat());
+  const time = Date.now();
+  return new Snapshot(Object.fromEntries(lists) as Lists, unread, time, disks.flat(), {
+    serverAheadSeconds,
+    seconds: (time - startedAt) / 1_000,
+    lacksLeases: refused.has("heartbeats") && refused.has("systemLeases"),
+  });
 }

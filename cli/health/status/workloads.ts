@@ -82,7 +82,7 @@ export function workloadsIn(cluster: Snapshot, namespace: string): readonly Work
 export const workloadsOf = (cluster: Snapshot): ReadonlyMap<string, readonly Workload[]> =>
   new Map(cluster.lists.namespaces.map(nameOf).map((name) => [name, workloadsIn(cluster, name)]));
 
-const servingPods = (cluster: Snapshot, { pods }: Workload): readonly Json[] =>
+export const servingPods = (cluster: Snapshot, { pods }: Workload): readonly Json[] =>
   pods.filter((pod) => isReady(pod) && isActive(pod) && !isOnLostNode(cluster, pod));
 
 /** The image of the container with this name, or else of the first one. */
@@ -181,6 +181,9 @@ function workloadProblem(context: StatusContext, workload: Workload): Problem | 
   })[0];
 }
 
+export const workloadProblems = (context: StatusContext, workload: Workload): readonly Problem[] =>
+  [workloadProblem(context, workload) ?? []].flat();
+
 export type Health = Pick<ServiceStatus, "readyPods" | "wantedPods" | "state" | "problems">;
 
 /**
@@ -188,14 +191,16 @@ export type Health = Pick<ServiceStatus, "readyPods" | "wantedPods" | "state" | 
  *
  * @param more its other problems
  * @param atRest its state if it wants no pod
+ * @param problemsOf judges one of the workloads
  */
 export function healthOf(
   context: StatusContext,
   workloads: readonly Workload[],
   more: readonly Problem[] = [],
   atRest: State = "ready",
+  problemsOf = (workload: Workload): readonly Problem[] => workloadProblems(context, workload),
 ): Health {
-  const all = [...workloads.flatMap((one) => workloadProblem(context, one) ?? []), ...more];
+  const all = [...workloads.flatMap(problemsOf), ...more];
   const problems = [...new Map(all.map((one) => [`${one.state} ${one.cause}`, one])).values()];
   const wantedPods = sum(workloads.map(({ wanted }) => wanted));
   return {

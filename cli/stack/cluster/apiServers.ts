@@ -8,6 +8,8 @@ import { once } from "../../base/once";
 /** How long the API server that answered last is asked alone. */
 const headStartMilliseconds = 1_500;
 const probeSeconds = 10;
+/** An API server gives its own look at etcd two seconds. */
+const readinessSeconds = 5;
 
 /** Requests to which a working API server stays silent, such as for the log of a node that is down. */
 const unanswerable = new WeakSet<Error>();
@@ -93,6 +95,17 @@ export class ApiServers {
   /** An API server that answers now. Parallel requests share the search. @throws the error of the current one */
   public probe(): Promise<Connection> {
     return (this.#probing ??= this.#race().finally(() => (this.#probing = undefined)));
+  }
+
+  /** Whether an API server names etcd among its failed checks. That answer needs no etcd. */
+  public async lacksEtcd(): Promise<boolean> {
+    const answers = this.#connections.map((connection) =>
+      connection.askText({ method: "GET", path: "/readyz", seconds: readinessSeconds }).then(
+        () => false,
+        (error: unknown) => error instanceof ApiError && error.message.includes("[-]etcd"),
+      ),
+    );
+    return (await Promise.all(answers)).includes(true);
   }
 
   public close(): void {

@@ -166,6 +166,16 @@ export class Cluster {
     return Promise.all(connections.map((one) => one.askText({ method: "GET", path })));
   }
 
+  /** The clock of an API server, in milliseconds. */
+  public serverTime(): Promise<number | undefined> {
+    return this.#repeat("GET", (connection) => connection.serverTime());
+  }
+
+  /** After a failed request: whether an API server runs, and gets no answer from etcd. */
+  public lacksEtcd(): Promise<boolean> {
+    return this.servers.lacksEtcd();
+  }
+
   /** The URL of an API server that answers now. */
   public async server(): Promise<string> {
     return (await this.#answering()).server;

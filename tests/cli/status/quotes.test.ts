@@ -87,7 +87,7 @@ describe("a certificate", () => {
   it("whose renewal fails names the days left, the message and the port forward", async () => {
     const { screen, codes } = await judged(certificate(renewal));
     expect(screen).toMatch(
-      /: 1 degraded\n[^]*\nProblems\n {2}wiki: the certificate of wiki.example.org is not renewed, and expires within 2 days\n {4}the order is invalid\n {4}Next: .*port forward of port 80/,
+      /: 1 degraded\n[^]*\nProblems\n {2}wiki: the certificate of wiki.example.org is not renewed, and expires within 2 days\n {4}the order is invalid\n {4}Impact: .*\n {4}Next: .*port forward of port 80/,
     );
     expect(codes).toEqual([1, false]);
   });

@@ -490,7 +490,7 @@ describe("an application", () => {
     const stack = stackWith({ ...entry, secrets: { A: { vault: "token" } } });
     const change = failing(waiting("CreateContainerConfigError", 'secret "wiki" not found'));
     expect((await judged(change, stack)).screen).toContain(
-      "Next: bao kv put -mount=services wiki token=@<file>",
+      "Next: bao kv put -cas=0 -mount=services wiki token=@<file>. If the entry exists: bao kv patch -mount=services wiki token=@<file>",
     );
   });
 
@@ -755,6 +755,9 @@ describe("the cause and its key", () => {
         filled(9 * 2 ** 30, 2 ** 30),
         setting("pods", wiki, { status: { containerStatuses: [status] } }),
         setting("heartbeats", `kube-node-lease/${home}`, { spec: { renewTime: ago(600) } }),
+        setting("heartbeats", `kube-node-lease/${prodNodes.vpsCp0.name}`, {
+          spec: { renewTime: ago(0) },
+        }),
       ),
       stack,
     );

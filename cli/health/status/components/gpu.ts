@@ -1,0 +1,39 @@
+import { isReady } from "../../../../components/kubernetes/readiness";
+import { type Json, textAt } from "../../../../config/base/json";
+import { gpuLabelKey } from "../../../../config/model/nodes/labels";
+import { valueAt } from "../../../../config/base/values";
+import { conditionOf, findNamed, nameOf } from "../../../stack/cluster/objects";
+import type { StatusContext } from "../context";
+import type { Problem } from "../report";
+
+/** A node offers its GPU once the driver is loaded and the device plugin runs. */
+const driverSeconds = 600;
+
+const countOf = (node: Json, field: "capacity" | "allocatable"): number =>
+  Number(textAt(node, "status", field, gpuLabelKey));
+
+/** Of a ready node that has `gpu` in the stack file. Only `hybrid:inference` installs what offers a GPU. */
+export function lostGpuProblem(
+  { cluster, settings }: Pick<StatusContext, "cluster" | "settings">,
+  name: string,
+): Problem | undefined {
+  const node = findNamed(cluster.lists.nodes, name);
+  const stated = settings.nodes.find((other) => other.name === name);
+  const wantsGpu =
+    settings.inference.hostname !== undefined && valueAt(stated, "gpu") !== undefined;
+  if (!wantsGpu || node === undefined || !isReady(node)) return undefined;
+  const [known, offered] = [countOf(node, "capacity"), countOf(node, "allocatable")];
+  if (offered > 0 && offered >= known) return undefined;
+  const readySince = textAt(conditionOf(node, "Ready"), "lastTransitionTime");
+  if (cluster.secondsSince(readySince, nameOf(node)) < driverSeconds) {
+    const cause = `${name} does not offer its GPU yet`;
+    return { kind: "starting", state: "starting", cause, next: "wait, then hybrid status" };
+  }
+  return {
+    kind: "device",
+    state: "degraded",
+    cause: `${name} has lost its GPU`,
+    impact: "a running model fails or uses the processor, and no new pod gets the GPU",
+    next: `read the driver's errors: talosctl -n ${String(valueAt(stated, "address"))} dmesg | grep NVRM (docs/runbooks/alerts.md#gpugone)`,
+  };
+}

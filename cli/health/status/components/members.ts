@@ -1,0 +1,92 @@
+import { containerStatuses } from "../../../../components/kubernetes/imagePulls";
+import { type Json, textAt } from "../../../../config/base/json";
+import { claimNamesOf, isActive, nameOf, nodeNameOf } from "../../../stack/cluster/objects";
+import type { StatusContext } from "../context";
+import { isFull } from "../disks";
+import { type Cause, isOnLostNode } from "../placementCause";
+import { podCause } from "../podCause";
+import type { Problem } from "../report";
+import { roomOnLocalPath } from "../room";
+import { servingPods, type Workload } from "../workloads";
+
+/* What Galera and Vault share: each pod has a copy of the data, and a majority must work. */
+
+export interface Member {
+  readonly pod: Json;
+  readonly name: string;
+  /** Empty while it has none. */
+  readonly node: string;
+  readonly isServing: boolean;
+  /** Its node or its volume cannot be reached. */
+  readonly isLost: boolean;
+  /** The status of the server's container. */
+  readonly server: Json | undefined;
+  /** Undefined if the server does not run. */
+  readonly runningSeconds: number | undefined;
+  /** Why the server is not ready, as for any application. */
+  readonly cause: Cause | undefined;
+}
+
+export function membersOf(
+  context: StatusContext,
+  workload: Workload,
+  container: string,
+): readonly Member[] {
+  const { cluster } = context;
+  const serving = servingPods(cluster, workload);
+  return workload.pods
+    .filter((pod) => isActive(pod) || isOnLostNode(cluster, pod))
+    .map((pod) => {
+      const node = nodeNameOf(pod);
+      const server = containerStatuses(pod).find(({ name }) => name === container);
+      const startedAt = textAt(server, "state", "running", "startedAt");
+      const cause = podCause(context, pod, container);
+      const findsNoNode = node === "" && ["node", "volume"].includes(cause?.kind ?? "");
+      return {
+        pod,
+        name: nameOf(pod),
+        node,
+        isServing: serving.includes(pod),
+        isLost: isOnLostNode(cluster, pod) || findsNoNode,
+        server,
+        runningSeconds: startedAt === "" ? undefined : cluster.secondsSince(startedAt, node),
+        cause,
+      };
+    });
+}
+
+export const majorityOf = ({ wanted }: Workload): number => Math.floor(wanted / 2) + 1;
+
+export const namesOf = (members: readonly Member[]): string =>
+  members.map(({ name }) => name).join(" and ");
+
+/** Such as `bring home-0 back`. */
+export const bringBack = (lost: readonly Member[]): string =>
+  `bring ${lost.map(({ name, node }) => node || `the node of ${name}`).join(" or ")} back`;
+
+/** A server can stay ready on a full disk. */
+export function fullDiskCause(context: StatusContext, member: Member): Cause | undefined {
+  const { pod, name, node } = member;
+  const namespace = textAt(pod, "metadata", "namespace");
+  const hasFullDisk = context.cluster.disks.some(
+    (disk) => disk.namespace === namespace && claimNamesOf(pod).includes(disk.name) && isFull(disk),
+  );
+  if (!hasFullDisk) return undefined;
+  return { kind: "volume", cause: `the disk of ${name} on ${node} is full`, next: roomOnLocalPath };
+}
+
+/** The cause that any application would get, with the name of the member. */
+export function generalCause({ name, cause, isLost }: Member): Cause | undefined {
+  return cause && { ...cause, cause: `${name}${isLost ? " is lost" : ""}: ${cause.cause}` };
+}
+
+/** A member's fault stops the service only if no member serves. */
+export function asProblem(
+  { namespace }: Workload,
+  cause: Cause,
+  isServed: boolean,
+  impact: string,
+): Problem {
+  if (cause.kind === "starting") return { ...cause, namespace, state: "starting" };
+  return { ...cause, namespace, impact, state: isServed ? "degraded" : "down" };
+}
