@@ -9,7 +9,13 @@ import { ApiClient } from "./apiClient";
 import { Pki } from "./pki";
 import { freePorts } from "./ports";
 import { ControlPlaneProcess } from "./process";
-import { type ControlPlanePorts, type Flags, programArguments, programNames } from "./programs";
+import {
+  argumentsOf,
+  type ControlPlanePorts,
+  type Flags,
+  programArguments,
+  programNames,
+} from "./programs";
 import type { Timing } from "./timing";
 
 const pollMilliseconds = 50;
@@ -43,7 +49,7 @@ export class ControlPlane {
   public readonly adminKubeconfig: string;
   public readonly client: ApiClient;
   readonly #serverNames = new Set<string>();
-  readonly #processes: readonly ControlPlaneProcess[];
+  #processes: readonly ControlPlaneProcess[];
 
   private constructor(
     public readonly id: string,
@@ -131,19 +137,36 @@ export class ControlPlane {
     await this.pki.writeServerCertificate([...this.#serverNames]);
   }
 
-  public async etcdSnapshot(): Promise<Buffer> {
+  /** @returns the standard output */
+  public etcdctl(...args: readonly string[]): Promise<string> {
     const { pki, ports } = this;
-    const file = pki.file(`${randomUUID()}.snapshot`);
+    return outputOf(path.join(toolDirectory, "etcdctl"), [
+      ...args,
+      `--endpoints=https://127.0.0.1:${ports.etcdClient}`,
+      `--cacert=${pki.file("etcd-ca.crt")}`,
+      `--cert=${pki.file("etcd-client.crt")}`,
+      `--key=${pki.file("etcd-client.key")}`,
+    ]);
+  }
+
+  /** An etcd with the same certificates and some other flags, such as a further member. It is not started. */
+  public otherEtcd(name: string, flags: Flags): ControlPlaneProcess {
+    const [etcd] = this.#processes;
+    if (etcd === undefined) throw new Error("the control plane has no etcd");
+    return etcd.withArguments(name, argumentsOf(flags));
+  }
+
+  /** Restarts etcd with some other flags, and waits for the API server. */
+  public async restartEtcd(flags: Flags): Promise<void> {
+    await this.#processes[0]?.stop();
+    this.#processes = this.#processes.with(0, this.otherEtcd("etcd", flags));
+    await this.becomeReady();
+  }
+
+  public async etcdSnapshot(): Promise<Buffer> {
+    const file = this.pki.file(`${randomUUID()}.snapshot`);
     try {
-      await outputOf(path.join(toolDirectory, "etcdctl"), [
-        "snapshot",
-        "save",
-        file,
-        `--endpoints=https://127.0.0.1:${ports.etcdClient}`,
-        `--cacert=${pki.file("etcd-ca.crt")}`,
-        `--cert=${pki.file("etcd-client.crt")}`,
-        `--key=${pki.file("etcd-client.key")}`,
-      ]);
+      await this.etcdctl("snapshot", "save", file);
       return readFileSync(file);
     } finally {
       rmSync(file, { force: true });

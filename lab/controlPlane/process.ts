@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
+import path from "node:path";
 import { runSync } from "../../config/base/processes";
 
 const quickExitSeconds = 10;
@@ -41,6 +42,12 @@ export class ControlPlaneProcess {
     private readonly logFile: string,
     private readonly onExit: (event: string) => void,
   ) {}
+
+  /** The same program with further arguments. The last flag of a name counts. */
+  public withArguments(name: string, args: readonly string[]): ControlPlaneProcess {
+    const logFile = path.join(path.dirname(this.logFile), `${name}.log`);
+    return new ControlPlaneProcess(name, this.file, [...this.args, ...args], logFile, this.onExit);
+  }
 
   public get pid(): number | undefined {
     return this.#child?.pid;

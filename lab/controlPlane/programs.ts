@@ -31,7 +31,7 @@ export interface ProgramPlan {
 
 export type Flags = Readonly<Record<string, string | number | boolean>>;
 
-const argumentsOf = (flags: Flags): readonly string[] =>
+export const argumentsOf = (flags: Flags): readonly string[] =>
   Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
 
 /** Command lines close to those of a Talos control plane. */

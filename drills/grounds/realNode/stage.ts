@@ -79,7 +79,7 @@ export class RealNodeStage implements DaemonStage {
 
   private constructor(
     private readonly options: RealNodeOptions,
-    private controlPlane: ControlPlane,
+    public controlPlane: ControlPlane,
     /** Every image trusts it. It signs the certificates of the drill's own servers. */
     public readonly authority: Authority,
     public readonly nodes: readonly [RealNode, ...RealNode[]],
