@@ -45,11 +45,17 @@ function faultOf(
   return { cause, next: `hybrid backup ${owner}` };
 }
 
-const problemOf = (context: StatusContext, verdict: BackupVerdict): Problem => ({
-  kind: "backup",
-  state: "degraded",
-  ...faultOf(context, verdict),
-});
+/** A snapshot needs a service that works. That of an empty one would become its newest backup. */
+function problemOf(
+  context: StatusContext,
+  service: ServiceStatus,
+  verdict: BackupVerdict,
+): Problem {
+  const { cause, next } = faultOf(context, verdict);
+  const mustWait = verdict.kind === "snapshot" && service.state === "down";
+  const first = mustWait ? `repair ${service.name} first, then: ` : "";
+  return { kind: "backup", state: "degraded", cause, next: `${first}${next}` };
+}
 
 /** Data without pods has no row, so that of the backup server gets its problem. */
 function byRow(
@@ -101,7 +107,7 @@ export function withBackups(
   const add = (service: ServiceStatus): ServiceStatus => {
     const own = found.get(service.name);
     if (own === undefined) return service;
-    const problems = own.filter(isFault).map((verdict) => problemOf(context, verdict));
+    const problems = own.filter(isFault).map((verdict) => problemOf(context, service, verdict));
     return {
       ...service,
       state: problems.length > 0 ? worstOf([service.state, "degraded"]) : service.state,

@@ -87,6 +87,12 @@ function candidatesOf(cluster: Snapshot, pod: Json): readonly JsonObject[] {
   });
 }
 
+/** Whether a pod without a node needs one that does not work, or that has left the cluster with its volume. */
+export function needsLostNode(cluster: Snapshot, pod: Json): boolean {
+  const candidates = candidatesOf(cluster, pod);
+  return candidates.length === 0 ? hasDisk(cluster, pod) : !candidates.some(isReady);
+}
+
 function claimCause(context: StatusContext, pod: Json): Cause | undefined {
   const claims = claimsOf(context.cluster, pod);
   const absent = claimNamesOf(pod).find((name) => !claims.some((one) => nameOf(one) === name));

@@ -1,3 +1,4 @@
+import { platformJobs } from "../../../cli/backups/jobs";
 import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/status/report";
 import { statusScreen } from "../../../cli/health/status/screen";
@@ -101,6 +102,18 @@ it("names an etcd member that does not work on a ready node", async () => {
   expect(screen).toContain("the loss of one more control plane stops its API");
 });
 
+it("takes no API server for broken whose clock is behind by 85 seconds", async () => {
+  const { code } = await judged((api) => {
+    renewed()(api);
+    renew(api, home, 86, 94);
+  });
+  expect(code).toBe(0);
+});
+
+const lose = (api: StatusCluster, ...nodes: readonly string[]): void => {
+  for (const node of nodes) api.set("nodes", node, conditions("Ready", "Unknown"));
+};
+
 const running = (name: string, ready: boolean, seconds = 7_200): JsonObject => ({
   name,
   ready,
@@ -182,6 +195,61 @@ describe.each(["openbao", "vault"] as const)("Vault of the flavor %s", (flavor) 
     expect(row("vault")).toEqual(["down", expect.stringMatching(/^Vault is not initialized/)]);
   });
 
+  const emptying = (api: StatusCluster, ...indexes: readonly number[]): void => {
+    const labels = { [`${flavor}-initialized`]: "false" };
+    for (const index of indexes) api.set("pods", `${key}-${index}`, { metadata: { labels } });
+  };
+
+  it("starts while a new pod copies the data", async () => {
+    const { row } = await judged((api) => {
+      having(works, works, pod(running(flavor, false, 90)))(api);
+      emptying(api, 2);
+    }, stackWith("static"));
+    expect(row("vault")).toEqual(["starting", `${flavor}-2 starts`]);
+  });
+
+  it.each([
+    ["False", "logs job/vault-initialization-1"],
+    ["True", "run its job again"],
+  ])("lets only an ended job be deleted: Failed is %s", async (status, step) => {
+    const { screen } = await judged((api) => {
+      having(sealed)(api);
+      emptying(api, 0);
+      api.set("jobs", "vault/vault-initialization-1", conditions("Failed", status));
+    }, stackWith("static"));
+    expect(screen).toContain(step);
+  });
+
+  it("does not continue with a pod that has no data", async () => {
+    const { screen } = await judged((api) => {
+      having(sealed, works, works)(api);
+      emptying(api, 0);
+      lose(api, vps1, home);
+    }, stackWith("static"));
+    expect(screen).toContain("impossible: docs/runbooks/vault.md#restore-a-snapshot");
+  });
+
+  it("has not lost a pod whose node is only cordoned", async () => {
+    const { screen } = await judged((api) => {
+      having([])(api);
+      const refused = conditions("PodScheduled", "False", { reason: "Unschedulable" });
+      api.set("pods", `${key}-0`, refused, { spec: { nodeName: "" } });
+      for (const { name } of base.nodes) api.set("nodes", name, { spec: { unschedulable: true } });
+    }, stackWith("static"));
+    expect(screen).toContain(`${flavor}-0: each node that it can use is cordoned`);
+    expect(screen).not.toContain("restore-a-snapshot");
+  });
+
+  it("is repaired before its next backup", async () => {
+    const { screen } = await judged((api) => {
+      having(sealed)(api);
+      const { namespace, name } = platformJobs.vault;
+      const metadata = { creationTimestamp: ago(9 * daySeconds) };
+      api.set("cronJobs", `${namespace}/${name}`, { metadata, spec: { schedule: "0 3 * * *" } });
+    }, stackWith("static"));
+    expect(screen).toContain("repair vault first, then: hybrid backup vault");
+  });
+
   it.each(["shamir", "static"])("has no leader, and is not sealed, with %s", async (by) => {
     const { row, screen } = await judged(having(unsealed, unsealed, unsealed), stackWith(by));
     expect(row("vault")).toEqual(["down", "Vault is unsealed, but has no leader"]);
@@ -240,6 +308,41 @@ describe("DNS", () => {
       3,
       ["starting", expect.stringContaining("copies the data")],
     ]);
+  });
+
+  it.each([
+    ["Startup", "starting"],
+    ["Readiness", "degraded"],
+  ])("after a long copy and a failed %s probe is %s", async (probe, state) => {
+    const { row } = await judged((api) => {
+      members(api, galera, [synced, synced, [running("mariadb", false, 900)]]);
+      api.warn(`${galera}-2`, "Unhealthy", `${probe} probe failed: `);
+    });
+    expect(row("dns")[0]).toBe(state);
+  });
+
+  it.each([
+    ["the operator has stopped the others", 0, [synced], "all-galera-nodes-are-down"],
+    ["the others are being replaced", 3, [synced], "all-galera-nodes-are-down"],
+    ["one of the others is", 3, [synced, [running("mariadb", false)]], "all-galera-nodes-are-down"],
+    ["it was the only one", 1, [synced], "restore-a-backup"],
+  ])("discards no good volume if a pod is lost, and %s", async (_name, replicas, pods, section) => {
+    const { screen } = await judged((api) => {
+      members(api, galera, pods);
+      api.set("statefulSets", galera, { spec: { replicas } });
+      lose(api, vps0);
+    });
+    expect(screen).toContain(`impossible: docs/runbooks/dns-database.md#${section}`);
+  });
+
+  it("names the runbook of a lost pod", async () => {
+    const { report } = await judged((api) => {
+      members(api, galera, [synced, synced, synced]);
+      lose(api, home);
+    });
+    const { problems = [] } = report.platform.find(({ name }) => name === "dns") ?? {};
+    const lost = problems.find(({ cause }) => cause.startsWith("galera-2 is lost"));
+    expect(lost?.next).toContain("docs/runbooks/lost-nodes.md");
   });
 
   it("reports the operator's failure while all pods work", async () => {
@@ -313,6 +416,15 @@ describe("a node without its GPU", () => {
       true,
       false,
     ]);
+  });
+
+  it("starts while its device plugin is replaced", async () => {
+    const { row } = await judged((api) => {
+      losing(api);
+      const plugin = { metadata: { creationTimestamp: ago(20) }, spec: { nodeName: gpuNode } };
+      api.set("pods", "nvidia/nvidia-device-plugin-abcde", plugin);
+    });
+    expect(row(gpuNode)[0]).toBe("starting");
   });
 
   it("starts for ten minutes after a boot", async () => {

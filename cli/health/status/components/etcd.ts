@@ -16,13 +16,30 @@ const bootSeconds = 300;
 
 const hostOf = (lease: Json): string => labelOf(lease, "kubernetes.io/hostname");
 
+const renewalOf = (lease: Json | undefined): string => textAt(lease, "spec", "renewTime");
+
+/** A clock that is behind by less than `leaseSeconds` is not corrected, but it also delays the Lease of the kubelet. */
+function isCurrent(cluster: Snapshot, lease: Json, name: string): boolean {
+  const age = cluster.secondsSince(renewalOf(lease), name);
+  if (age < leaseSeconds) return true;
+  const ofKubelet = cluster.secondsSince(
+    renewalOf(findNamed(cluster.lists.heartbeats, name)),
+    name,
+  );
+  return (
+    ofKubelet <= leaseSeconds &&
+    age - ofKubelet < leaseSeconds / 3 &&
+    isReady(findNamed(cluster.lists.nodes, name))
+  );
+}
+
 /** Each API server writes its Lease through the etcd member of its own node. Undefined if the Leases do not tell. */
 function storesLease(cluster: Snapshot, name: string): boolean | undefined {
   const leases = cluster.serverLeases;
   if (!leases.some((lease) => findNamed(cluster.lists.nodes, hostOf(lease)))) return undefined;
   return leases
     .filter((lease) => hostOf(lease) === name)
-    .some((lease) => cluster.secondsSince(textAt(lease, "spec", "renewTime"), name) < leaseSeconds);
+    .some((lease) => isCurrent(cluster, lease, name));
 }
 
 function memberFault({ cluster }: StatusContext, name: string): Problem | undefined {

@@ -1,7 +1,7 @@
 import { dnsNamespace, galeraName } from "../../../../components/dns/names";
 import { numberAt, textAt, valueAt } from "../../../../config/base/json";
 import { conditionOf } from "../../../stack/cluster/objects";
-import type { StatusContext } from "../context";
+import { lastWarning, type StatusContext, timeOf } from "../context";
 import type { Cause } from "../placementCause";
 import { manyRestarts, settlingSeconds, startingCause } from "../podCause";
 import type { Problem } from "../report";
@@ -51,6 +51,13 @@ const isCopying = (member: Member): boolean =>
   member.cause?.kind !== "unready" &&
   (member.cause?.kind !== "crash" || numberAt(member.server, "restartCount") < manyRestarts);
 
+/** After a long copy, its pod has been unready for long. Only the last failure of the startup probe has the time. */
+function hasJustJoined({ cluster }: StatusContext, { pod, node }: Member): boolean {
+  const event = lastWarning(cluster, pod, ["Unhealthy"]) ?? {};
+  const isOfStart = textAt(event, "message").startsWith("Startup probe");
+  return isOfStart && cluster.secondsSince(timeOf(event), node) < settlingSeconds;
+}
+
 /** The fault of a member while others serve. */
 function memberCause(context: StatusContext, member: Member, isRedundant: boolean) {
   const { name, pod, node, cause } = member;
@@ -59,7 +66,10 @@ function memberCause(context: StatusContext, member: Member, isRedundant: boolea
     return startingCause(`${name} copies the data of the other Galera nodes`);
   if (onlyWaits(member) && hasJoined(member)) {
     const since = textAt(conditionOf(pod, "Ready"), "lastTransitionTime");
-    if (context.cluster.secondsSince(since, node) < settlingSeconds)
+    if (
+      context.cluster.secondsSince(since, node) < settlingSeconds ||
+      hasJustJoined(context, member)
+    )
       return startingCause(`${name} catches up with the other Galera nodes`);
     const next = `hybrid verify --only kubespan (${runbook}#a-galera-node-is-cut-off)`;
     return {
@@ -83,9 +93,11 @@ function quorumCause(workload: Workload, members: readonly Member[]): Cause | un
   const left = members.filter(({ isLost }) => !isLost);
   const restart = `${runbook}#all-galera-nodes-are-down`;
   if (lost.length > 0) {
-    const canContinue = left.length < majorityOf(workload) && left.some(hasJoined);
+    // A pod that does not exist has kept its volume. In a recovery, the operator wants none.
+    const kept = workload.wanted - lost.length;
+    const canContinue = kept < majorityOf(workload) && left.some(hasJoined);
     const lastResort = canContinue ? `${runbook}#two-galera-nodes-are-lost` : restart;
-    const section = left.length === 0 ? `${runbook}#restore-a-backup` : lastResort;
+    const section = workload.wanted > 0 && kept <= 0 ? `${runbook}#restore-a-backup` : lastResort;
     return {
       kind: "quorum",
       cause: `Galera has no quorum, and has lost ${namesOf(lost)}`,

@@ -2,7 +2,13 @@ import { isReady } from "../../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../../config/base/json";
 import { gpuLabelKey } from "../../../../config/model/nodes/labels";
 import { valueAt } from "../../../../config/base/values";
-import { conditionOf, findNamed, nameOf } from "../../../stack/cluster/objects";
+import {
+  conditionOf,
+  createdAt,
+  findNamed,
+  nameOf,
+  nodeNameOf,
+} from "../../../stack/cluster/objects";
 import type { StatusContext } from "../context";
 import type { Problem } from "../report";
 
@@ -25,7 +31,11 @@ export function lostGpuProblem(
   const [known, offered] = [countOf(node, "capacity"), countOf(node, "allocatable")];
   if (offered > 0 && offered >= known) return undefined;
   const readySince = textAt(conditionOf(node, "Ready"), "lastTransitionTime");
-  if (cluster.secondsSince(readySince, nameOf(node)) < driverSeconds) {
+  // The kubelet also withdraws the GPU while a deployment replaces the plugin.
+  const hasNewPlugin = cluster.lists.pods
+    .filter((pod) => nodeNameOf(pod) === name && nameOf(pod).startsWith("nvidia-device-plugin"))
+    .some((pod) => cluster.secondsSince(createdAt(pod)) < driverSeconds);
+  if (hasNewPlugin || cluster.secondsSince(readySince, name) < driverSeconds) {
     const cause = `${name} does not offer its GPU yet`;
     return { kind: "starting", state: "starting", cause, next: "wait, then hybrid status" };
   }

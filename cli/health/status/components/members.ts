@@ -3,7 +3,7 @@ import { type Json, textAt } from "../../../../config/base/json";
 import { claimNamesOf, isActive, nameOf, nodeNameOf } from "../../../stack/cluster/objects";
 import type { StatusContext } from "../context";
 import { isFull } from "../disks";
-import { type Cause, isOnLostNode } from "../placementCause";
+import { type Cause, isOnLostNode, needsLostNode } from "../placementCause";
 import { podCause } from "../podCause";
 import type { Problem } from "../report";
 import { roomOnLocalPath } from "../room";
@@ -47,7 +47,7 @@ export function membersOf(
         name: nameOf(pod),
         node,
         isServing: serving.includes(pod),
-        isLost: isOnLostNode(cluster, pod) || findsNoNode,
+        isLost: isOnLostNode(cluster, pod) || (findsNoNode && needsLostNode(cluster, pod)),
         server,
         runningSeconds: startedAt === "" ? undefined : cluster.secondsSince(startedAt, node),
         cause,
@@ -77,7 +77,10 @@ export function fullDiskCause(context: StatusContext, member: Member): Cause | u
 
 /** The cause that any application would get, with the name of the member. */
 export function generalCause({ name, cause, isLost }: Member): Cause | undefined {
-  return cause && { ...cause, cause: `${name}${isLost ? " is lost" : ""}: ${cause.cause}` };
+  if (cause === undefined) return undefined;
+  if (!isLost) return { ...cause, cause: `${name}: ${cause.cause}` };
+  const runbook = cause.next.includes("docs/") ? "" : " (docs/runbooks/lost-nodes.md)";
+  return { ...cause, cause: `${name} is lost: ${cause.cause}`, next: `${cause.next}${runbook}` };
 }
 
 /** A member's fault stops the service only if no member serves. */

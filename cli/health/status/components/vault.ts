@@ -1,7 +1,7 @@
 import { flavors } from "../../../../components/vault/flavors";
 import { vaultNamespace } from "../../../../components/vault/names";
 import { textAt, valueAt } from "../../../../config/base/json";
-import { labelOf } from "../../../stack/cluster/objects";
+import { hasCondition, labelOf, nameOf } from "../../../stack/cluster/objects";
 import { lastWarning, type StatusContext } from "../context";
 import type { Cause } from "../placementCause";
 import { settlingSeconds, startingCause } from "../podCause";
@@ -35,6 +35,17 @@ const isYoung = ({ runningSeconds = 0 }: Member): boolean => runningSeconds < se
 const isInitialized = ({ settings }: StatusContext, { pod }: Member): boolean =>
   labelOf(pod, `${settings.vault.flavor}-initialized`) !== "false";
 
+/** Only a running job has the root token of a new Vault, so it must not be deleted. */
+function initializationStep({ cluster }: StatusContext): string {
+  const running = cluster
+    .in(vaultNamespace, "jobs")
+    .filter((job) => nameOf(job).startsWith("vault-initialization-"))
+    .find((job) => !hasCondition(job, "Complete") && !hasCondition(job, "Failed"));
+  return running === undefined
+    ? `run its job again (${runbook}#run-the-initialization-job-again)`
+    : `its job has not ended: ${kubectl} logs job/${nameOf(running)} --tail=20`;
+}
+
 /** Of a server that runs, and is not unsealed. */
 function sealCause(context: StatusContext, member: Member, all: readonly Member[]): Cause {
   const { unseal, flavor } = context.settings.vault;
@@ -47,9 +58,11 @@ function sealCause(context: StatusContext, member: Member, all: readonly Member[
       : [`${name} is sealed`, `each key holder runs: ${enter}`];
     return { kind: "secret", cause, next: `${step} (${runbook}#vault-is-sealed)` };
   }
-  if (isYoung(member)) return startingCause(`${name} starts`);
+  // A new server waits for the job, or for the data of the others, as long as any application may start.
+  const isJoining = !isInitialized(context, member) && member.cause?.kind === "starting";
+  if (isYoung(member) || isJoining) return startingCause(`${name} starts`);
   if (isNew) {
-    const next = `run its job again (${runbook}#run-the-initialization-job-again). If it had data: ${runbook}#restore-a-snapshot`;
+    const next = `${initializationStep(context)}. If it had data: ${runbook}#restore-a-snapshot`;
     return { kind: "unready", cause: "Vault is not initialized, and has no data", next };
   }
   if (!isInitialized(context, member)) {
@@ -108,8 +121,14 @@ function leaderCause(context: StatusContext, unsealed: readonly Member[]): Cause
   return { kind: "quorum", cause: "Vault is unsealed, but has no leader", next };
 }
 
-function quorumCause({ wanted }: Workload, lost: readonly Member[]): Cause {
-  const section = lost.length < wanted ? "two-vault-pods-are-lost" : "restore-a-snapshot";
+function quorumCause(
+  context: StatusContext,
+  { wanted }: Workload,
+  members: readonly Member[],
+): Cause {
+  const lost = members.filter(({ isLost }) => isLost);
+  const withoutData = members.filter((member) => member.isLost || !isInitialized(context, member));
+  const section = withoutData.length < wanted ? "two-vault-pods-are-lost" : "restore-a-snapshot";
   return {
     kind: "quorum",
     cause: `Vault has lost ${wanted > 1 ? "its quorum with " : ""}${namesOf(lost)}`,
@@ -132,7 +151,7 @@ function causesOf(
     return [leaderCause(context, unexplained), ...own(members)];
   const lost = members.filter(({ isLost }) => isLost);
   if (workload.wanted - lost.length >= majorityOf(workload)) return own(members);
-  return [quorumCause(workload, lost), ...own(members.filter(({ isLost }) => !isLost))];
+  return [quorumCause(context, workload, members), ...own(members.filter(({ isLost }) => !isLost))];
 }
 
 /** Empty if no server has a fault. */
