@@ -122,7 +122,8 @@ export const galeraObjects: readonly JsonObject[] = [
     kind: "StatefulSet",
     metadata,
     spec: {
-      replicas: spec.replicas,
+      // The operator lets one pod join after the other, and so does the drill.
+      replicas: 1,
       serviceName: internal,
       podManagementPolicy: "Parallel",
       selector: { matchLabels: galeraLabels },

@@ -40,6 +40,9 @@ async function lastIn(context: Context, namespace: string): Promise<Member> {
   return member;
 }
 
+const scale = ({ stage }: Context, namespace: string, count: number): Promise<string> =>
+  stage.kubectl("scale", "-n", namespace, "statefulset", "--all", `--replicas=${count}`);
+
 async function deploy(context: Context): Promise<void> {
   const program = await renderProgram(settingsInput());
   const [release] = program.releasesOf(flavor.chart.release);
@@ -49,6 +52,10 @@ async function deploy(context: Context): Promise<void> {
   );
   const ofVault = objectsIn([vaultNamespace], program.objectsOf("vault"));
   await context.stage.apply([...ofVault, ...ofChart, ...galeraObjects]);
+  for (const count of [1, 2]) {
+    await becomesReady(context, dnsNamespace, count);
+    await scale(context, dnsNamespace, count + 1);
+  }
   await context.eventually("Vault's job", "Complete", () => outcomeOfJob(context, vaultNamespace));
   await becomesReady(context, vaultNamespace, 3);
   await becomesReady(context, dnsNamespace, 3);
@@ -146,10 +153,11 @@ async function loseNodes(context: Context): Promise<void> {
 
 /** Gives the last member an empty file system of its own, and replaces its pod. @returns its path on the node */
 async function newDisk(
-  { stage }: Context,
+  context: Context,
   { name, pod, node }: Member,
   claim: string,
 ): Promise<string> {
+  const { stage } = context;
   const namespace = textAt(pod, "metadata", "namespace");
   const volume = await stage.kubectl(
     "get",
@@ -160,13 +168,11 @@ async function newDisk(
     "-o=jsonpath={.spec.volumeName}",
   );
   const directory = await stage.kubectl("get", "pv", volume, "-o=jsonpath={.spec.local.path}");
-  const scale = (count: number) =>
-    stage.kubectl("scale", "-n", namespace, "statefulset", "--all", `--replicas=${count}`);
   // The end of the old pod would unmount it again.
-  await scale(2);
+  await scale(context, namespace, 2);
   await stage.kubectl("wait", "-n", namespace, "pod", name, "--for=delete", "--timeout=2m");
   await node.run("mount", "-t", "tmpfs", "-o", `size=${diskMiB}m`, "disk", directory);
-  await scale(3);
+  await scale(context, namespace, 3);
   return directory;
 }
 
