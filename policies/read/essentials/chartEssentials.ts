@@ -246,6 +246,11 @@ const localVolumes =
     const { faultIf, notOff, hasReplicas } = probing(release);
     const paths = (): readonly string[] =>
       elementReaders(value("nodePathMap")).flatMap((read) => toStrings(valueAt(read(), "paths")));
+    // Without a node that has a partition for volumes, the program itself names no path.
+    const hasNodes = (): boolean =>
+      elementReaders(value("storageClass.allowedTopologies"))
+        .flatMap((read) => elementReaders(valueAt(read(), "matchLabelExpressions")))
+        .some((read) => toStrings(valueAt(read(), "values")).length > 0);
     return [
       notOff("storageClass.create", noVolumes(name)),
       faultIf(
@@ -256,7 +261,9 @@ const localVolumes =
       ),
       hasReplicas("replicaCount", noVolumes(name)),
       faultIf(
-        () => paths().length === 0 || !paths().every((path) => path.startsWith("/var/")),
+        () =>
+          (paths().length === 0 && hasNodes()) ||
+          !paths().every((path) => path.startsWith("/var/")),
         "nodePathMap",
         "paths below /var",
         `all others are read-only on Talos, so ${noVolumes(name)}`,
