@@ -238,7 +238,8 @@ describe("the secrets of a feature", () => {
   it("are checked by the doctor", async () => {
     const { settings } = read(both.replace("{}", "{ isExternal: true }"));
     const secrets = (): Promise<object> => Promise.resolve({ ledgerKey: "a" });
-    const context = { settings, stack: "prod", secrets } as unknown as CheckContext;
+    const state = { outputs: (): Promise<object> => Promise.resolve({}) };
+    const context = { settings, stack: "prod", secrets, state } as unknown as CheckContext;
     expect((await secretsSetWith(madeUpFeatures).run(context)).slice(-2)).toEqual([
       ok("ledgerKey", "is set"),
       problem("wikiToken", "is not set", "hybrid secret set wikiToken --stack prod"),
