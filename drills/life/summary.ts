@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { Owner } from "../harness/owner";
 
-/* Reads the verdict of `hybrid preview --summary`. */
+/* Reads the verdict of `hybrid preview --summary <file>`. */
 
 export const summaryFile = "summary.md";
 

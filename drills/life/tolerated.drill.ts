@@ -298,8 +298,8 @@ async function run(estate: Estate): Promise<void> {
     await context.step("hybrid replace-node", () =>
       checkCommand(bench, ["replace-node", worker], `${worker} is replaced`),
     );
-    await context.step("hybrid restore of the worker", () => restoreWorker(bench));
-    await context.step("hybrid restore of the cluster", () => restoreCluster(bench));
+    await context.step("the restore of the worker", () => restoreWorker(bench));
+    await context.step("the restore of the cluster", () => restoreCluster(bench));
     charts.isDown = true;
     emptyChartCache(owner);
     await context.step("hybrid destroy", () => destroy(bench));

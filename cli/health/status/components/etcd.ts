@@ -48,7 +48,7 @@ function memberFault({ cluster }: StatusContext, name: string): Problem | undefi
   if (node === undefined || stores === true) return undefined;
   const common = { kind: "quorum", state: "degraded" } as const;
   if (hasCondition(node, "Ready", "Unknown")) {
-    const next = `bring ${name} back. If it is lost for good: hybrid replace-node ${name} (docs/runbooks/replace-nodes.md#the-node-is-lost)`;
+    const next = `bring ${name} back. If it is lost for good: hybrid replace-node ${name}. See docs/runbooks/replace-nodes.md#the-node-is-lost`;
     return { ...common, cause: `etcd has lost its member on ${name}`, next };
   }
   if (stores === undefined || !isReady(node)) return undefined;
@@ -57,7 +57,7 @@ function memberFault({ cluster }: StatusContext, name: string): Problem | undefi
     ...common,
     state: cluster.secondsSince(readySince, name) < bootSeconds ? "starting" : "degraded",
     cause: `the etcd member or the API server on ${name} does not work`,
-    next: "hybrid verify --only etcd (docs/runbooks/etcd.md#a-member-is-down)",
+    next: "hybrid verify --only etcd. See docs/runbooks/etcd.md#a-member-is-down",
   };
 }
 

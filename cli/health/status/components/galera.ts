@@ -71,7 +71,7 @@ function memberCause(context: StatusContext, member: Member, isRedundant: boolea
       hasJustJoined(context, member)
     )
       return startingCause(`${name} catches up with the other Galera nodes`);
-    const next = `hybrid verify --only kubespan (${runbook}#a-galera-node-is-cut-off)`;
+    const next = `hybrid verify --only kubespan. See ${runbook}#a-galera-node-is-cut-off`;
     return {
       kind: "quorum",
       cause: `${name} is cut off from the other Galera nodes`,

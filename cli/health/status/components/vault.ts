@@ -66,7 +66,7 @@ function sealCause(context: StatusContext, member: Member, all: readonly Member[
     return { kind: "unready", cause: "Vault is not initialized, and has no data", next };
   }
   if (!isInitialized(context, member)) {
-    const next = `hybrid verify --only kubespan (${runbook}#a-pod-does-not-replicate)`;
+    const next = `hybrid verify --only kubespan. See ${runbook}#a-pod-does-not-replicate`;
     return { kind: "quorum", cause: `${name} has no data, and has not joined the others`, next };
   }
   const next = `${kubectl} delete pod ${name}. If it stays sealed: ${runbook}#vault-is-sealed`;
@@ -117,7 +117,7 @@ function leaderCause(context: StatusContext, unsealed: readonly Member[]): Cause
   if (unsealed.some(isYoung)) return startingCause("Vault elects its leader");
   const expired = unsealed.filter((member) => hasExpired(context, member));
   if (expired.length > 0) return expiredCause(expired);
-  const next = `hybrid verify --only kubespan (${runbook}#vault-has-no-leader)`;
+  const next = `hybrid verify --only kubespan. See ${runbook}#vault-has-no-leader`;
   return { kind: "quorum", cause: "Vault is unsealed, but has no leader", next };
 }
 
