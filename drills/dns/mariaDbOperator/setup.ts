@@ -12,6 +12,7 @@ import { run, waitFor } from "../../grounds/daemons/command";
 import { type Needs, programOf } from "../../grounds/daemons/prerequisites";
 import { objectsIn, type Program, renderProgram, settingsOf } from "../../grounds/program";
 import type { Image } from "../../grounds/realNode/images";
+import { mariaDbImage } from "../../grounds/realNode/pods/mariaDbImage";
 import { nodeAddress } from "../../grounds/realNode/network";
 import type { RealNodeOptions, RealNodeStage } from "../../grounds/realNode/stage";
 
@@ -44,28 +45,11 @@ function entryPoint(program: string): string {
   return bytes.toString("utf8", first, bytes.indexOf(end, version) + end.length);
 }
 
-const mariaDbImage = (program: string): Image => ({
-  name: `docker.io/library/mariadb:${versions.mariaDb}`,
-  debian: [
-    "mariadb-server",
-    "mariadb-backup",
-    "bash",
-    "coreutils",
-    "findutils",
-    "grep",
-    "sed",
-    "procps",
-  ],
-  texts: {
-    "/usr/local/bin/docker-entrypoint.sh": entryPoint(program),
+const serverImage = (program: string): Image =>
+  mariaDbImage(`docker.io/library/mariadb:${versions.mariaDb}`, entryPoint(program), {
     "/usr/local/bin/pwgen": "#!/bin/sh\nhead -c 24 /dev/urandom | base64\n",
     "/docker-entrypoint-initdb.d/.keep": "",
-    "/etc/passwd": "root:x:0:0::/root:/bin/sh\nmysql:x:999:999::/var/lib/mysql:/bin/sh\n",
-    "/etc/group": "root:x:0:\nmysql:x:999:\n",
-  },
-  links: { "/usr/bin/awk": "gawk", "/etc/mysql/my.cnf": "mariadb.cnf", "/run/mysqld": "/tmp" },
-  entrypoint: ["docker-entrypoint.sh", "mariadbd"],
-});
+  });
 
 /** @throws CannotRunError without the operator */
 export function stageOptions(): RealNodeOptions & { readonly needs: Needs } {
@@ -78,7 +62,7 @@ export function stageOptions(): RealNodeOptions & { readonly needs: Needs } {
       .filter(({ name }) => quorum.includes(name))
       .map((node) => ({ name: node.name, labels: nodeLabels(node, settings.sites) })),
     images: [
-      mariaDbImage(program),
+      serverImage(program),
       {
         name: `ghcr.io/mariadb-operator/mariadb-operator:${operator.version}`,
         files: { "/bin/mariadb-operator": program },

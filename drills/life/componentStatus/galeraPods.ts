@@ -3,6 +3,7 @@ import { dnsNamespace, galeraLabels, galeraName } from "../../../components/dns/
 import type { JsonObject } from "../../../config/base/json";
 import { settings } from "../../../tests/support/settings";
 import type { Image } from "../../grounds/realNode/images";
+import { mariaDbImage } from "../../grounds/realNode/pods/mariaDbImage";
 
 /*
  * No registry has mariadb-operator. These objects are a model of its StatefulSet: with the program's command, options
@@ -28,25 +29,7 @@ fi
 exec "$@" --wsrep-node-name="$HOSTNAME" --wsrep-node-address="$POD_IP"
 `;
 
-export const galeraImage: Image = {
-  name: spec.image,
-  debian: [
-    "mariadb-server",
-    "mariadb-backup",
-    "bash",
-    "coreutils",
-    "findutils",
-    "grep",
-    "sed",
-    "procps",
-  ],
-  texts: {
-    "/usr/local/bin/docker-entrypoint.sh": entryPoint,
-    "/etc/passwd": "root:x:0:0::/root:/bin/sh\nmysql:x:999:999::/var/lib/mysql:/bin/sh\n",
-    "/etc/group": "root:x:0:\nmysql:x:999:\n",
-  },
-  links: { "/usr/bin/awk": "gawk", "/etc/mysql/my.cnf": "mariadb.cnf", "/run/mysqld": "/tmp" },
-};
+export const galeraImage: Image = mariaDbImage(spec.image, entryPoint);
 
 const internal = `${galeraName}-internal`;
 const peers = [0, 1, 2].map((index) => `${galeraName}-${index}.${internal}`);
