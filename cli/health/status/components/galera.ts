@@ -13,9 +13,11 @@ import {
   fullDiskCause,
   generalCause,
   majorityOf,
+  mayBeWaiting,
   type Member,
   membersOf,
   namesOf,
+  onlyWaits,
 } from "./members";
 
 /*
@@ -38,12 +40,6 @@ export function galeraLacksPod(cluster: Snapshot): boolean {
 }
 
 const hasJoined = ({ server }: Member): boolean => valueAt(server, "started") === true;
-
-/** The server runs, and nothing but the state of its cluster keeps it from being ready. */
-const onlyWaits = ({ isLost, runningSeconds, cause }: Member): boolean =>
-  !isLost &&
-  runningSeconds !== undefined &&
-  ["starting", "unready", "crash"].includes(cause?.kind ?? "");
 
 /** After a kill, a pod also copies what it has missed. */
 const isCopying = (member: Member): boolean =>
@@ -117,8 +113,7 @@ export function galeraProblems(context: StatusContext, workload: Workload): read
   const serving = members.filter(({ isServing }) => isServing).length;
   if (serving === 0) {
     // Without a quorum, a server that restarts waits for the others, and then ends.
-    const hasOwnFault = ({ isLost, cause }: Member): boolean =>
-      !isLost && !["starting", "unready", "crash"].includes(cause?.kind ?? "");
+    const hasOwnFault = (member: Member): boolean => !member.isLost && !mayBeWaiting(member);
     const own = members.flatMap(
       (member) =>
         fullDiskCause(context, member) ??

@@ -55,6 +55,14 @@ export function membersOf(
     });
 }
 
+/** Whether the cause is one that a server also has while it waits for the others, or for its key. */
+export const mayBeWaiting = ({ cause }: Member): boolean =>
+  ["starting", "unready", "crash"].includes(cause?.kind ?? "");
+
+/** The server runs, and has no fault of its own that the kubelet knows. */
+export const onlyWaits = (member: Member): boolean =>
+  !member.isLost && member.runningSeconds !== undefined && mayBeWaiting(member);
+
 export const majorityOf = ({ wanted }: Workload): number => Math.floor(wanted / 2) + 1;
 
 export const namesOf = (members: readonly Member[]): string =>

@@ -16,6 +16,7 @@ import {
   type Member,
   membersOf,
   namesOf,
+  onlyWaits,
 } from "./members";
 
 /*
@@ -80,7 +81,7 @@ function ownCause(
   all: readonly Member[],
 ): Cause | undefined {
   const { by } = context.settings.vault.unseal;
-  const { name, cause, runningSeconds } = member;
+  const { name, cause } = member;
   const ofDisk = fullDiskCause(context, member);
   if (ofDisk !== undefined || isUnsealed(member)) return ofDisk;
   if (member.isLost || cause === undefined) return generalCause(member);
@@ -89,9 +90,7 @@ function ownCause(
     const text = `${name} ends at its start, usually because it cannot use ${source}`;
     return { ...cause, cause: text, next: `${cause.next} (${runbook}#vault-is-sealed)` };
   }
-  const waitsForKey =
-    runningSeconds !== undefined && ["starting", "unready", "crash"].includes(cause.kind);
-  return waitsForKey ? sealCause(context, member, all) : generalCause(member);
+  return onlyWaits(member) ? sealCause(context, member, all) : generalCause(member);
 }
 
 /** A server reads its certificate only at its start. The words are those of Go's TLS library. */
