@@ -1,8 +1,6 @@
 import type { StateResource } from "../../config/base/pulumi/state";
-import { isRecovery } from "../../config/base/pulumi/recoveryRun";
-import { replacedNode } from "../../config/base/pulumi/replaceRun";
-import { isRestore } from "../../config/base/pulumi/restoreRun";
 import { isRecord } from "../../config/base/values";
+import { isRepair } from "../../config/checks/common/tolerance";
 import { upgradeVariable } from "../../config/deployed/state/upgradeRun";
 import { currentStack } from "./currentStack";
 import { isAsset, isSecret, rawInputsOf } from "./rawInputs";
@@ -11,9 +9,7 @@ import { isAsset, isSecret, rawInputsOf } from "./rawInputs";
 
 /** Why this run must not fail for such a finding; undefined for an ordinary preview. */
 export function reasonToGoOn(): string | undefined {
-  const isRepair =
-    isRestore() || isRecovery() || replacedNode() !== undefined || upgradeVariable in process.env;
-  if (isRepair) return "this command must not stop for it";
+  if (isRepair() || upgradeVariable in process.env) return "this command must not stop for it";
   return currentStack().isUpdate ? "the update has ended" : undefined;
 }
 
