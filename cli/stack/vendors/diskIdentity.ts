@@ -1,0 +1,48 @@
+/*
+ * Which disk a PersistentVolume has. A name is no identity: `zfs send` leaves a copy with the same name on
+ * another datastore or host.
+ */
+
+/** A disk as one Proxmox host lists it. */
+export interface ProxmoxPlace {
+  /** `local-zfs:vm-9999-pvc-…`, or as a file `local:9999/vm-9999-pvc-….raw` */
+  readonly volid: string;
+  readonly host: string;
+  /** Whether each host that has its datastore sees the same disk. */
+  readonly isShared: boolean;
+}
+
+export interface HetznerPlace {
+  readonly id: number;
+}
+
+/** A handle of Proxmox CSI is `region/host/datastore/disk`. It has no host if several hosts can attach the disk. */
+export function placeOfHandle(handle: string): Omit<ProxmoxPlace, "isShared"> | undefined {
+  const [, host = "", datastore, disk] = /^[^/]*\/([^/]*)\/([^/]+)\/(.+)$/.exec(handle) ?? [];
+  return datastore === undefined ? undefined : { host, volid: `${datastore}:${disk}` };
+}
+
+/** Whether the `volumeHandle` of a PersistentVolume means this disk. */
+export function isHandleOf(handle: string, disk: ProxmoxPlace | HetznerPlace): boolean {
+  if (!("volid" in disk)) return handle === `${disk.id}`;
+  const place = placeOfHandle(handle);
+  if (place?.volid !== disk.volid) return false;
+  return disk.isShared || place.host === "" || place.host === disk.host;
+}
+
+/** Whether Kubernetes has named a PersistentVolume. A name that a person chose may be that of a foreign disk. */
+export const isGeneratedName = (volume: string): boolean =>
+  /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(volume);
+
+/**
+ * The PersistentVolume that a CSI driver has named a disk after. Each copy of the disk has that name too.
+ *
+ * @returns undefined for any other name, such as `vm-9999-pvc-…-old`
+ */
+export function volumeNameOfDisk(
+  disk: { readonly volid: string } | { readonly name: string },
+): string | undefined {
+  const proxmoxName = /^[^:]+:(?:\d+\/)?vm-\d+-([^./]+)(?:\.(?:raw|qcow2|vmdk))?$/;
+  const name = "volid" in disk ? proxmoxName.exec(disk.volid)?.[1] : disk.name;
+  return name !== undefined && isGeneratedName(name) ? name : undefined;
+}
