@@ -5,7 +5,7 @@ import * as volumes from "./hetzner/volumes";
 import { ProxmoxCluster } from "./proxmox/cluster";
 import { datastoreFor, getHost } from "./proxmox/home";
 import * as disks from "./proxmox/vmDisks";
-import { detach, disksOf } from "./proxmox/volumes";
+import { detach, disksOf, findVolume } from "./proxmox/volumes";
 import type { Store } from "./store";
 import { VendorError } from "./vendorError";
 
@@ -58,8 +58,8 @@ function hetzner(cloud: HetznerCloud): CsiDriver {
 
 /** It names a device by its SCSI slot, whichever disk is there. */
 function proxmox(cluster: ProxmoxCluster): CsiDriver {
-  const stored = cluster.objects("volume");
   const idOf = (handle: string): string => handle.split("/").slice(2).join(":");
+  const hostOf = (handle: string): string | undefined => handle.split("/")[1];
   const vmOf = (node: string) => cluster.all("vm").find(({ config }) => config.name === node);
   const at = (node: string) => disksOf(cluster, vmOf(node)?.vmId ?? 0);
   const held = (handle: string, node: string) => at(node).find(({ id }) => id === idOf(handle));
@@ -69,12 +69,13 @@ function proxmox(cluster: ProxmoxCluster): CsiDriver {
       const { node: host } = vmOf(node) ?? missing(node);
       const { isShared } = datastoreFor(getHost(cluster.store, host), datastoreId, "images");
       const { id } =
-        cluster.all("volume").find((one) => one.id.endsWith(name)) ??
+        findVolume(cluster, `${datastoreId}:vm-${disks.csiVmId}-${name}`, host) ??
         disks.createKubernetesVolume(cluster, { name, sizeGiB, datastoreId, node: host });
       return [homeRegion, isShared ? "" : host, id.replace(":", "/")].join("/");
     },
     remove: (handle) => {
-      if (stored.get(idOf(handle))) disks.deleteVolume(cluster, idOf(handle));
+      const [id, host] = [idOf(handle), hostOf(handle)];
+      if (findVolume(cluster, id, host)) disks.deleteVolume(cluster, id, host);
     },
     attach: (handle, node) => {
       const { vmId } = vmOf(node) ?? missing(node);

@@ -25,6 +25,9 @@ export interface HostNetwork {
 /** Setting with a `HostNetwork`. */
 export const hostNetworkSetting = "proxmox.hostNetwork";
 
+/** Setting that reverses each list of the API, as a boolean. Proxmox promises no order. */
+export const reversedListsSetting = "proxmox.reversedLists";
+
 /** The home network of `Pulumi.lab.yaml`. */
 const labNetwork: HostNetwork = {
   addresses: ["127.20.1.253/24", "127.20.1.252/24", "127.20.1.251/24"],
@@ -137,7 +140,9 @@ export function proxmoxReply(
     // Proxmox forwards the request to this host.
     const [, host] = /^nodes\/([^/]+)/.exec(path) ?? [];
     if (host !== undefined) getHost(store, host);
-    return { status: 200, body: { data: handler({ cluster, sent }) ?? null } };
+    const data = handler({ cluster, sent }) ?? null;
+    const isReversed = Array.isArray(data) && setting<boolean>(store, reversedListsSetting, false);
+    return { status: 200, body: { data: isReversed ? data.toReversed() : data } };
   } catch (error) {
     if (!(error instanceof VendorError)) throw error;
     return failure(Number(error.code) || 500, error.message);

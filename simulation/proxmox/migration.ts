@@ -3,7 +3,7 @@ import { canAccess, datastoreFor, getHost, proxmoxError } from "./home";
 import type { Vm } from "./objects";
 import { reserveResources } from "./vmPower";
 import { getVm } from "./vms";
-import { disksOf } from "./volumes";
+import { disksOf, keyOf } from "./volumes";
 
 /** A VM with its configuration on another host. */
 export const onHost = (vm: Vm, node: string): Vm => ({
@@ -30,7 +30,7 @@ export const migrateVm = (cluster: ProxmoxCluster, vmId: number, node: string): 
     }
     const moved = onHost(vm, node);
     if (vm.status === "running") reserveResources(cluster, moved);
-    for (const disk of local) cluster.objects("volume").put(disk.id, { ...disk, node });
+    for (const disk of local) cluster.objects("volume").put(keyOf(disk), { ...disk, node });
     cluster.objects("vm").put(`${vmId}`, moved);
     return moved;
   });

@@ -46,6 +46,10 @@ export interface Volume {
   readonly attachedTo: { readonly vmId: number; readonly slot: string } | null;
   /** Proxmox attaches a volume to any number of VMs. */
   readonly alsoAttachedTo?: readonly Volume["attachedTo"][];
+  /** In the store, if a volume on another host has the same id. */
+  readonly key?: string;
+  /** Stands for its data, so that a test can tell a disk from its copy. */
+  readonly marker?: string;
 }
 
 export interface StoredFile {

@@ -1,12 +1,12 @@
 import type { ProxmoxCluster } from "./cluster";
-import { canAccess, proxmoxError } from "./home";
+import { proxmoxError } from "./home";
 import type { Volume } from "./objects";
 import { checkPrivileges } from "./permissions";
 import { getVm } from "./vms";
-import { allocate, disksOf, placesOf, setPlaces } from "./volumes";
+import { allocate, disksOf, getVolume, keyOf, placesOf, setPlaces } from "./volumes";
 
 /** VM id in the names of volumes that the CSI driver creates. */
-const csiVmId = 9999;
+export const csiVmId = 9999;
 const slotsOfScsi = 31;
 
 export type KubernetesVolume = Pick<Volume, "datastoreId" | "node" | "sizeGiB"> & {
@@ -24,11 +24,8 @@ export const createKubernetesVolume = (cluster: ProxmoxCluster, volume: Kubernet
 export const attachVolume = (cluster: ProxmoxCluster, volumeId: string, vmId: number): Volume =>
   cluster.request("update_vm", () => {
     checkPrivileges(cluster, `/vms/${getVm(cluster, vmId).vmId}`, "VM.Config.Disk");
-    const volume = cluster.get("volume", volumeId);
+    const volume = getVolume(cluster, volumeId, getVm(cluster, vmId).node);
     checkPrivileges(cluster, `/storage/${volume.datastoreId}`, "Datastore.Allocate");
-    if (!canAccess(cluster.store, getVm(cluster, vmId).node, volume)) {
-      throw proxmoxError(500, `volume '${volumeId}' does not exist`);
-    }
     const used = new Set(disksOf(cluster, vmId).map(({ attachedTo }) => attachedTo?.slot));
     let number = 1;
     while (used.has(`scsi${number}`)) number += 1;
@@ -51,17 +48,18 @@ export function resizeDisk(
     const disk = disksOf(cluster, vmId).find(({ attachedTo }) => attachedTo?.slot === slot);
     if (disk === undefined) throw proxmoxError(500, `disk '${slot}' does not exist`);
     if (sizeGiB < disk.sizeGiB) throw proxmoxError(500, "shrinking disks is not supported");
-    cluster.objects("volume").put(disk.id, { ...cluster.get("volume", disk.id), sizeGiB });
+    cluster.objects("volume").put(keyOf(disk), { ...cluster.get("volume", keyOf(disk)), sizeGiB });
   });
 }
 
-export function deleteVolume(cluster: ProxmoxCluster, volumeId: string): void {
+export function deleteVolume(cluster: ProxmoxCluster, volumeId: string, host?: string): void {
   cluster.request("delete_volume", () => {
-    const { attachedTo, datastoreId } = cluster.get("volume", volumeId);
+    const volume = getVolume(cluster, volumeId, host);
+    const { attachedTo, datastoreId } = volume;
     checkPrivileges(cluster, `/storage/${datastoreId}`, "Datastore.Allocate");
     if (attachedTo !== null) {
       throw proxmoxError(500, `unable to remove '${volumeId}' - it is used by a VM`);
     }
-    cluster.objects("volume").remove(volumeId);
+    cluster.objects("volume").remove(keyOf(volume));
   });
 }

@@ -6,7 +6,7 @@ import { getHost, proxmoxError } from "./home";
 import { findFile } from "./hostObjects";
 import type { Vm, VmConfig } from "./objects";
 import { checkPrivileges } from "./permissions";
-import { allocate, detach, disksOf } from "./volumes";
+import { allocate, detach, disksOf, keyOf } from "./volumes";
 
 export interface DiskRequest {
   /** `scsi0`, `virtio1`, … */
@@ -162,11 +162,11 @@ export function deleteVm(
   cluster.task("delete_vm", ["qmdestroy", `${vmId}`, node], check, () => {
     const volumes = cluster.objects("volume");
     for (const disk of disksOf(cluster, vmId)) {
-      if (disk.ownerVmId === vmId) volumes.remove(disk.id);
+      if (disk.ownerVmId === vmId) volumes.remove(keyOf(disk));
       else detach(cluster, disk.id, vmId);
     }
-    for (const { id, ownerVmId } of cluster.all("volume")) {
-      if (destroysUnreferencedDisks && ownerVmId === vmId) volumes.remove(id);
+    for (const volume of cluster.all("volume")) {
+      if (destroysUnreferencedDisks && volume.ownerVmId === vmId) volumes.remove(keyOf(volume));
     }
     purgeFromHa(cluster, `vm:${vmId}`);
     cluster.objects("vm").remove(`${vmId}`);

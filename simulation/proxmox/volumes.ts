@@ -12,6 +12,36 @@ export const freeGiB = (
     .filter((volume) => volume.datastoreId === id && canAccess(cluster.store, node, volume))
     .reduce((free, volume) => free - volume.sizeGiB, sizeGiB);
 
+export const keyOf = ({ id, key = id }: Volume): string => key;
+
+/** The volume that a host knows by this id. Another host can have another one. @param host default: any */
+export const findVolume = (cluster: ProxmoxCluster, id: string, host = ""): Volume | undefined =>
+  cluster
+    .all("volume")
+    .find((volume) => volume.id === id && (host === "" || canAccess(cluster.store, host, volume)));
+
+/** @throws VendorError if it does not exist */
+export function getVolume(cluster: ProxmoxCluster, id: string, host?: string): Volume {
+  const volume = findVolume(cluster, id, host);
+  if (volume === undefined) throw proxmoxError(500, `volume '${id}' does not exist`);
+  return volume;
+}
+
+/** Copies a volume under its name to another datastore or host, as `zfs send` does. @throws VendorError */
+export function copyVolume(
+  cluster: ProxmoxCluster,
+  source: Volume,
+  target: Partial<Pick<Volume, "node" | "datastoreId" | "marker">>,
+): Volume {
+  const { node = source.node, datastoreId = source.datastoreId } = target;
+  datastoreFor(getHost(cluster.store, node), datastoreId, "images");
+  const id = source.id.replace(/^[^:]+/, datastoreId);
+  if (findVolume(cluster, id, node)) throw proxmoxError(500, `volume '${id}' already exists`);
+  const key = cluster.objects("volume").get(id) === undefined ? id : `${node}/${id}`;
+  const copy = { ...source, ...target, id, key, attachedTo: null, alsoAttachedTo: [] };
+  return cluster.add("volume", key, copy);
+}
+
 export type VolumeRequest = Omit<Volume, "id"> & {
   /** `pvc-…` for a Kubernetes volume; default: the next `disk-N`. */
   readonly name?: string;
@@ -41,11 +71,12 @@ export function setPlaces(
   volume: Volume,
   [attachedTo = null, ...alsoAttachedTo]: readonly Volume["attachedTo"][],
 ): void {
-  cluster.objects("volume").put(volume.id, { ...volume, attachedTo, alsoAttachedTo });
+  cluster.objects("volume").put(keyOf(volume), { ...volume, attachedTo, alsoAttachedTo });
 }
 
 export function detach(cluster: ProxmoxCluster, id: string, vmId?: number): void {
-  const volume = cluster.get("volume", id);
+  const attached = disksOf(cluster, vmId ?? 0).find((disk) => disk.id === id);
+  const volume = cluster.get("volume", attached ? keyOf(attached) : id);
   const others = placesOf(volume).filter((place) => place?.vmId !== vmId);
   setPlaces(cluster, volume, others);
 }

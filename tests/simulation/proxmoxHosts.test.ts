@@ -1,3 +1,4 @@
+import { csiDriver, proxmoxDriver } from "../../simulation/csiDrivers";
 import { proxmoxve } from "../../simulation/plugins/providers/proxmoxve";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
 import { loseHost, restoreHost } from "../../simulation/proxmox/haManager";
@@ -9,6 +10,7 @@ import {
   ownerPrivilegesWithHa,
 } from "../../simulation/proxmox/permissions";
 import { attachVolume, createKubernetesVolume } from "../../simulation/proxmox/vmDisks";
+import { copyVolume, disksOf } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
 import { ProviderWorld, type Resource } from "./provider";
 
@@ -109,4 +111,19 @@ it("attaches a volume of another host only if its datastore is shared", async ()
   expect(() => attachVolume(cluster, volumeOn("local-zfs"), 100)).toThrow("does not exist");
   attachVolume(cluster, volumeOn("ceph"), 100);
   expect(migrateVm(cluster, 100, "borealis").node).toBe("borealis");
+});
+
+it("tells a volume from its copy with the same id on another host", async () => {
+  await createVm();
+  const request = { node: "castor", datastoreId: "local-zfs", name: "pvc", sizeGiB: 1 };
+  const disk = createKubernetesVolume(cluster, request);
+  expect(copyVolume(cluster, disk, { node: "atlas", marker: "copy" }).id).toBe(disk.id);
+  expect(() => copyVolume(cluster, disk, { node: "atlas" })).toThrow("already exists");
+  const driver = csiDriver(world.store, proxmoxDriver);
+  const handle = "home/atlas/local-zfs/vm-9999-pvc";
+  driver?.attach(handle, "vm");
+  expect(disksOf(cluster, 100).at(-1)?.marker).toBe("copy");
+  driver?.detach(handle, "vm");
+  driver?.remove(handle);
+  expect(cluster.all("volume").filter(({ id }) => id === disk.id)).toEqual([disk]);
 });

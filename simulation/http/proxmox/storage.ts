@@ -1,7 +1,7 @@
 import { canAccess, getHost, proxmoxError } from "../../proxmox/home";
 import { deleteFile, download } from "../../proxmox/hostObjects";
 import { checkPrivileges } from "../../proxmox/permissions";
-import { freeGiB } from "../../proxmox/volumes";
+import { freeGiB, getVolume, keyOf } from "../../proxmox/volumes";
 import type { Routes } from "../request";
 import { type Call, task } from "./call";
 
@@ -26,12 +26,13 @@ function contentOf({ cluster, sent }: Call, host: string, datastore: string): re
     .filter(({ content }) => (sent["content"] ?? content) === content);
 }
 
-function deleteDisk({ cluster }: Call, datastore: string, id: string): void {
+function deleteDisk({ cluster }: Call, host: string, datastore: string, id: string): void {
   checkPrivileges(cluster, `/storage/${datastore}`, "Datastore.Allocate");
   cluster.request("delete_volume", () => {
-    if (cluster.get("volume", id).attachedTo !== null)
+    const volume = getVolume(cluster, id, host);
+    if (volume.attachedTo !== null)
       throw proxmoxError(500, `zfs error: cannot destroy '${id}': dataset is busy`);
-    cluster.objects("volume").remove(id);
+    cluster.objects("volume").remove(keyOf(volume));
   });
 }
 
@@ -51,15 +52,15 @@ export const storageRoutes: Routes<Call> = {
       used: (sizeGiB - freeGiB(cluster, host, { id, sizeGiB })) * gib,
     })),
   "GET nodes/*/storage/*/content": contentOf,
-  "GET nodes/*/storage/*/content/*": ({ cluster }, _host, datastore, name) => ({
+  "GET nodes/*/storage/*/content/*": ({ cluster }, host, datastore, name) => ({
     format: "raw",
-    size: cluster.get("volume", volumeId(datastore, name)).sizeGiB * gib,
+    size: getVolume(cluster, volumeId(datastore, name), host).sizeGiB * gib,
   }),
   "DELETE nodes/*/storage/*/content/*": (call, host, datastore, name) => {
     const id = volumeId(datastore, name);
     const upid = task(call.cluster, host, "imgdel", () => {
       if (/:(import|iso)\//.test(id)) deleteFile(call.cluster, id, host);
-      else deleteDisk(call, datastore, id);
+      else deleteDisk(call, host, datastore, id);
     });
     return "delay" in call.sent ? null : upid;
   },
