@@ -149,7 +149,7 @@ describe.each(["vps", "home"] as const)("a disk at %s", (site) => {
     switchOff();
     await releaseDisks(context, [volume]);
     expect(isAttached()).toBe(false);
-    expect(valueAt(api.objects.get(`/api/v1/nodes/${site}`), "spec", "unschedulable")).toBe(false);
+    expect(valueAt(api.objects.get(`/api/v1/nodes/${site}`), "spec", "unschedulable")).toBeFalsy();
   });
 
   it("is never taken from a machine of another cluster", async () => {

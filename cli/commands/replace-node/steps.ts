@@ -3,7 +3,8 @@ import { textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
-import { drain, uncordon } from "../../deploy/nodes/drain";
+import { cordonNodes, uncordon, uncordonNodes } from "../../deploy/nodes/cordons";
+import { drain } from "../../deploy/nodes/drain";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
 import {
   afterRestart,
@@ -15,7 +16,6 @@ import {
 import { heartbeatOf, runsTalos } from "../../deploy/nodes/liveness";
 import { kubectl, talosctl } from "../../deploy/nodes/programs";
 import { describeVolume, isReplica } from "../../deploy/nodes/volumes";
-import { ignoreMissing } from "../../stack/cluster/cluster";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { nodeNameOf } from "../../stack/cluster/objects";
 import { prepareServerDeletion } from "./hetzner";
@@ -35,8 +35,7 @@ async function removePods(
     return;
   }
   context.progress.say(`  deleting the pods of ${node.name} …`);
-  const cordon = { spec: { unschedulable: true } };
-  await context.cluster.patch(`/api/v1/nodes/${node.name}`, cordon).catch(ignoreMissing);
+  await cordonNodes(context, [node.name], "replacement");
   const onNode = ["--all-namespaces", `--field-selector=spec.nodeName=${node.name}`];
   await kubectl(context, [
     "delete",
@@ -46,6 +45,8 @@ async function removePods(
     "--grace-period=0",
     "--wait=false",
   ]);
+  // The node keeps its cordon. It has no primary now, so the nodes of the standbys need none.
+  await uncordonNodes(context, [], "replacement");
 }
 
 /** A pod whose claim is bound to a deleted disk would never start. */

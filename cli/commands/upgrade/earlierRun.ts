@@ -4,7 +4,7 @@ import { versionKeys } from "../../../config/deployed/state/versions";
 import type { Settings } from "../../../config/sections/settings";
 import { schematicIdOf } from "../../../config/model/nodes/schematicId";
 import type { NodeContext } from "../../deploy/nodes/context";
-import { uncordon } from "../../deploy/nodes/drain";
+import { uncordon } from "../../deploy/nodes/cordons";
 import type { Journal, UnfinishedUpgrade } from "../../deploy/nodes/upgradeJournal";
 import {
   describeStep,

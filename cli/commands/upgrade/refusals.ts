@@ -12,6 +12,7 @@ import {
   tagOf,
   versionObstacle,
 } from "../../../config/base/versions";
+import { gpuRisk, needsGpuConsent } from "../../deploy/nodes/preparation";
 import type { RunningNode } from "../../deploy/nodes/runningVersions";
 import {
   versionKeyOf,
@@ -94,10 +95,9 @@ export const gpuRefusals = (
   command: string,
 ): readonly string[] =>
   nodes
-    .filter((node) => node.site === "home" && node.gpu?.allowReboot === false)
+    .filter(needsGpuConsent)
     .filter(({ name }) => steps.some(({ node, part }) => node === name && part === "talos"))
     .map(
       ({ name }) =>
-        `${name}: its GPU may hang after a reboot, until the Proxmox host restarts. ` +
-        `Fix: when you can restart the host, run '${command} --gpu'`,
+        `${name}: ${gpuRisk}. Fix: when you can restart the host, run '${command} --gpu'`,
     );

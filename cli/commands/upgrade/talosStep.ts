@@ -5,8 +5,10 @@ import { type Json, textAt } from "../../../config/base/json";
 import { shortSchematic } from "../../../config/model/nodes/schematicId";
 import { minorDistance } from "../../../config/base/versions";
 import type { NodeContext } from "../../deploy/nodes/context";
-import { drain, uncordon } from "../../deploy/nodes/drain";
+import { uncordon } from "../../deploy/nodes/cordons";
+import { drain } from "../../deploy/nodes/drain";
 import { afterRestart, awaitHealthy, passGate, waitForNodes } from "../../deploy/nodes/health";
+import { rebootNodes } from "../../deploy/nodes/preparation";
 import { talosctl } from "../../deploy/nodes/programs";
 import { reportedSchematic } from "../../deploy/nodes/runningVersions";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
@@ -91,7 +93,7 @@ export async function upgradeTalos(
       context.progress.say(
         `  rebooting ${node.name}, because the interrupted upgrade has started its installation …`,
       );
-      await talosctl(context, node, ["reboot", "--wait=false"]);
+      await rebootNodes(context, [node], "maintenance");
     }
     boot = await awaitBoot(context, node, step, boot);
   }
@@ -109,7 +111,7 @@ export async function upgradeTalos(
     if (canDelayReboot) {
       // Another node may have failed during the installation.
       await prepareReboot(context, node);
-      await talosctl(context, node, ["reboot", "--wait=false"]);
+      await rebootNodes(context, [node], "maintenance");
     }
     context.progress.say(`  ${node.name} reboots …`);
     boot = await awaitBoot(context, node, step, boot);

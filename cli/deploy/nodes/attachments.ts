@@ -8,7 +8,6 @@ import {
   attachedVolumeOf,
   attachmentsPath,
   claimNamesOf,
-  isCordoned,
   isDeleted,
   labelOf,
   nameOf,
@@ -17,6 +16,7 @@ import {
 } from "../../stack/cluster/objects";
 import { diskOfHandle, type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
 import type { NodeContext } from "./context";
+import { cordonNodes, uncordonNodes } from "./cordons";
 import { talosctl } from "./programs";
 
 /* No disk is detached before its node confirms the unmount, or the vendor that the node is off. */
@@ -100,17 +100,11 @@ const marksOf = ({ volume, handle }: Difference): readonly string[] => [
   createHash("sha256").update(handle).digest("hex"),
 ];
 
-/** Tells our cordon from the owner's, also in the run that follows a failure. */
-const cordonLabel = "hybrid.cluster/detaching";
-
-async function cordon(
-  { cluster }: NodeContext,
-  name: string,
-  unschedulable: boolean,
-): Promise<void> {
-  const metadata = { labels: { [cordonLabel]: unschedulable ? "true" : null } };
-  await cluster.patch(`/api/v1/nodes/${name}`, { metadata, spec: { unschedulable } });
-}
+/** The nodes that `settleAttachments` cordons. */
+export const nodesAt = async ({ cluster }: NodeContext, site: Site): Promise<readonly string[]> =>
+  (await cluster.list("/api/v1/nodes"))
+    .filter((node) => labelOf(node, siteLabelKey) === site)
+    .map(nameOf);
 
 /** No successor may start at this site before the detachment: Proxmox would attach its disk to a second VM. */
 async function stopPods(
@@ -119,10 +113,7 @@ async function stopPods(
   differences: readonly Difference[],
 ): Promise<void> {
   const { cluster } = context;
-  for (const node of await cluster.list("/api/v1/nodes")) {
-    if (labelOf(node, siteLabelKey) === site && !isCordoned(node))
-      await cordon(context, nameOf(node), true);
-  }
+  await cordonNodes(context, await nodesAt(context, site), "attachments");
   // First, or the end of one pod would detach the disk that another one has mounted by mistake.
   // The record stays until the unmount: Kubernetes would replace it by a right one, which hides the wrong mount.
   for (const { attachment, holder } of differences)
@@ -159,8 +150,5 @@ export async function settleAttachments(
         await forgetAttachment(context.cluster, nameOf(one));
     }
   }
-  for (const node of await context.cluster.list("/api/v1/nodes")) {
-    if (labelOf(node, siteLabelKey) === site && labelOf(node, cordonLabel))
-      await cordon(context, nameOf(node), false);
-  }
+  await uncordonNodes(context, await nodesAt(context, site), "attachments");
 }

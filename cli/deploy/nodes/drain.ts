@@ -1,6 +1,6 @@
 import { controllerOf, isActive, isOfTenant, nodeNameOf } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
-import { movePrimaries } from "./postgres";
+import { prepareNodes } from "./preparation";
 import { kubectl } from "./programs";
 
 /** kubectl refuses a pod without a controller. That protects the owner's pods, and must not hold for a tenant's. */
@@ -10,9 +10,9 @@ async function mayForce({ cluster }: NodeContext, nodeName: string): Promise<boo
   return pods.some(isOfTenant) && unmanaged.every(isOfTenant);
 }
 
-/** Moves PostgreSQL primaries off a node, cordons it, and evicts its pods as their disruption budgets allow. */
+/** Prepares a node, cordons it, and evicts its pods as their disruption budgets allow. */
 export async function drain(context: NodeContext, nodeName: string): Promise<void> {
-  await movePrimaries(context, nodeName);
+  await prepareNodes(context, [nodeName], "maintenance");
   context.progress.say(`  draining ${nodeName} …`);
   const timeout = `--timeout=${context.settings.cluster.gate.timeoutSeconds}s`;
   await kubectl(context, [
@@ -23,8 +23,4 @@ export async function drain(context: NodeContext, nodeName: string): Promise<voi
     ...((await mayForce(context, nodeName)) ? ["--force"] : []),
     timeout,
   ]);
-}
-
-export async function uncordon({ cluster }: NodeContext, nodeName: string): Promise<void> {
-  await cluster.patch(`/api/v1/nodes/${nodeName}`, { spec: { unschedulable: null } });
 }

@@ -2,9 +2,11 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/base/json";
 import { topologyOf } from "../../../config/model/nodes/topology";
+import { NotYet, mayPass } from "../../base/wait";
 import {
   annotationOf,
   isActive,
+  isCordoned,
   isOfTenant,
   labelOf,
   nameOf,
@@ -18,7 +20,8 @@ import { kubectl } from "./programs";
 
 /*
  * CloudNativePG selects the target of a switchover while the primary still accepts writes. A commit that only
- * another standby has confirmed can then be lost. A cordon is enough to start such a switchover.
+ * another standby has confirmed can then be lost. A cordon is enough to start such a switchover, but only to a
+ * standby whose node has none. A failover loses no commit.
  */
 
 const roleLabel = "cnpg.io/instanceRole";
@@ -41,23 +44,87 @@ const standbysOf = (primary: Json, pods: readonly Json[]): readonly Json[] =>
 export const isMovablePrimary = (pod: Json, pods: readonly Json[]): boolean =>
   isPrimary(pod) && standbysOf(pod, pods).length > 0;
 
+/** The running instances of a CloudNativePG cluster. */
+export interface Instances {
+  /** `<namespace>/<name>` of the cluster. */
+  readonly name: string;
+  /** Undefined during a failover. */
+  readonly primary: Json | undefined;
+  readonly standbys: readonly Json[];
+}
+
+type Reader = Pick<NodeContext, "cluster">;
+
+/** The database of a tenant has one instance. */
+const listPods = async ({ cluster }: Reader): Promise<readonly Json[]> =>
+  (await cluster.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
+
+export async function listInstances(context: Reader): Promise<readonly Instances[]> {
+  const pods = (await listPods(context)).filter(isActive);
+  const names = new Set(pods.flatMap((pod) => postgresClusterOf(pod) ?? []));
+  return [...names].map((name) => {
+    const own = pods.filter((pod) => postgresClusterOf(pod) === name);
+    return { name, primary: own.find(isPrimary), standbys: own.filter((pod) => !isPrimary(pod)) };
+  });
+}
+
+const clusterPath = (pod: Json): string =>
+  `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(pod)}/clusters/${labelOf(pod, databaseLabel)}`;
+
+const readCluster = ({ cluster }: Reader, pod: Json): Promise<Json> =>
+  cluster.ask({ method: "GET", path: clusterPath(pod) });
+
+const synchronousOf = (database: Json): JsonObject =>
+  objectAt(database, "spec", "postgresql", "synchronous");
+
+/** The standby that can take over, or why none can. */
+export type Successor = { readonly standby: Json } | { readonly obstacle: string };
+
+/** A standby whose node stays and has no cordon; of the core site if there is one, because commits are faster there. */
+export async function standbyOutside(
+  { cluster, settings }: Pick<NodeContext, "cluster" | "settings">,
+  standbys: readonly Json[],
+  nodeNames: readonly string[],
+): Promise<Successor> {
+  const cordoned = (await cluster.list("/api/v1/nodes")).filter(isCordoned).map(nameOf);
+  const excluded = new Set(["", ...nodeNames, ...cordoned]);
+  const candidates = standbys.filter((pod) => !excluded.has(nodeNameOf(pod)));
+  const { alwaysOn } = topologyOf(settings);
+  const standby =
+    candidates.find((pod) => alwaysOn.some(({ name }) => name === nodeNameOf(pod))) ??
+    candidates[0];
+  return standby === undefined ? { obstacle: "no other node has a standby" } : { standby };
+}
+
+/** Who takes over from a primary that must leave these nodes now. It only reads. */
+export async function successorOf(
+  context: Pick<NodeContext, "cluster" | "settings">,
+  primary: Json,
+  standbys: readonly Json[],
+  nodeNames: readonly string[],
+): Promise<Successor> {
+  const database = await readCluster(context, primary);
+  if (!("number" in synchronousOf(database))) return { obstacle: "it has no synchronous standby" };
+  const unready = [primary, ...standbys].find((pod) => !isReady(pod));
+  if (unready !== undefined) return { obstacle: `${nameOf(unready)} is not ready` };
+  if (standbys.length + 1 < numberAt(database, "spec", "instances"))
+    return { obstacle: "a standby is absent" };
+  return standbyOutside(context, standbys, nodeNames);
+}
+
 /** A cluster, by the pod that is its primary at the start. */
 class PostgresCluster {
-  readonly #path: string;
-
   public constructor(
     private readonly context: NodeContext,
     private readonly primary: Json,
-  ) {
-    this.#path = `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(primary)}/clusters/${labelOf(primary, databaseLabel)}`;
-  }
+  ) {}
 
   public read(): Promise<Json> {
-    return this.context.cluster.ask({ method: "GET", path: this.#path });
+    return readCluster(this.context, this.primary);
   }
 
   public async patch(body: JsonObject, subresource = ""): Promise<void> {
-    await this.context.cluster.patch(this.#path + subresource, body);
+    await this.context.cluster.patch(clusterPath(this.primary) + subresource, body);
   }
 
   public setSynchronous(number: number, usual: string | null): Promise<void> {
@@ -66,10 +133,17 @@ class PostgresCluster {
   }
 
   /** Waits until a query of the primary returns true. */
-  public waitUntil(what: string, query: string, problem: string): Promise<void> {
-    return waitForNodes(this.context, what, async () =>
-      (await this.ask(query)) === "t" ? [] : [problem],
-    );
+  public async waitUntil(query: string, problem: string, seconds: number): Promise<void> {
+    const { settings, wait, interruption } = this.context;
+    const look = async (): Promise<NotYet | undefined> =>
+      (await this.ask(query)) === "t" ? undefined : new NotYet(problem);
+    await wait.until(look, {
+      what: `the standbys of ${qualifiedName(this.primary)}`,
+      seconds,
+      pollSeconds: settings.cluster.gate.pollSeconds,
+      tolerates: mayPass,
+    });
+    interruption.throwIfAborted();
   }
 
   /** @returns the last line, because kubectl can print warnings */
@@ -80,44 +154,38 @@ class PostgresCluster {
   }
 }
 
-/** The database of a tenant has one instance. */
-const listPods = async ({ cluster }: NodeContext): Promise<readonly Json[]> =>
-  (await cluster.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
-
-/** A standby on another node; of the core site if there is one, because commits are faster there. */
-async function targetFor(context: NodeContext, primary: Json): Promise<string> {
-  const { alwaysOn } = topologyOf(context.settings);
-  const candidates = standbysOf(primary, await listPods(context)).filter(
-    (pod) => nodeNameOf(pod) !== nodeNameOf(primary),
-  );
-  const target =
-    candidates.find((pod) => alwaysOn.some(({ name }) => name === nodeNameOf(pod))) ??
-    candidates[0];
-  if (target !== undefined) return nameOf(target);
-  throw new Error(`${qualifiedName(primary)}: has no standby on another node`);
-}
-
-/** Makes every commit wait for all standbys, and then promotes one. */
-async function switchOver(context: NodeContext, primary: Json, standbys: number, usual: number) {
+/**
+ * Makes every commit wait for all standbys, and then promotes one.
+ *
+ * @param seconds how long a standby may take to catch up
+ */
+export async function switchOver(
+  context: NodeContext,
+  primary: Json,
+  standby: Json,
+  seconds: number,
+): Promise<void> {
   const database = new PostgresCluster(context, primary);
-  const what = `the standbys of ${qualifiedName(primary)}`;
+  const object = await database.read();
+  const standbys = numberAt(object, "spec", "instances") - 1;
+  const usual = numberAt(synchronousOf(object), "number");
+  const target = nameOf(standby);
   const allStandbys = (condition: string): string =>
     `SELECT count(*) = ${standbys} FROM pg_stat_replication WHERE usename = 'streaming_replica' AND state = 'streaming' AND ${condition}`;
   const catchUp = async (): Promise<void> => {
     const position = await database.ask("SELECT pg_current_wal_flush_lsn()");
     const query = allStandbys(`flush_lsn >= '${position}'`);
-    await database.waitUntil(what, query, "one is absent or behind");
+    await database.waitUntil(query, "one is absent or behind", seconds);
   };
   // Otherwise the next step would stop all writes.
   await catchUp();
-  const target = await targetFor(context, primary);
   context.progress.say(
     `  moving the PostgreSQL primary from ${qualifiedName(primary)} to ${target} …`,
   );
   try {
     await database.setSynchronous(standbys, String(usual));
     const isRaised = `SELECT current_setting('synchronous_standby_names') ~ '^(ANY|FIRST) ${standbys} '`;
-    await database.waitUntil(what, isRaised, "not all are synchronous yet");
+    await database.waitUntil(isRaised, "not all are synchronous yet", seconds);
     await catchUp();
     const status = {
       targetPrimary: target,
@@ -141,24 +209,19 @@ async function switchOver(context: NodeContext, primary: Json, standbys: number,
   }
   await waitForNodes(context, `${qualifiedName(primary)} to follow ${target}`, async () => {
     const pod = (await listPods(context)).find(
-      (one) => qualifiedName(one) === qualifiedName(primary),
+      (candidate) => qualifiedName(candidate) === qualifiedName(primary),
     );
     return pod !== undefined && !isPrimary(pod) && isReady(pod) ? [] : ["it is no ready standby"];
   });
 }
 
-/** Moves each synchronously replicated PostgreSQL primary off a node, without the loss of a commit. */
-export async function movePrimaries(context: NodeContext, nodeName: string): Promise<void> {
-  for (const primary of (await listPods(context)).filter(isPrimary).filter(isActive)) {
-    const database = new PostgresCluster(context, primary);
-    const object = await database.read();
-    const synchronous = objectAt(object, "spec", "postgresql", "synchronous");
-    if (!("number" in synchronous)) continue;
-    const left = annotationOf(object, usualNumber);
-    const usual = left === "" ? numberAt(synchronous, "number") : Number(left);
-    // A killed run has left it raised. The drain of a standby would stop all writes.
-    if (left !== "") await database.setSynchronous(usual, null);
-    if (nodeNameOf(primary) !== nodeName) continue;
-    await switchOver(context, primary, numberAt(object, "spec", "instances") - 1, usual);
-  }
+/** A killed run has left the number raised. The stop of a standby would stop all writes. */
+export async function restoreSynchronousNumber(context: NodeContext, primary: Json): Promise<void> {
+  const database = new PostgresCluster(context, primary);
+  const usual = annotationOf(await database.read(), usualNumber);
+  if (usual !== "") await database.setSynchronous(Number(usual), null);
 }
+
+/** Whether a commit of this primary waits for a standby. */
+export const isSynchronous = async (context: Reader, primary: Json): Promise<boolean> =>
+  "number" in synchronousOf(await readCluster(context, primary));

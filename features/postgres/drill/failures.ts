@@ -1,4 +1,5 @@
-import { drain, uncordon } from "../../../cli/deploy/nodes/drain";
+import { uncordon } from "../../../cli/deploy/nodes/cordons";
+import { drain } from "../../../cli/deploy/nodes/drain";
 import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import { extended } from "../../../cli/stack/context";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
