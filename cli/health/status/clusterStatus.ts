@@ -26,7 +26,7 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const hasPostgres = cluster.lists.databases.length > 0;
   const settings = (hasPostgres ? undefined : wanted.withoutPostgres) ?? wanted.settings;
   const context = { ...wanted, settings, cluster };
-  const { frozenSeconds } = cluster;
+  const { frozenSeconds } = cluster.clocks;
   if (frozenSeconds !== undefined)
     return { cluster, report: await withQuotes(api, frozenReport(judge(context), frozenSeconds)) };
   const [own, envoys, running] = await Promise.all([

@@ -62,7 +62,7 @@ const restartNotes = (context: StatusContext): readonly Note[] =>
 
 const clockNotes = ({ cluster, stack }: StatusContext): readonly Note[] =>
   cluster.lists.nodes.map(nameOf).flatMap((name): readonly Note[] => {
-    const skew = cluster.skewOf(name);
+    const skew = cluster.clocks.skewOf(name);
     if (skew === 0) return [];
     const amount = ageText(Math.abs(skew) + 30).replace(" ago", "");
     const text = `its clock is ${amount} ${skew < 0 ? "behind" : "ahead of"} that of this machine`;

@@ -1,21 +1,15 @@
 import { ApiError, isNotFound } from "../../../components/kubernetes/connection";
-import { isReady } from "../../../components/kubernetes/readiness";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/server";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { type JsonObject, objectsAt } from "../../../config/base/json";
 import { tenantLabel } from "../../../config/base/kubernetes/tenantLabel";
 import { namespace as databaseNamespace } from "../../../features/postgres/databases";
 import { groupBy } from "../../base/groupBy";
 import { once } from "../../base/once";
-import {
-  databasesPath,
-  findNamed,
-  labelOf,
-  nameOf,
-  namespaceOf,
-} from "../../stack/cluster/objects";
+import { databasesPath, findNamed, labelOf, namespaceOf } from "../../stack/cluster/objects";
 import type { ClusterReader } from "../pods/podReport";
 import type { Exports } from "../../../config/model/apps/shares";
+import { Clocks, type Timing } from "./clocks";
 import { type DiskUse, readDisks, readShares } from "./disks";
 
 /** Without one of these, there is no judgement. */
@@ -75,15 +69,8 @@ const selectors: Readonly<Partial<Record<ListName, string>>> = {
 /** These only change the advice or a note, so a role may lack them. */
 const dispensable: readonly ListName[] = ["restores", "kills", "heartbeats", "systemLeases"];
 
-/** A kubelet and an API server renew their Lease every 10 seconds, and a node is ready for 50 more. */
-export const leaseSeconds = 90;
-
 /** How the lists were read. */
-interface Reading {
-  /** By how much the API server's clock is ahead of this machine. Undefined if it has not told. */
-  readonly serverAheadSeconds?: number | undefined;
-  /** How long it took. A broken connection can make the first list minutes older than the last. */
-  readonly seconds?: number;
+interface Reading extends Timing {
   /** The role may list no Lease, so a cluster that stores nothing goes unnoticed. */
   readonly lacksLeases?: boolean;
 }
@@ -92,8 +79,8 @@ type Lists = Readonly<Record<ListName, readonly JsonObject[]>>;
 
 /** The objects of a cluster at one moment. */
 export class Snapshot {
+  public readonly clocks: Clocks;
   readonly #byNamespace = once((list: ListName) => groupBy(this.lists[list], namespaceOf));
-  readonly #writes = once(() => ({ isFrozen: this.frozenSeconds !== undefined }));
 
   public constructor(
     public readonly lists: Lists,
@@ -103,7 +90,9 @@ export class Snapshot {
     public readonly time: number,
     public readonly disks: readonly DiskUse[] = [],
     public readonly reading: Reading = {},
-  ) {}
+  ) {
+    this.clocks = new Clocks(lists, time, reading);
+  }
 
   public in(namespace: string, list: ListName): readonly JsonObject[] {
     return this.#byNamespace(list).get(namespace) ?? [];
@@ -112,62 +101,9 @@ export class Snapshot {
   public readonly isOfTenant = (namespace: string): boolean =>
     labelOf(findNamed(this.lists.namespaces, namespace), tenantLabel) !== "";
 
-  /** Those that the API servers write about themselves. */
-  public get serverLeases(): readonly JsonObject[] {
-    return this.lists.systemLeases.filter(
-      (lease) => labelOf(lease, "apiserver.kubernetes.io/identity") === "kube-apiserver",
-    );
-  }
-
-  /**
-   * How long the cluster has stored nothing; undefined if it does. The API server that has answered renews a Lease by
-   * its own clock, so one Lease at least is current by that clock, whatever the other clocks show.
-   */
-  public get frozenSeconds(): number | undefined {
-    const { serverAheadSeconds = 0, seconds = 0 } = this.reading;
-    const ofReadyNodes = this.lists.heartbeats.filter((lease) =>
-      isReady(findNamed(this.lists.nodes, nameOf(lease))),
-    );
-    const ages = [...this.serverLeases, ...ofReadyNodes]
-      .map((lease) => Date.parse(textAt(lease, "spec", "renewTime")))
-      .map((renewed) => (this.time - renewed) / 1_000 + serverAheadSeconds)
-      // A clock that is ahead has left its last renewal in the future.
-      .filter((age) => age > -leaseSeconds);
-    const youngest = Math.min(...ages);
-    return ages.length > 0 && youngest > leaseSeconds + seconds ? youngest : undefined;
-  }
-
-  /** The seconds by which the clock of a ready node is ahead of this machine. 0 for a small difference. */
-  public skewOf(name: string): number {
-    const node = findNamed(this.lists.nodes, name);
-    const lease = findNamed(this.lists.heartbeats, name);
-    const skew = (Date.parse(textAt(lease, "spec", "renewTime")) - this.time) / 1_000;
-    return isReady(node) && Math.abs(skew) > leaseSeconds ? skew : 0;
-  }
-
   /** Infinite for an empty timestamp. @param node whose clock has written it; by default the API server */
   public secondsSince(timestamp: string, node?: string): number {
-    if (timestamp === "") return Infinity;
-    return (this.time - Date.parse(timestamp)) / 1_000 + this.#aheadSeconds(node);
-  }
-
-  /** Only a Lease that advances shows the clock of its node. */
-  #aheadSeconds(node: string | undefined): number {
-    const { serverAheadSeconds } = this.reading;
-    if (this.#writes().isFrozen) return serverAheadSeconds ?? 0;
-    const showsClock =
-      isReady(findNamed(this.lists.nodes, node ?? "")) &&
-      findNamed(this.lists.heartbeats, node ?? "");
-    if (node !== undefined && showsClock) return this.skewOf(node);
-    if (serverAheadSeconds === undefined) return this.skewOf(this.#controlPlane());
-    return Math.abs(serverAheadSeconds) > leaseSeconds ? serverAheadSeconds : 0;
-  }
-
-  #controlPlane(): string {
-    const label = "node-role.kubernetes.io/control-plane";
-    return nameOf(
-      this.lists.nodes.find((one) => isReady(one) && label in objectAt(one, "metadata", "labels")),
-    );
+    return this.clocks.secondsSince(timestamp, node);
   }
 }
 

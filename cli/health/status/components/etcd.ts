@@ -2,9 +2,10 @@ import { isReady } from "../../../../components/kubernetes/readiness";
 import { type Json, textAt } from "../../../../config/base/json";
 import { ageText } from "../../../base/terminal/amounts";
 import { conditionOf, findNamed, hasCondition, labelOf } from "../../../stack/cluster/objects";
+import { leaseSeconds, renewalOf } from "../clocks";
 import type { StatusContext } from "../context";
 import type { Problem, Report, ServiceStatus, Subject } from "../report";
-import { leaseSeconds, type Snapshot } from "../snapshot";
+import type { Snapshot } from "../snapshot";
 
 /* etcd is no pod, so only the Leases that are written through it show its state. */
 
@@ -15,8 +16,6 @@ export const kubernetesRow = "kubernetes";
 const bootSeconds = 300;
 
 const hostOf = (lease: Json): string => labelOf(lease, "kubernetes.io/hostname");
-
-const renewalOf = (lease: Json | undefined): string => textAt(lease, "spec", "renewTime");
 
 /** A clock that is behind by less than `leaseSeconds` is not corrected, but it also delays the Lease of the kubelet. */
 function isCurrent(cluster: Snapshot, lease: Json, name: string): boolean {
@@ -35,7 +34,7 @@ function isCurrent(cluster: Snapshot, lease: Json, name: string): boolean {
 
 /** Each API server writes its Lease through the etcd member of its own node. Undefined if the Leases do not tell. */
 function storesLease(cluster: Snapshot, name: string): boolean | undefined {
-  const leases = cluster.serverLeases;
+  const leases = cluster.clocks.serverLeases;
   if (!leases.some((lease) => findNamed(cluster.lists.nodes, hostOf(lease)))) return undefined;
   return leases
     .filter((lease) => hostOf(lease) === name)
