@@ -7,17 +7,21 @@ import { setOptions } from "../../../simulation/http/proxmox/vms";
 import { type ServedVendors, serveVendors } from "../../../simulation/http/serveVendors";
 import { powerEvents } from "../../../simulation/powerLog";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
-import { setUpProxmox } from "../../../simulation/proxmox/hostsOfStack";
+import { hostsSetting } from "../../../simulation/proxmox/home";
+import { hostsOfStack, setUpProxmox } from "../../../simulation/proxmox/hostsOfStack";
+import { ownerPrivilegesSetting } from "../../../simulation/proxmox/permissions";
 import { getVm } from "../../../simulation/proxmox/vms";
+import { changeSetting } from "../../../simulation/settings";
 import { EngineProject } from "../../../tests/support/engine";
 import { homeNode, settings, vpsNode } from "../../../tests/support/settings";
+import { nvmeDisk } from "../../../tests/support/sharedGroups";
 import type { Declaration } from "../../harness/declaration";
 import type { DrillContext } from "../../harness/drill";
 import { leftovers } from "../../grounds/cluster/leftovers";
 import { simulatedHetzner } from "../../../lab/recover/simulatedHetzner";
 import { Accounts, installProviders, tokens } from "./plugins";
 
-/* What the production example lacks: an ISO, a new primary IP, HA, updates, and hardware that was added by hand. */
+/* What the production example lacks: an ISO, a new primary IP, HA, a shared IOMMU group, updates, and hardware that was added by hand. */
 
 const [gpu] = settings().nodes.flatMap((node) => (node.site === "home" ? (node.gpu ?? []) : []));
 
@@ -72,9 +76,21 @@ async function runSteps(
   const optionsOf = (id: string): Readonly<Record<string, string>> =>
     getVm(cluster, Number(id)).config.options ?? {};
 
+  await context.step("the GPU shares its IOMMU group with a disk", async () => {
+    await project.pulumi(["stack", "init", "test"]);
+    const hosts = hostsOfStack(stackOf(false));
+    const withDisk = hosts.map((host) => ({ ...host, pciDevices: [...host.pciDevices, nvmeDisk] }));
+    changeSetting(world, hostsSetting, withDisk);
+    const { code, output } = await cli().run(["preview"]);
+    const isNamed = output.includes("shares its IOMMU group with the disk controller 0000:02:00.0");
+    context.check("the preview stops, and names the disk", (code !== 0 && isNamed) || output, true);
+    // The provider's error for a token that cannot list the devices must not fail the deployment.
+    changeSetting(world, ownerPrivilegesSetting, ["VM.Audit"]);
+    await pulumi("preview");
+  });
+
   await context.step("a creation", async () => {
     setUpProxmox(world, stackOf(false));
-    await project.pulumi(["stack", "init", "test"]);
     await pulumi(up, noChange);
     context.check(
       "the ISO",
