@@ -4,6 +4,9 @@ import { exitCodeOfReport, hasFailedDeployment } from "../../../cli/health/statu
 import { statusScreen } from "../../../cli/health/status/screen";
 import type { JsonObject } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
+import { validate } from "../../../config/validate";
+import { features } from "../../../features";
+import { exampleInput } from "../../support/examples";
 import { prodNodes, settings } from "../../support/settings";
 import { ago, conditions, StatusCluster } from "../../support/statusCluster";
 
@@ -286,6 +289,66 @@ describe.each(["openbao", "vault"] as const)("Vault of the flavor %s", (flavor) 
     expect([screen.includes("repair vault first"), screen.includes("bao kv")]).toEqual([
       true,
       false,
+    ]);
+  });
+});
+
+describe("a cluster of one node", () => {
+  const { settings: stack } = validate(exampleInput("one-vm"), features);
+  if (stack === undefined) throw new Error("the example one-vm is invalid");
+  const only = "home-0";
+  const having =
+    (server: JsonObject, replicates = false): Change =>
+    (api) => {
+      renew(api, only, 0);
+      members(api, "vault/openbao", [[server, running("replication", replicates)]]);
+      api.set("pods", "vault/openbao-0", { spec: { nodeName: only } });
+    };
+  const works = having(running("openbao", true), true);
+  const shamir = { ...stack, vault: { ...stack.vault, unseal: { by: "shamir" } } } as Settings;
+
+  it("is healthy with one etcd member and one Vault pod", async () => {
+    const { code, screen } = await judged(works, stack);
+    expect([code, /etcd|quorum|Problems/.test(screen)]).toEqual([0, false]);
+  });
+
+  it.each([
+    ["is sealed", stack, running("openbao", false), "delete pod openbao-0"],
+    ["is sealed", shamir, running("openbao", false), "openbao-0 -- bao operator unseal"],
+    ["ends at its start", stack, crashing("openbao"), "logs openbao-0 -c openbao --previous"],
+  ])("has no Vault if its pod %s", async (cause, stackFile, server, step) => {
+    const { row, code, screen } = await judged(having(server), stackFile);
+    expect([code, row("vault")]).toEqual([
+      1,
+      ["down", expect.stringContaining(`openbao-0 ${cause}`)],
+    ]);
+    expect(screen).toContain(step);
+    expect(screen).not.toMatch(/quorum|kubespan|restore/);
+  });
+
+  it("sends nobody to other nodes if its Vault pod is unsealed, and not ready", async () => {
+    const { row, screen } = await judged(having(running("openbao", true)), stack);
+    expect(row("vault")).toEqual(["down", "Vault is unsealed, but has no leader"]);
+    expect(screen).toContain("Next: kubectl -n vault logs openbao-0 -c openbao --tail=20");
+  });
+
+  it("is down if its etcd member stores nothing", async () => {
+    const { row } = await judged((api) => {
+      works(api);
+      renew(api, only, 600);
+    }, stack);
+    expect(row("kubernetes")).toEqual(["down", expect.stringContaining("etcd refuses")]);
+  });
+
+  it("takes a wrong clock of its node for no failure of etcd", async () => {
+    const behind: Change = (api) => {
+      works(api);
+      renew(api, only, 600);
+    };
+    const { code, report } = await judged(behind, stack, -600);
+    expect([code, report.notes.filter(({ kind }) => kind === "clock")]).toMatchObject([
+      0,
+      [{ name: only }],
     ]);
   });
 });

@@ -112,11 +112,18 @@ function laggingCause(context: StatusContext, member: Member): Cause {
 }
 
 /** Of a majority that is unsealed, and has no ready pod. */
-function leaderCause(context: StatusContext, unsealed: readonly Member[]): Cause {
+function leaderCause(
+  context: StatusContext,
+  { wanted }: Workload,
+  unsealed: readonly Member[],
+): Cause {
   if (unsealed.some(isYoung)) return startingCause("Vault elects its leader");
   const expired = unsealed.filter((member) => hasExpired(context, member));
   if (expired.length > 0) return expiredCause(expired);
-  const next = `hybrid verify --only kubespan. See ${runbook}#vault-has-no-leader`;
+  const log = `${kubectl} logs ${namesOf(unsealed)} -c ${context.settings.vault.flavor} --tail=20`;
+  // A single pod needs no link to another node.
+  const step = wanted > 1 ? "hybrid verify --only kubespan" : log;
+  const next = `${step}. See ${runbook}#vault-has-no-leader`;
   return { kind: "quorum", cause: "Vault is unsealed, but has no leader", next };
 }
 
@@ -147,7 +154,7 @@ function causesOf(
   if (members.some(({ isServing }) => isServing))
     return [...own(members), ...unexplained.map((member) => laggingCause(context, member))];
   if (unexplained.length >= majorityOf(workload))
-    return [leaderCause(context, unexplained), ...own(members)];
+    return [leaderCause(context, workload, unexplained), ...own(members)];
   const lost = members.filter(({ isLost }) => isLost);
   if (workload.wanted - lost.length >= majorityOf(workload)) return own(members);
   return [quorumCause(context, workload, members), ...own(members.filter(({ isLost }) => !isLost))];
