@@ -1,4 +1,4 @@
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { ownerLabel } from "../../config/model/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../config/model/backups/reports";
 import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
@@ -27,18 +27,20 @@ import { claimKey, type RunningBackup } from "./runningBackups";
 import { daySeconds } from "./status/context";
 import type { BackupStatus } from "./status/report";
 import type { Snapshot } from "./status/snapshot";
+import { servingPods, workloadsIn } from "./status/workloads";
 
 /* Judges the backups by the objects of the cluster. It reads no bucket. `status` and `doctor` only word its verdicts. */
 
 export type BackupObjects = Pick<Snapshot, "lists" | "in" | "time" | "secondsSince" | "isOfTenant">;
 
-/** The lists of a snapshot on which the verdicts depend. The first two give the clock. */
+/** The lists of a snapshot on which the verdicts depend. The first three give the clocks. */
 export const judgedLists = [
   "nodes",
   "heartbeats",
   "systemLeases",
   "namespaces",
   "pods",
+  "statefulSets",
   "cronJobs",
   "jobs",
   "backupReports",
@@ -57,6 +59,8 @@ export interface BackupVerdict extends Omit<BackupStatus, "ageSeconds"> {
   readonly cronJob?: JsonObject;
   /** Why the backup of a claim has failed. A tenant can influence this text. */
   readonly error?: string;
+  /** A backup now would fail, or save incomplete data. */
+  readonly needsRepair?: boolean;
   /** Only of the maintenance. */
   readonly lastRun?: MaintenanceRun;
   /** Only of PostgreSQL: the name of its cluster. */
@@ -228,8 +232,17 @@ function withProgress(verdict: BackupVerdict, running: readonly RunningBackup[])
   return { ...verdict, progress, state: verdict.state === "ok" ? "ok" : "running" };
 }
 
+/** Vault and Galera cannot be saved without a pod that serves. A restore or a copy of volumes suspends their CronJob. */
+function needsRepair(cluster: Snapshot, { owner, kind, cronJob = {} }: BackupVerdict): boolean {
+  if (kind === "volumes") return valueAt(cronJob, "spec", "suspend") === true;
+  if (kind !== "snapshot" || !["vault", "dns"].includes(owner)) return false;
+  return workloadsIn(cluster, namespaceOf(cronJob))
+    .filter((workload) => workload.kind === "StatefulSet")
+    .some((servers) => servingPods(cluster, servers).length === 0);
+}
+
 export function judgeBackups(
-  cluster: BackupObjects,
+  cluster: Snapshot,
   settings: Settings,
   running: readonly RunningBackup[],
 ): readonly BackupVerdict[] {
@@ -244,6 +257,7 @@ export function judgeBackups(
   const cronJobs = cluster.lists.cronJobs
     .flatMap((cronJob) => judgeCronJob(cluster, cronJob))
     .map((verdict) => withProgress(verdict, running))
+    .map((verdict) => ({ ...verdict, needsRepair: needsRepair(cluster, verdict) }))
     .filter(
       (verdict) => verdict.kind !== claimsKind || !isExplainedByClaims(cluster, verdict, claims),
     );

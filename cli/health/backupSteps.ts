@@ -1,8 +1,15 @@
 import { type Json, objectsAt, textAt } from "../../config/base/json";
 import { namespace as databaseNamespace } from "../../features/postgres/databases";
 import { nameOf, namespaceOf } from "../stack/cluster/objects";
+import type { BackupVerdict } from "./backupJudge";
 
 /* The steps for a fault of a backup that `status` and `doctor` both print. */
+
+/** @param command takes that backup now */
+export const backUpNow = (
+  { owner, needsRepair }: BackupVerdict,
+  command = `hybrid backup ${owner}`,
+): string => (needsRepair ? `repair ${owner} first, then: ${command}` : command);
 
 export const archiverLog = (database: string): string =>
   `kubectl -n ${databaseNamespace} logs service/${database}-rw -c plugin-barman-cloud --tail=20`;

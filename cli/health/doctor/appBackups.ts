@@ -10,12 +10,12 @@ import { messageOf } from "../../../config/base/messageOf";
 import { namespace as bucketsNamespace } from "../../../features/buckets/requests";
 import { nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import { type BackupObjects, type BackupVerdict, claimsKind, isFault } from "../backupJudge";
-import { runAgain } from "../backupSteps";
+import { backUpNow, runAgain } from "../backupSteps";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { maintenanceFindings } from "./backupMaintenance";
 import { deployedCluster } from "./deployedCluster";
 import { findingOf, isOfFiles, judgedBackups } from "./judgedBackups";
-import { restoreFirst } from "./unfinishedRestore";
+import { restoreFirst, withRestoreStep } from "./unfinishedRestore";
 
 /** Words a verdict on volumes, claims, buckets or their verification. */
 export function appBackupFindings(
@@ -28,11 +28,11 @@ export function appBackupFindings(
   ];
   // The line of their CronJob stands for the claims that are backed up.
   if (cronJob === undefined)
-    return isFault(verdict) || progress ? worded(`${owner}/${name}`, `hybrid backup ${owner}`) : [];
+    return isFault(verdict) || progress ? worded(`${owner}/${name}`, backUpNow(verdict)) : [];
   if (kind === maintenanceName) return maintenanceFindings(cluster, verdict);
   if (kind === claimsKind) return worded(nameOf(cronJob), runAgain(cronJob, cluster.time));
-  if (kind === "volumes") return worded(owner, `hybrid app backup ${owner}`);
-  return worded(`buckets of ${owner}`, `hybrid backup ${owner}`);
+  if (kind === "volumes") return worded(owner, backUpNow(verdict, `hybrid app backup ${owner}`));
+  return worded(`buckets of ${owner}`, backUpNow(verdict));
 }
 
 /** The CronJobs of backups that the state has, and the cluster lacks. The other checks take them for undeployed. */
@@ -68,8 +68,7 @@ async function deployedFindings(
   const unread = cluster.unread.backupReports;
   const own = verdicts.filter((verdict) => !isOfFiles(verdict));
   const restore = deleted.length > 0 || own.some(isFault) ? await restoreFirst(context) : undefined;
-  const advised = (finding: Finding): Finding =>
-    restore !== undefined && finding.outcome === "problem" ? { ...finding, fix: restore } : finding;
+  const advised = withRestoreStep(restore);
   const ofVerdicts = own.flatMap((verdict) => {
     const findings = appBackupFindings(cluster, verdict);
     // Damage can be what has stopped the restore.

@@ -5,12 +5,13 @@ import { type BackupJob, backupJobs } from "../../backups/jobs";
 import { UnavailableError } from "../../base/unavailableError";
 import { RcloneError } from "../../stack/bucket/bucket";
 import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";
-import { archiverLog, retentionLog } from "../backupSteps";
+import { archiverLog, backUpNow, retentionLog } from "../backupSteps";
 import { type Check, type CheckContext, type Finding, ok, problem, unknown } from "../checks/check";
 import { sharedFolders } from "./bucket";
 import { deployedCluster } from "./deployedCluster";
 import { findingOf, isOfFiles, type JudgedBackups, judgedBackups } from "./judgedBackups";
 import { isUndeployed } from "./undeployed";
+import { restoreFirst, withRestoreStep } from "./unfinishedRestore";
 
 const undeployedJob = "its backup is not deployed yet";
 
@@ -78,9 +79,17 @@ const isOfJob = ({ key }: BackupVerdict, { schedule }: BackupJob): boolean =>
   key === `${schedule?.namespace}/${schedule?.name}`;
 
 /** A second base backup would only wait for the one that does not end. */
-function fixOf(verdict: BackupVerdict, command = `hybrid backup ${verdict.owner}`): string {
+function fixOf(verdict: BackupVerdict, command?: string): string {
   const { database, isArchiveFailing, unfinishedSince } = verdict;
-  return database && (isArchiveFailing || unfinishedSince) ? archiverLog(database) : command;
+  const isStuck = isArchiveFailing === true || unfinishedSince !== undefined;
+  return database && isStuck ? archiverLog(database) : backUpNow(verdict, command);
+}
+
+/** A file can be missing while the last Job has not failed, such as before the first one. */
+function withStepOf(verdicts: readonly BackupVerdict[], job: BackupJob, finding: Finding): Finding {
+  const verdict = verdicts.find((candidate) => isOfJob(candidate, job));
+  const asksForBackup = finding.fix === job.command;
+  return verdict && asksForBackup ? { ...finding, fix: fixOf(verdict, job.command) } : finding;
 }
 
 const withoutVerdict = (finding: Finding): Finding =>
@@ -118,7 +127,8 @@ async function checkJobs(context: CheckContext): Promise<readonly Finding[]> {
   const ofJobs = looks.flatMap(({ job, finding }) => {
     const fault = faults.find((verdict) => isOfJob(verdict, job));
     const isUnread = job.schedule?.kind === "ScheduledBackup" && cluster.unread.databases;
-    if (fault === undefined) return isUnread ? withoutVerdict(finding) : finding;
+    if (fault === undefined)
+      return isUnread ? withoutVerdict(finding) : withStepOf(verdicts, job, finding);
     const ofCluster = findingOf(cluster, fault, subjectOf(job), fixOf(fault, job.command));
     // A bucket that cannot be listed has a fix of its own.
     return finding.subject === ofCluster.subject ? ofCluster : [finding, ofCluster];
@@ -129,12 +139,23 @@ async function checkJobs(context: CheckContext): Promise<readonly Finding[]> {
   return [...ofJobs, ...others];
 }
 
+/** During a restore, a backup would save services whose data is not back. */
+async function advised(
+  context: CheckContext,
+  findings: readonly Finding[],
+): Promise<readonly Finding[]> {
+  if (findings.every(({ outcome }) => outcome !== "problem")) return findings;
+  // The cluster may not be reachable.
+  const restore = await restoreFirst(context).catch(() => undefined);
+  return findings.map(withRestoreStep(restore));
+}
+
 /** Checks that the buckets have recent backups of etcd, the DNS database, Vault and the features. */
 export const copies: Check = {
   name: "copies",
   run: async (context) => [
     ...missingJobs(context),
     ...sharedFolders(context),
-    ...(await checkJobs(context)),
+    ...(await advised(context, await checkJobs(context))),
   ],
 };

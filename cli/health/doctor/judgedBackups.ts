@@ -30,6 +30,9 @@ export function readBackupObjects(api: ClusterReader): Promise<Snapshot> {
 async function judge({ administrator, settings }: CheckContext): Promise<JudgedBackups> {
   const api = (await administrator()).cluster.impatient;
   const cluster = await readBackupObjects(api);
+  // No Job can start or record its end.
+  if (cluster.clocks.frozenSeconds !== undefined)
+    throw new Error("etcd refuses every write, so the states in the cluster are old");
   const running = await runningBackups(api, cluster.lists);
   return { cluster, verdicts: judgeBackups(cluster, settings, running) };
 }

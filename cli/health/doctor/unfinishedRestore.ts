@@ -1,6 +1,6 @@
 import { readJournal } from "../../backups/loss/journal";
 import { unfinishedRecovery } from "../../backups/loss/record";
-import type { CheckContext } from "../checks/check";
+import type { CheckContext, Finding } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
 
 /**
@@ -13,3 +13,9 @@ export async function restoreFirst(context: CheckContext): Promise<string | unde
   const cluster = await deployedCluster(context);
   return cluster && (await unfinishedRecovery(cluster)) ? fix : undefined;
 }
+
+/** Replaces the fix of each problem by the step of an unfinished restore, if there is one. */
+export const withRestoreStep =
+  (restore: string | undefined) =>
+  (finding: Finding): Finding =>
+    restore !== undefined && finding.outcome === "problem" ? { ...finding, fix: restore } : finding;

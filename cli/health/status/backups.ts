@@ -10,7 +10,7 @@ import {
   isOfSharedJob,
   judgeBackups,
 } from "../backupJudge";
-import { archiverLog, retentionLog, runAgain } from "../backupSteps";
+import { archiverLog, backUpNow, retentionLog, runAgain } from "../backupSteps";
 import type { RunningBackup } from "../runningBackups";
 import type { StatusContext } from "./context";
 import { platformParts } from "./platformParts";
@@ -42,19 +42,7 @@ function faultOf(
   }
   const since = time === undefined ? "" : `; the last good one ended ${ago(time)}`;
   const cause = `the ${state === "failed" ? "last " : ""}backup of ${what} ${fault}${since}`;
-  return { cause, next: `hybrid backup ${owner}` };
-}
-
-/** A snapshot needs a service that works. That of an empty one would become its newest backup. */
-function problemOf(
-  context: StatusContext,
-  service: ServiceStatus,
-  verdict: BackupVerdict,
-): Problem {
-  const { cause, next } = faultOf(context, verdict);
-  const mustWait = verdict.kind === "snapshot" && service.state === "down";
-  const first = mustWait ? `repair ${service.name} first, then: ` : "";
-  return { kind: "backup", state: "degraded", cause, next: `${first}${next}` };
+  return { cause, next: backUpNow(verdict) };
 }
 
 /** Data without pods has no row, so that of the backup server gets its problem. */
@@ -107,7 +95,11 @@ export function withBackups(
   const add = (service: ServiceStatus): ServiceStatus => {
     const own = found.get(service.name);
     if (own === undefined) return service;
-    const problems = own.filter(isFault).map((verdict) => problemOf(context, service, verdict));
+    const problems = own.filter(isFault).map((verdict): Problem => ({
+      kind: "backup",
+      state: "degraded",
+      ...faultOf(context, verdict),
+    }));
     return {
       ...service,
       state: problems.length > 0 ? worstOf([service.state, "degraded"]) : service.state,

@@ -5,7 +5,8 @@ import { statusThrough } from "../../../cli/health/status/clusterStatus";
 import { listPaths } from "../../../cli/health/status/snapshot";
 import { platformJobs } from "../../../cli/backups/jobs";
 import { backupLabel } from "../../../components/backup/names";
-import type { JsonObject } from "../../../config/base/json";
+import { type JsonObject, objectsAt } from "../../../config/base/json";
+import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { root } from "../../../config/base/root";
 import postgresChecks from "../../../features/postgres/doctor";
 import fc from "../../support/properties";
@@ -19,6 +20,8 @@ const settings = stackWith({
   apps: [{ ...wiki, database: "postgres" }],
 });
 const etcdJob = `${platformJobs.etcd.namespace}/${platformJobs.etcd.name}`;
+
+const vaultJob = { kind: "CronJob", metadata: { namespace: "vault", name: "vault-snapshot" } };
 
 /** A backup: its CronJob, the subject of the doctor, and how the status names its fault. */
 const cronJobs = [
@@ -101,12 +104,15 @@ function setDatabase(
 }
 
 /** The bucket has a new file of each job, and the primary has no waiting WAL, so only the objects show a fault. */
-async function judgedByBoth(change: (api: StatusCluster) => void) {
+async function judgedByBoth(change: (api: StatusCluster) => void, emptyFolder = "") {
   const api = new StatusCluster(settings);
   change(api);
   const kubectl = (args: readonly string[]) =>
     Promise.resolve({ code: 0, stdout: args.includes("df") ? "5%" : "1|", stderr: "" });
-  const find = () => Promise.resolve(undefined);
+  const find = async () => objectsAt(await api.ask({ path: listPaths.restores }), "items")[0];
+  const folder = ({ prefix }: { readonly prefix: string }) => ({
+    files: () => Promise.resolve(prefix.endsWith(`/${emptyFolder}`) ? [] : [{ time: new Date() }]),
+  });
   const context = {
     directory: root,
     stack: "main",
@@ -116,9 +122,9 @@ async function judgedByBoth(change: (api: StatusCluster) => void) {
       Promise.resolve({ cluster: { impatient: Object.assign(api, { kubectl, find }) } }),
     state: {
       outputs: () => Promise.resolve({ kubeconfig: "" }),
-      overview: () => Promise.resolve({ deployment: { resources: [] } }),
+      overview: () => Promise.resolve({ deployment: { resources: [{ inputs: vaultJob }] } }),
     },
-    bucket: { folder: () => ({ files: () => Promise.resolve([{ time: new Date() }]) }) },
+    bucket: { folder },
   } as unknown as CheckContext;
   const checks = [copies, appBackups, ...postgresChecks];
   const findings = (await Promise.all(checks.map((check) => check.run(context)))).flat();
@@ -126,10 +132,10 @@ async function judgedByBoth(change: (api: StatusCluster) => void) {
   const status = async () => {
     const { report } = await statusThrough(api, { stack: "main", settings });
     const rows = [...report.platform, ...report.applications];
+    const faults = rows.flatMap(({ problems }) => problems.filter(({ kind }) => kind === "backup"));
     return {
-      causes: rows
-        .flatMap(({ problems }) => problems.filter(({ kind }) => kind === "backup"))
-        .map(({ cause }) => cause),
+      causes: faults.map(({ cause }) => cause),
+      steps: faults.map(({ next }) => next),
       states: rows.flatMap(({ backups = [] }) => backups).map(({ state }) => state),
     };
   };
@@ -241,6 +247,71 @@ it("accepts the failed Job of the claims after a later backup of the claim", asy
     setClaim(api, { success: hour });
   });
   expect([problems, (await status()).causes]).toEqual([[], []]);
+});
+
+describe("the step of both for a failed backup", () => {
+  const failed = { success: 26 * hour, failure: 2 * hour };
+  const vault = "vault/vault-snapshot";
+  const dns = `dns/${platformJobs.dns.name}`;
+  const stop = (api: StatusCluster, pod: string): void => {
+    api.fail(pod, {});
+  };
+
+  async function stepsOf(key: string, change: (api: StatusCluster) => void) {
+    const { problems, status } = await judgedByBoth((api) => {
+      setCronJob(api, key, failed);
+      change(api);
+    });
+    return [...problems.map(({ fix }) => fix), ...(await status()).steps];
+  }
+
+  it.each([
+    ["vault", vault, "vault/openbao"],
+    ["dns", dns, "dns/galera"],
+  ])("waits for %s only while none of its pods serves", async (owner, key, pod) => {
+    const command = `hybrid backup ${owner}`;
+    expect(await stepsOf(key, () => undefined)).toEqual([command, command]);
+    const steps = await stepsOf(key, (api) => {
+      stop(api, pod);
+    });
+    expect(steps).toEqual(Array(2).fill(`repair ${owner} first, then: ${command}`));
+  });
+
+  it("waits for an application whose restore has not ended", async () => {
+    const steps = await stepsOf("wiki/backup", (api) => {
+      api.set("cronJobs", "wiki/backup", { spec: { suspend: true } });
+    });
+    expect(steps).toEqual(Array(2).fill(expect.stringMatching(/^repair wiki first, then: /)));
+  });
+
+  it.each([vault, etcdJob, "wiki/backup"])("is the unfinished restore, for %s", async (key) => {
+    const steps = await stepsOf(key, (api) => {
+      api.set("restores", `${recordNamespace}/${recordName}`, { data: { recovery: "{}" } });
+    });
+    expect(steps).toEqual(Array(2).fill(expect.stringMatching(/hybrid restore --stack main$/)));
+  });
+
+  it("waits for Vault also if only the bucket lacks its first snapshot", async () => {
+    const { problems } = await judgedByBoth((api) => {
+      api.set("cronJobs", vault, { spec: { schedule: "13 3 * * *" } });
+      stop(api, "vault/openbao");
+    }, "vault");
+    expect(lines(problems)).toEqual([
+      expect.stringMatching(/\|no backup\|repair vault first, then: hybrid backup vault$/),
+    ]);
+  });
+});
+
+it("takes no verdict from a cluster that stores nothing", async () => {
+  const { findings, status } = await judgedByBoth((api) => {
+    setCronJob(api, "wiki/backup", { success: 2 * hour });
+    for (const { name } of settings.nodes)
+      api.set("heartbeats", `kube-node-lease/${name}`, { spec: { renewTime: ago(hour) } });
+  });
+  expect(lines(findings.filter(({ subject }) => subject === "wiki"))).toEqual([
+    "wiki|etcd refuses every write, so the states in the cluster are old|hybrid status",
+  ]);
+  expect((await status()).states).toEqual([]);
 });
 
 it("advises no second verification beside one that has not ended", async () => {
