@@ -1,18 +1,14 @@
 import { type Check, type Finding, ok, problem } from "../../cli/health/checks/check";
 import { restoreFirst } from "../../cli/health/doctor/unfinishedRestore";
 import { persistentVolumes } from "../../cli/health/doctor/volumes";
+import { twinOf } from "../../cli/stack/vendors/diskIdentity";
 import { type JsonObject, textAt } from "../../config/base/json";
 import { namespaceOf } from "./requests";
 
 const deletion = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Delete" } });
 
-const handleOf = (volume: JsonObject): string => textAt(volume, "spec", "csi", "volumeHandle");
-
 function deletionFix(volume: JsonObject, volumes: readonly JsonObject[]): string {
-  const [name, handle] = [textAt(volume, "metadata", "name"), handleOf(volume)];
-  const twin = volumes.find(
-    (other) => other !== volume && handle !== "" && handleOf(other) === handle,
-  );
+  const [name, twin] = [textAt(volume, "metadata", "name"), twinOf(volume, volumes)];
   if (twin !== undefined)
     return `keep its disk, which the volume ${textAt(twin, "metadata", "name")} also uses`;
   if (textAt(volume, "spec", "persistentVolumeReclaimPolicy") === "Delete")

@@ -212,11 +212,11 @@ describe("a claim", () => {
 
   it.each([
     [`local:9999/vm-9999-${pvc(1)}.raw`, "a/file"],
-    [`local-zfs:vm-9999-${pvc(2)}`, `a/${pvc(2)}`],
+    [`backup:9999/vm-9999-${pvc(1)}.raw`, undefined],
     [`local-zfs:vm-9999-${pvc(3)}`, undefined],
     ["local-zfs:vm-100-disk-0", undefined],
   ])("names the disk %s: %s", (volid, claim) => {
-    expect(claimOfDisk(claims, volid)?.name).toBe(claim);
+    expect(claimOfDisk(claims, { volid, host: "atlas", isShared: false })?.name).toBe(claim);
   });
 });
 
@@ -241,6 +241,7 @@ describe("at the vendors", () => {
     claims: readonly Claim[] = [],
   ): Promise<DestroyPlan> =>
     planOf({
+      settings: settingsSchema.parse(settingsInput()),
       fates: fatesOf(resources),
       claims,
       accounts: accounts(),

@@ -1,6 +1,7 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { ClusterWork } from "../../stack/cluster/application";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
+import { twinOf } from "../../stack/vendors/diskIdentity";
 import type { Leftover, LeftoverSearch } from "./leftover";
 
 const volumesPath = "/api/v1/persistentvolumes";
@@ -12,14 +13,28 @@ export const claimInUse = "a pod still uses it, perhaps on a node that is down";
 const isProvisioned = (volume: JsonObject): boolean =>
   textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by") !== "";
 
-/** Deletes the claim first: an interrupted run must not leave a bound volume that its claim takes with it. */
-function leftoverOf(context: ClusterWork, volume: JsonObject): Leftover {
+/**
+ * Deletes the claim first: an interrupted run must not leave a bound volume that its claim takes with it.
+ *
+ * @param twin another PersistentVolume, which keeps the disk
+ */
+function leftoverOf(context: ClusterWork, volume: JsonObject, twin?: JsonObject): Leftover {
   const path = `${volumesPath}/${textAt(volume, "metadata", "name")}`;
   const claim = objectAt(volume, "spec", "claimRef");
   const claimPath = `/api/v1/namespaces/${textAt(claim, "namespace")}/persistentvolumeclaims/${textAt(claim, "name")}`;
   const size = textAt(volume, "spec", "capacity", "storage").replace(/(?<=\d)([KMGT]i)$/, " $1B");
+  const what = `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`;
+  if (twin !== undefined) {
+    return {
+      what: `${what}, without its disk, which the volume ${textAt(twin, "metadata", "name")} also uses`,
+      delete: async () => {
+        await removeAndWait(context, claimPath, claimInUse);
+        await removeAndWait(context, path, claimInUse);
+      },
+    };
+  }
   return {
-    what: `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`,
+    what,
     delete: async () => {
       await removeAndWait(context, claimPath, claimInUse);
       const body = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
@@ -39,11 +54,13 @@ export async function volumesOf(
   namespace: string,
   isOwn: (claim: string) => boolean = () => true,
 ): Promise<readonly Leftover[]> {
-  return (await context.cluster.findAll(volumesPath))
+  const all = await context.cluster.findAll(volumesPath);
+  const own = all
     .filter(isProvisioned)
     .filter((volume) => textAt(volume, "spec", "claimRef", "namespace") === namespace)
-    .filter((volume) => isOwn(textAt(volume, "spec", "claimRef", "name")))
-    .map((volume) => leftoverOf(context, volume));
+    .filter((volume) => isOwn(textAt(volume, "spec", "claimRef", "name")));
+  const others = all.filter((volume) => !own.includes(volume));
+  return own.map((volume) => leftoverOf(context, volume, twinOf(volume, others)));
 }
 
 export const leftoverVolumes: LeftoverSearch = {

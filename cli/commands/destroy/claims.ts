@@ -3,20 +3,23 @@ import { machineStorageClass } from "../../../config/model/storage/volumeClasses
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { claimOfVolume } from "../../backups/loss/loss";
 import type { Claim } from "../../stack/state/destruction";
-import { qualifiedName } from "../../stack/cluster/objects";
+import { qualifiedName, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 import { outputsOf, type Resource } from "../../stack/state/resources";
-import { csiDrivers, diskOfHandle } from "../../stack/vendors/attachedDisks";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
+import { isHandleOf, type ProxmoxPlace, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import { isCsiDisk } from "../../stack/vendors/proxmox";
 
 /** The claims that the program has created. The UID of a claim names its disk, and no other cluster has it. */
 export const claimsInState = (inCluster: readonly Resource[]): readonly Claim[] =>
   inCluster
     .filter(({ type }) => type === resourceType.claim)
-    .map((claim) => objectAt(outputsOf(claim), "metadata"))
-    .filter((metadata) => textAt(metadata, "uid") !== "")
-    .map((metadata) => ({
-      name: `${textAt(metadata, "namespace")}/${textAt(metadata, "name")}`,
-      volume: `pvc-${textAt(metadata, "uid")}`,
+    .map(outputsOf)
+    .filter((claim) => uidOf(claim) !== "")
+    .map((claim) => ({
+      name: qualifiedName(claim),
+      volume: `pvc-${uidOf(claim)}`,
+      storageClass: textAt(claim, "spec", "storageClassName"),
     }));
 
 /** Also the claims that were deleted, and whose volume is retained. */
@@ -40,29 +43,26 @@ export const claimsInCluster = ({
     .then(({ cluster }) => cluster.list("/api/v1/persistentvolumes"))
     .then(claimsOfVolumes, () => undefined);
 
-/** Any other name of a PersistentVolume was chosen by a person, and may be that of a foreign disk. */
-const isGenerated = ({ volume }: Claim): boolean =>
-  /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(volume);
+/** The claims whose disks only a name can lead to, because no PersistentVolume has given their handle. */
+export function claimsWithoutHandle(claims: readonly Claim[]): readonly Claim[] {
+  const known = new Set(claims.filter(({ handle }) => handle).map(({ volume }) => volume));
+  return claims.filter(({ volume }) => !known.has(volume));
+}
 
+/** A name is enough without a handle: a Hetzner project has each name once. */
 export const claimOfHetznerVolume = (
   claims: readonly Claim[],
-  { id, name }: { readonly id: number; readonly name: string },
+  volume: { readonly id: number; readonly name: string },
 ): Claim | undefined =>
   claims.find(
-    (claim) =>
-      (claim.driver === csiDrivers.vps && claim.handle === `${id}`) ||
-      (isGenerated(claim) && claim.volume === name),
-  );
+    ({ driver, handle = "" }) => driver === csiDrivers.vps && isHandleOf(handle, volume),
+  ) ?? claimsWithoutHandle(claims).find((claim) => claim.volume === volumeNameOfDisk(volume));
 
-/** @param volid `local-zfs:vm-9999-pvc-…`, or `local:9999/vm-9999-pvc-….raw` */
-export function claimOfDisk(claims: readonly Claim[], volid: string): Claim | undefined {
-  const [, volume] = /[:/]vm-\d+-(pvc-[^.]+)/.exec(volid) ?? [];
+export function claimOfDisk(claims: readonly Claim[], disk: ProxmoxPlace): Claim | undefined {
   // The disk of a VM can be given to a claim, and stays that of its VM.
-  if (volume === undefined) return undefined;
+  if (!isCsiDisk(disk.volid)) return undefined;
   return claims.find(
-    (claim) =>
-      (claim.driver === csiDrivers.home && diskOfHandle(claim.handle ?? "") === volid) ||
-      (isGenerated(claim) && claim.volume === volume),
+    ({ driver, handle = "" }) => driver === csiDrivers.home && isHandleOf(handle, disk),
   );
 }
 

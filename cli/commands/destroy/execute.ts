@@ -6,6 +6,7 @@ import { without } from "../../deploy/removal/stateEdits";
 import type { StackContext } from "../../stack/context";
 import { isOfProgram, isReal, referenceOf, type Resource } from "../../stack/state/resources";
 import { engineFailure, runEngine } from "../../stack/state/runEngine";
+import { isSameDisk } from "../../stack/vendors/diskIdentity";
 import {
   deleteVolume,
   type HetznerObjects,
@@ -147,7 +148,7 @@ export async function deleteVolumes(context: DestroySteps, plan: DestroyPlan): P
     }
     for (const disk of now.home?.disks ?? []) {
       const name = `${disk.volid} on ${disk.host}`;
-      if (!plan.disks.some(({ volid }) => volid === disk.volid)) continue;
+      if (!plan.disks.some((planned) => isSameDisk(planned, disk))) continue;
       // Its task may still run.
       await attempt(name, () =>
         started.has(name)

@@ -1,5 +1,6 @@
 import { numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import type { Settings } from "../../../config/sections/settings";
 import type { Accounts } from "../../deploy/removal/accounts";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../stack/state/destruction";
@@ -11,14 +12,16 @@ import {
   resourceNameOf,
   type Resource,
 } from "../../stack/state/resources";
+import { isSameDisk } from "../../stack/vendors/diskIdentity";
 import { claimOfDisk, claimOfHetznerVolume } from "./claims";
 import type { HetznerAddress, Server, Volume } from "./hetzner";
 import type { Inventory } from "./inventory";
+import { type LocatedClaims, locateDisks } from "./locateDisks";
 
 export type Claimed<T> = T & { readonly claim: string };
 
 /** The state and the claims, compared with what the vendors have. */
-export interface DestroyPlan extends Fates {
+export interface DestroyPlan extends Fates, LocatedClaims {
   /** Machines that no longer exist. The provider would fail at them, or delete another guest with their ID. */
   readonly gone: readonly Resource[];
   /** The host of each VM that has moved, by URN. */
@@ -34,6 +37,7 @@ export interface DestroyPlan extends Fates {
 }
 
 interface Input {
+  readonly settings: Settings;
   readonly fates: Fates;
   readonly claims: readonly Claim[];
   readonly accounts: Accounts;
@@ -92,10 +96,11 @@ function atHetzner({ fates, claims, accounts, inventory: { vps } }: Input) {
   return { gone, servers, addresses, adoptedAddresses, volumes, staying };
 }
 
-function atHome({ fates, claims, accounts, inventory: { home } }: Input) {
+function atHome({ settings, fates, claims, accounts, inventory: { home } }: Input) {
   const gone: Resource[] = [];
   const hosts = new Map<string, string>();
-  if (home === undefined) return { gone, hosts, disks: [], staying: undefined };
+  if (home === undefined)
+    return { gone, hosts, claims, undecided: [], disks: [], staying: undefined };
   const vms = deletedWith(fates, resourceType.homeVm, accounts.home?.provider);
   for (const vm of vms) {
     const guest = home.guests.find(({ vmid }) => `${vmid}` === vm.id);
@@ -119,12 +124,13 @@ function atHome({ fates, claims, accounts, inventory: { home } }: Input) {
   }
   const isOurs = (guest: string): boolean =>
     vms.some((vm) => vm.id === guest && !gone.includes(vm));
+  const located = locateDisks(claims, { settings, disks: home.disks, isOurs });
   const disks = home.disks.flatMap((disk) => {
-    const claim = claimOfDisk(claims, disk.volid)?.name;
+    const claim = claimOfDisk(located.claims, disk)?.name;
     return claim === undefined || !disk.usedBy.every(isOurs) ? [] : [{ ...disk, claim }];
   });
-  const others = home.disks.filter(({ volid }) => !disks.some((disk) => disk.volid === volid));
-  return { gone, hosts, disks, staying: { ...home, disks: others } };
+  const others = home.disks.filter((other) => !disks.some((disk) => isSameDisk(disk, other)));
+  return { gone, hosts, ...located, disks, staying: { ...home, disks: others } };
 }
 
 /** @throws Error if a Proxmox host with a VM of the cluster is down */
@@ -159,7 +165,7 @@ export function survivorsOf(plan: DestroyPlan, { vps, home }: Inventory): readon
     ...among(plan.volumes, vps?.volumes),
     ...plan.deleted.filter((one) => isOfProgram(one) && isListed(one)).map(resourceNameOf),
     ...(home?.disks ?? [])
-      .map(({ volid }) => volid)
-      .filter((volid) => plan.disks.some((disk) => disk.volid === volid)),
+      .filter((left) => plan.disks.some((disk) => isSameDisk(disk, left)))
+      .map(({ volid, host }) => `${volid} on ${host}`),
   ];
 }

@@ -4,9 +4,11 @@ import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
 import { type ExportedState, pendingOperations } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Site } from "../../../config/sections/settings";
 import { type StoredData, storedData } from "../../backups/data/stored";
 import { removeJournal } from "../../backups/loss/journal";
+import { unfinishedRecovery } from "../../backups/loss/record";
 import { backUpStateNow } from "../../backups/state/backUp";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
@@ -67,6 +69,12 @@ const killedCreations = (state: ExportedState, stack: string): readonly string[]
         `a killed run was creating ${operation.split("::").at(-1) ?? ""}, which the state lacks, so it stays. To delete it too, first run 'hybrid recover --stack ${stack}'`,
     );
 
+/** Also true if the cluster does not tell. */
+const hasOpenRestore = ({ administrator }: DestroyInvocation): Promise<boolean> =>
+  administrator()
+    .then(({ cluster }) => unfinishedRecovery(cluster))
+    .then(Boolean, () => true);
+
 /** Reads the state, the claims and the vendors' lists. */
 async function survey(invocation: DestroyInvocation): Promise<Survey> {
   const { stack, options, settings } = invocation;
@@ -82,9 +90,12 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   const isRestoring = existsSync(path.join(invocation.directory, journalName(stack)));
   const hasCluster = started === undefined && fates.inCluster.length > 0;
   const live = hasCluster ? await claimsInCluster(invocation) : undefined;
-  const claims = options.keepVolumes
-    ? []
-    : [...(live ?? []), ...(started?.claims ?? claimsInState(fates.inCluster))];
+  // During a restore, the owner may still have to choose among the Proxmox disks with the name of a claim.
+  const mayAwaitChoice = isRestoring || (live !== undefined && (await hasOpenRestore(invocation)));
+  const ofState = claimsInState(fates.inCluster).filter(
+    ({ storageClass = "" }) => !mayAwaitChoice || siteOfClass(storageClass) === "vps",
+  );
+  const claims = options.keepVolumes ? [] : [...(live ?? []), ...(started?.claims ?? ofState)];
   if (hasCluster && live === undefined) {
     const note = await addressNote(invocation);
     const ofClaims = options.keepVolumes
@@ -107,17 +118,22 @@ async function survey(invocation: DestroyInvocation): Promise<Survey> {
   const cluster =
     started?.cluster ?? (component ? resourceNameOf(component) : settings.cluster.name);
   const plan = planOf({
+    settings,
     fates,
     claims,
     accounts,
     inventory: await inventoryOf(accounts),
   });
+  if (plan.undecided.length > 0)
+    warnings.push(
+      `${plan.undecided.join(", ")}: the Proxmox disks with the name of its volume stay, because each can be a copy`,
+    );
   return {
     accounts,
     plan,
     destruction: {
       cluster,
-      claims,
+      claims: [...plan.claims],
       ...(machines.length > 0 && { machines }),
       ...(keptClaims.length > 0 && { keptClaims }),
     },

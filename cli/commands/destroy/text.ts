@@ -85,7 +85,11 @@ function deletedRows({ deleted, volumes, disks }: DestroyPlan): readonly Row[] {
       real.filter((one) => one.type === type).map(rowOf),
     ),
     ...volumes.map(({ claim, size }) => ["volume", claim, `${size} GB at Hetzner`]),
-    ...disks.map(({ claim, size, datastore }) => ["volume", claim, `${gib(size)} on ${datastore}`]),
+    ...disks.map(({ claim, size, datastore, host, isShared }) => [
+      "volume",
+      claim,
+      `${gib(size)} on ${datastore}${isShared ? "" : ` of ${host}`}`,
+    ]),
     ...others
       .filter((one) => !isOfProgram(one))
       .map((one) => ["your own", resourceNameOf(one), one.type]),

@@ -1,10 +1,9 @@
+import type { ProxmoxPlace } from "../../stack/vendors/diskIdentity";
 import { type ClusterResource, isCsiDisk, type Proxmox } from "../../stack/vendors/proxmox";
 
-export interface Disk {
-  readonly volid: string;
+export interface Disk extends ProxmoxPlace {
   /** In bytes. */
   readonly size: number;
-  readonly host: string;
   readonly datastore: string;
   /** The IDs of the guests that have it in their settings. */
   readonly usedBy: readonly string[];
@@ -54,7 +53,7 @@ export async function proxmoxObjects(proxmox: Proxmox): Promise<ProxmoxObjects> 
           .filter(({ volid, node }) => volid === disk.volid && (shared || node === host))
           .map(({ vmid }) => `${vmid}`);
         const key = `${shared ? "" : host} ${disk.volid}`;
-        disks.set(key, { ...disk, host, datastore: storage, usedBy });
+        disks.set(key, { ...disk, host, isShared: shared, datastore: storage, usedBy });
       }
     }
   }

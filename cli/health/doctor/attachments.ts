@@ -13,12 +13,13 @@ import {
   nodeNameOf,
 } from "../../stack/cluster/objects";
 import {
+  type AttachedDisk,
   csiDrivers,
-  diskOfHandle,
   type Holder,
   holdersAt,
   type VendorContext,
 } from "../../stack/vendors/attachedDisks";
+import { isHandleOf } from "../../stack/vendors/diskIdentity";
 import { type Check, type Finding, ok, problem, unknown } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
 
@@ -41,6 +42,9 @@ export interface Difference {
 const place = (machine: string, slot?: string): string =>
   slot ? `${slot} of ${machine}` : machine;
 
+const diskTitle = ({ id, place: where }: AttachedDisk): string =>
+  "host" in where ? `${id} on ${where.host}` : id;
+
 function differencesOf(
   volume: JsonObject,
   attachments: readonly JsonObject[],
@@ -48,7 +52,7 @@ function differencesOf(
 ): readonly Difference[] {
   const handle = textAt(volume, "spec", "csi", "volumeHandle");
   const about = { volume: nameOf(volume), handle, claim: claimOfVolume(volume) };
-  const diskAt = (holder?: Holder) => holder?.disks.find(({ id }) => id === diskOfHandle(handle));
+  const diskAt = (holder?: Holder) => holder?.disks.find((disk) => isHandleOf(handle, disk.place));
   const stale = attachments.flatMap((one) => {
     const holder = holders.find(({ node }) => node?.name === nodeNameOf(one));
     const [disk, lun] = [diskAt(holder), textAt(one, "status", "attachmentMetadata", "lun")];
@@ -56,7 +60,7 @@ function differencesOf(
     const isUnderWay = valueAt(one, "status", "attached") !== true || isDeleted(one);
     if (isUnderWay || (disk && disk.slot === slot)) return [];
     const other = slot && holder?.disks.find((candidate) => candidate.slot === slot);
-    const seen = `Kubernetes expects its disk at ${place(nodeNameOf(one), slot)}, ${other ? `which has another one: ${other.id}` : "where it is not attached"}`;
+    const seen = `Kubernetes expects its disk at ${place(nodeNameOf(one), slot)}, ${other ? `which has another one: ${diskTitle(other)}` : "where it is not attached"}`;
     return { ...about, seen, holder, attachment: nameOf(one) };
   });
   const unrecorded = holders

@@ -1,69 +1,116 @@
-import { csiDrivers, diskOfHandle } from "../../stack/vendors/attachedDisks";
+import { type JsonObject, textAt } from "../../../config/base/json";
+import { claimOfVolume } from "../../backups/loss/loss";
+import { nameOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
+import {
+  type HetznerPlace,
+  isHandleOf,
+  placeOfHandle,
+  type ProxmoxPlace,
+} from "../../stack/vendors/diskIdentity";
 import type { HetznerVolume } from "../../stack/vendors/hetzner";
 import { isCsiDisk, type ProxmoxDisk } from "../../stack/vendors/proxmox";
 
-/** The disk of a PersistentVolume. */
-export interface VolumeSource {
+/** A disk that a CSI driver has created. */
+export interface DriverDisk {
   readonly driver: string;
-  readonly handle: string;
-}
-
-/** A disk that a CSI driver created and that no PersistentVolume of the cluster uses. */
-export interface OrphanedVolume {
-  /** At its vendor. */
-  readonly id: string;
+  readonly place: ProxmoxPlace | HetznerPlace;
+  readonly name: string;
   readonly subject: string;
-  readonly seen: string;
+  readonly size: string;
+  /** The claim in its labels. */
+  readonly createdFor?: string;
   /** The command that deletes the disk. */
   readonly removal: string;
 }
 
-export interface Disks {
-  readonly hetzner: readonly HetznerVolume[];
-  readonly proxmox: readonly ProxmoxDisk[];
+/** A disk that no PersistentVolume of the cluster uses. */
+export interface UnusedDisk extends DriverDisk {
+  /** The claim whose volume has its name. The disk is then no orphan: it can be the one with the data. */
+  readonly namesake?: {
+    readonly claim: string;
+    /** Undefined while the claim has no PersistentVolume. */
+    readonly handle: string | undefined;
+    /** Whether the disk of that handle is among the listed ones. */
+    readonly hasOwnDisk: boolean;
+  };
 }
 
-const claimLabel = "pvc-name";
-const namespaceLabel = "pvc-namespace";
+export interface ClusterVolumes {
+  readonly volumes: readonly JsonObject[];
+  readonly claims: readonly JsonObject[];
+}
 
 /** CSI drivers create these names and labels. Disks that an owner created by hand have none. */
-const isFromHetznerDriver = ({ name, labels }: HetznerVolume): boolean =>
-  name.startsWith("pvc-") || labels[claimLabel] !== undefined;
+export const hetznerDisks = (volumes: readonly HetznerVolume[]): readonly DriverDisk[] =>
+  volumes.flatMap(({ id, name, size, labels }) => {
+    const { "pvc-name": claim, "pvc-namespace": namespace = "?" } = labels;
+    if (!name.startsWith("pvc-") && claim === undefined) return [];
+    return {
+      driver: csiDrivers.vps,
+      place: { id },
+      name,
+      subject: `Hetzner volume ${name}`,
+      size: `${size} GB`,
+      ...(claim !== undefined && { createdFor: `${namespace}/${claim}` }),
+      removal: `hcloud volume delete ${id}`,
+    };
+  });
 
-const gib = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(0)} GiB`;
+export const proxmoxDisks = (
+  disks: readonly ProxmoxDisk[],
+  hasSeveralHosts: boolean,
+): readonly DriverDisk[] =>
+  disks
+    .filter(({ volid }) => isCsiDisk(volid))
+    .map(({ size, ...place }) => ({
+      driver: csiDrivers.home,
+      place,
+      name: place.volid,
+      subject: `Proxmox disk ${place.volid}${hasSeveralHosts && !place.isShared ? ` on ${place.host}` : ""}`,
+      size: `${(size / 2 ** 30).toFixed(0)} GiB`,
+      removal: `${hasSeveralHosts ? `on ${place.host}: ` : ""}pvesm free ${place.volid}`,
+    }));
 
-function claimOf(labels: HetznerVolume["labels"]): string {
-  const [name, namespace] = [labels[claimLabel], labels[namespaceLabel]];
-  return name === undefined ? "" : `, created for the claim ${namespace ?? "?"}/${name}`;
+/** What a disk and its copies have in common, also if one is a file, or has a suffix such as `-old`. */
+const commonName = (name: string): string =>
+  /pvc-[\da-f-]{36}/.exec(name)?.[0] ?? name.replace(/^.*[:/]vm-\d+-|\.(raw|qcow2|vmdk)$/g, "");
+
+const handleOf = (volume: JsonObject): string => textAt(volume, "spec", "csi", "volumeHandle");
+
+const isDiskOf = (volume: JsonObject, { driver, place }: DriverDisk): boolean =>
+  textAt(volume, "spec", "csi", "driver") === driver && isHandleOf(handleOf(volume), place);
+
+/** The names that the cluster has in use, each with its claim and its PersistentVolume. */
+function namesInUse({ volumes, claims }: ClusterVolumes) {
+  const names = new Map<string, { readonly claim: string; readonly volume?: JsonObject }>();
+  for (const claim of claims) {
+    const name = textAt(claim, "spec", "volumeName") || `pvc-${uidOf(claim)}`;
+    names.set(name, { claim: qualifiedName(claim) });
+  }
+  for (const volume of volumes) {
+    const isClaimed = textAt(volume, "spec", "claimRef", "name") !== "";
+    const use = { claim: isClaimed ? claimOfVolume(volume) : nameOf(volume), volume };
+    const place = placeOfHandle(handleOf(volume));
+    names.set(nameOf(volume), use);
+    if (place !== undefined) names.set(commonName(place.volid), use);
+  }
+  return names;
 }
 
-/** @param volumes all PersistentVolumes of the cluster; none if the cluster was destroyed */
-export function orphanedVolumes(
-  { hetzner, proxmox }: Disks,
-  volumes: readonly VolumeSource[],
-): readonly OrphanedVolume[] {
-  const handlesOf = (driver: string): readonly string[] =>
-    volumes.filter((volume) => volume.driver === driver).map(({ handle }) => handle);
-  const used = {
-    hetzner: new Set(handlesOf(csiDrivers.vps)),
-    proxmox: new Set(handlesOf(csiDrivers.home).map(diskOfHandle)),
-  };
-  return [
-    ...hetzner
-      .filter((volume) => isFromHetznerDriver(volume) && !used.hetzner.has(`${volume.id}`))
-      .map(({ id, name, size, labels }) => ({
-        id: `${id}`,
-        subject: `Hetzner volume ${name}`,
-        seen: `${size} GB, not used by a PersistentVolume${claimOf(labels)}`,
-        removal: `hcloud volume delete ${id}`,
-      })),
-    ...proxmox
-      .filter((disk) => isCsiDisk(disk.volid) && !used.proxmox.has(disk.volid))
-      .map(({ volid, size, host }) => ({
-        id: volid,
-        subject: `Proxmox disk ${volid}`,
-        seen: `${gib(size)}, not used by a PersistentVolume`,
-        removal: `${host === undefined ? "" : `on ${host}: `}pvesm free ${volid}`,
-      })),
-  ];
+/** @param cluster is empty if the cluster was destroyed */
+export function unusedDisks(
+  disks: readonly DriverDisk[],
+  cluster: ClusterVolumes,
+): readonly UnusedDisk[] {
+  const names = namesInUse(cluster);
+  return disks
+    .filter((disk) => !cluster.volumes.some((volume) => isDiskOf(volume, disk)))
+    .map((disk) => {
+      const use = names.get(commonName(disk.name));
+      if (use === undefined) return disk;
+      const { claim, volume } = use;
+      const hasOwnDisk = volume !== undefined && disks.some((other) => isDiskOf(volume, other));
+      return { ...disk, namesake: { claim, handle: volume && handleOf(volume), hasOwnDisk } };
+    });
 }

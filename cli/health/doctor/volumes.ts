@@ -1,10 +1,11 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import { type JsonObject } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
-import { csiGuestId } from "../../../config/model/nodes/proxmoxHosts";
+import { csiGuestId, proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import { hasAccountAt, topologyOf } from "../../../config/model/nodes/topology";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret } from "../../stack/secrets";
 import { type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
+import { isSameDisk } from "../../stack/vendors/diskIdentity";
 import {
   type Check,
   type CheckContext,
@@ -16,28 +17,38 @@ import {
 } from "../checks/check";
 import { deployedCluster } from "./deployedCluster";
 import {
-  type Disks,
-  type OrphanedVolume,
-  orphanedVolumes,
-  type VolumeSource,
+  type ClusterVolumes,
+  type DriverDisk,
+  hetznerDisks,
+  proxmoxDisks,
+  type UnusedDisk,
+  unusedDisks,
 } from "./orphanedVolumes";
 import { restoreFirst } from "./unfinishedRestore";
 
-/** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
-export async function persistentVolumes(context: CheckContext): Promise<readonly JsonObject[]> {
+type Vendor = "hetzner" | "proxmox";
+
+async function listed(context: CheckContext, resource: string): Promise<readonly JsonObject[]> {
   const cluster = await deployedCluster(context);
   try {
-    return (await cluster?.list("/api/v1/persistentvolumes")) ?? [];
+    return (await cluster?.list(`/api/v1/${resource}`)) ?? [];
   } catch (error) {
     // Without this list, every disk would be reported as orphaned.
-    throw new UnavailableError(messageOf(error), "kubectl get persistentvolumes");
+    throw new UnavailableError(messageOf(error), `kubectl get ${resource}`);
   }
 }
 
-async function disksAt(context: CheckContext, vendor: keyof Disks): Promise<Disks> {
-  if (vendor === "proxmox") return { hetzner: [], proxmox: await context.proxmox.volumeDisks() };
+/** All PersistentVolumes; none without a cluster. @throws UnavailableError if the API does not respond */
+export const persistentVolumes = (context: CheckContext): Promise<readonly JsonObject[]> =>
+  listed(context, "persistentvolumes");
+
+async function disksAt(context: CheckContext, vendor: Vendor): Promise<readonly DriverDisk[]> {
+  if (vendor === "proxmox") {
+    const hasSeveralHosts = proxmoxHosts(context.settings).length > 1;
+    return proxmoxDisks(await context.proxmox.volumeDisks(), hasSeveralHosts);
+  }
   const project = context.hetzner.withToken(await requireSecret(context, "hcloudCsiToken"));
-  return { hetzner: await project.volumes(), proxmox: [] };
+  return hetznerDisks(await project.volumes());
 }
 
 /** Why no disk may be deleted, although no PersistentVolume uses it. */
@@ -47,26 +58,52 @@ async function reasonToKeep(context: CheckContext): Promise<string | undefined> 
   return "keep it: this state has no cluster, so the disk can belong to another one, or to one that you will restore. If you have destroyed its cluster for good, delete it at its vendor";
 }
 
-function deletionFix({ id, removal }: OrphanedVolume, holders: readonly Holder[]): string {
-  const holder = holders.find(({ disks }) => disks.some((disk) => disk.id === id));
+function deletionFix({ place, removal }: DriverDisk, holders: readonly Holder[]): string {
+  const holder = holders.find(({ disks }) => disks.some((disk) => isSameDisk(disk.place, place)));
   return holder === undefined
     ? `check that no other cluster uses this disk and that nobody needs its data, then ${removal}`
     : `keep it while it is attached to ${holder.title}, and find out what uses it there`;
 }
 
+const orphanText = ({ size, createdFor }: DriverDisk): string =>
+  `${size}, not used by a PersistentVolume${createdFor ? `, created for the claim ${createdFor}` : ""}`;
+
+/** No finding for a disk beside the one that its claim uses: the owner keeps such copies on purpose. */
+function namesakeFindings({ subject, size, namesake }: UnusedDisk): readonly Finding[] {
+  if (namesake === undefined || namesake.hasOwnDisk) return [];
+  const { claim, handle } = namesake;
+  const instead = handle ? `whose volume names another disk, ${handle}` : "which has no disk";
+  const fix = `keep it: it can have the data of ${claim} (docs/operations.md#copies-of-disks)`;
+  return [warning(subject, `${size}, named after the claim ${claim}, ${instead}`, fix)];
+}
+
+async function orphanFindings(
+  context: CheckContext,
+  vendor: Vendor,
+  orphans: readonly DriverDisk[],
+): Promise<readonly Finding[]> {
+  const keep = await reasonToKeep(context);
+  const site = vendor === "hetzner" ? "vps" : "home";
+  const holders = keep === undefined ? await holdersAt(context, site) : [];
+  return orphans.map((disk) =>
+    problem(disk.subject, orphanText(disk), keep ?? deletionFix(disk, holders)),
+  );
+}
+
 async function checkVendor(
   context: CheckContext,
-  vendor: keyof Disks,
-  used: readonly VolumeSource[],
+  vendor: Vendor,
+  cluster: ClusterVolumes,
 ): Promise<readonly Finding[]> {
   try {
-    const orphaned = orphanedVolumes(await disksAt(context, vendor), used);
-    if (orphaned.length === 0) return [ok(vendor, "no orphaned disks")];
-    const keep = await reasonToKeep(context);
-    if (keep !== undefined)
-      return orphaned.map(({ subject, seen }) => problem(subject, seen, keep));
-    const holders = await holdersAt(context, vendor === "hetzner" ? "vps" : "home");
-    return orphaned.map((disk) => problem(disk.subject, disk.seen, deletionFix(disk, holders)));
+    const unused = unusedDisks(await disksAt(context, vendor), cluster);
+    const orphans = unused.filter(({ namesake }) => namesake === undefined);
+    const namesakes = unused.flatMap(namesakeFindings);
+    if (orphans.length > 0)
+      return [...(await orphanFindings(context, vendor, orphans)), ...namesakes];
+    const copies = unused.length - namesakes.length;
+    const note = copies > 0 ? `; copies of disks that are in use: ${copies}` : "";
+    return [ok(vendor, `no orphaned disks${note}`), ...namesakes];
   } catch (error) {
     if (error instanceof UnavailableError) return [unknown(vendor, error.problem, error.fix)];
     throw error;
@@ -93,14 +130,14 @@ export const reservedGuest: Check = {
 export const orphanedDisks: Check = {
   name: "volumes",
   run: async (context) => {
-    const used = (await persistentVolumes(context)).map((volume) => {
-      const csi = objectAt(volume, "spec", "csi");
-      return { driver: textAt(csi, "driver"), handle: textAt(csi, "volumeHandle") };
-    });
+    const cluster = {
+      volumes: await persistentVolumes(context),
+      claims: await listed(context, "persistentvolumeclaims"),
+    };
     const findings = await Promise.all(
       topologyOf(context.settings)
         .sites.filter((site) => hasAccountAt(context.settings, site))
-        .map((site) => checkVendor(context, site === "vps" ? "hetzner" : "proxmox", used)),
+        .map((site) => checkVendor(context, site === "vps" ? "hetzner" : "proxmox", cluster)),
     );
     return findings.flat();
   },

@@ -11,6 +11,8 @@ const claimSchema = z.object({
   volume: z.string(),
   driver: z.string().optional(),
   handle: z.string().optional(),
+  /** Of a claim of the state, which has no handle. */
+  storageClass: z.string().optional(),
 });
 
 export type Claim = z.infer<typeof claimSchema>;

@@ -6,16 +6,18 @@ import { UnavailableError } from "../../base/unavailableError";
 import type { Administrator } from "../cluster/openAdministrator";
 import type { StackContext } from "../context";
 import { outputsOf, resourceNameOf } from "../state/resources";
+import type { HetznerPlace, ProxmoxPlace } from "./diskIdentity";
 import { volumeServer } from "./hetzner";
 
 export const csiDrivers = { vps: "csi.hetzner.cloud", home: "csi.proxmox.sinextra.dev" } as const;
 
-/** The vendor's ID of the disk with a volume handle. That of Proxmox is `region/zone/datastore/disk`. */
+/** The vendor's ID of the disk with a volume handle. A copy on another Proxmox host has it too: compare with `isHandleOf`. */
 export const diskOfHandle = (handle: string): string =>
   handle.includes("/") ? handle.split("/").slice(2).join("/").replace("/", ":") : handle;
 
 export interface AttachedDisk {
   readonly id: string;
+  readonly place: ProxmoxPlace | HetznerPlace;
   /** Such as `scsi1`. Hetzner has none: it names a device by its volume. */
   readonly slot?: string;
   readonly detach: () => Promise<unknown>;
@@ -62,6 +64,7 @@ async function servers({ hetzner, administrator }: VendorContext): Promise<reado
       .filter((volume) => volume.server === server.id)
       .map(({ id }) => ({
         id: `${id}`,
+        place: { id },
         detach: () => hetzner.request("POST", `volumes/${id}/actions/detach`),
       })),
   }));
@@ -76,13 +79,21 @@ async function vms({ proxmox, administrator }: VendorContext): Promise<readonly 
       "hybrid doctor --only proxmox",
     );
   const holders: Holder[] = [];
-  for (const guest of (await proxmox.resources()).filter(({ type }) => type === "qemu")) {
+  const resources = await proxmox.resources();
+  const hasSeveralHosts = resources.filter(({ type }) => type === "node").length > 1;
+  const sharedByHost = new Map<string, readonly string[]>();
+  for (const guest of resources.filter(({ type }) => type === "qemu")) {
     const known = nodeOf(stack, resourceType.homeVm, guest.vmid);
     // Another guest can get the ID of a deleted VM.
     const node = (guest.name ?? known?.name) === known?.name ? known : undefined;
     if (guest.status === "unknown" && node === undefined) continue;
-    const disks = Object.entries(await proxmox.scsiDisks(guest)).map(([slot, id]) => ({
+    const [host, slots] = [guest.node, await proxmox.scsiDisks(guest)];
+    if (hasSeveralHosts && !sharedByHost.has(host))
+      sharedByHost.set(host, await proxmox.sharedDatastores(host));
+    const shared = sharedByHost.get(host) ?? [];
+    const disks = Object.entries(slots).map(([slot, id]) => ({
       id,
+      place: { volid: id, host, isShared: shared.includes(id.replace(/:.*/, "")) },
       slot,
       detach: () => proxmox.unlinkDisk(guest, slot),
     }));

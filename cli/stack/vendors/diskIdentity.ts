@@ -1,3 +1,5 @@
+import { type JsonObject, textAt } from "../../../config/base/json";
+
 /*
  * Which disk a PersistentVolume has. A name is no identity: `zfs send` leaves a copy with the same name on
  * another datastore or host.
@@ -28,6 +30,32 @@ export function isHandleOf(handle: string, disk: ProxmoxPlace | HetznerPlace): b
   const place = placeOfHandle(handle);
   if (place?.volid !== disk.volid) return false;
   return disk.isShared || place.host === "" || place.host === disk.host;
+}
+
+/** Whether two entries of a vendor's lists are one disk. */
+export function isSameDisk(
+  left: ProxmoxPlace | HetznerPlace,
+  right: ProxmoxPlace | HetznerPlace,
+): boolean {
+  if (!("volid" in left)) return !("volid" in right) && left.id === right.id;
+  if (!("volid" in right) || left.volid !== right.volid) return false;
+  return left.isShared || right.isShared || left.host === right.host;
+}
+
+/** Another PersistentVolume with the disk of this one. */
+export function twinOf(volume: JsonObject, volumes: readonly JsonObject[]): JsonObject | undefined {
+  const csi = (object: JsonObject, key: string): string => textAt(object, "spec", "csi", key);
+  const handle = csi(volume, "volumeHandle");
+  const place = placeOfHandle(handle);
+  const isSame = (other: string): boolean =>
+    place ? isHandleOf(other, { ...place, isShared: place.host === "" }) : other === handle;
+  if (handle === "") return undefined;
+  return volumes.find(
+    (other) =>
+      other !== volume &&
+      csi(other, "driver") === csi(volume, "driver") &&
+      isSame(csi(other, "volumeHandle")),
+  );
 }
 
 /** Whether Kubernetes has named a PersistentVolume. A name that a person chose may be that of a foreign disk. */

@@ -11,6 +11,7 @@ import {
 } from "../../base/http/request";
 import { UnavailableError } from "../../base/unavailableError";
 import { requireSecret, type SecretSource } from "../secrets";
+import type { ProxmoxPlace } from "./diskIdentity";
 
 /** Proxmox VE uses a self-signed certificate until another one is installed. */
 const certificateFix = (stack: string): string =>
@@ -94,8 +95,7 @@ export type Datastore = z.infer<typeof datastoreSchema>;
 
 const diskSchema = z.object({ volid: z.string(), size: z.number().default(0) });
 
-/** `host` is set in a stack with several hosts. */
-export type ProxmoxDisk = z.infer<typeof diskSchema> & { readonly host?: string };
+export type ProxmoxDisk = z.infer<typeof diskSchema> & ProxmoxPlace;
 
 /** Whether the CSI driver has created a disk: `local-zfs:vm-9999-pvc-…`, or as a file `local:9999/vm-9999-pvc-….raw`. */
 export const isCsiDisk = (volid: string): boolean => /[:/]vm-\d+-pvc-/.test(volid);
@@ -263,7 +263,14 @@ export class Proxmox {
     );
   }
 
-  public disks(host: string, datastore: string): Promise<readonly ProxmoxDisk[]> {
+  /** The datastores of a host whose disks other hosts see too. */
+  public async sharedDatastores(host: string): Promise<readonly string[]> {
+    return (await this.datastores(host))
+      .filter(({ shared }) => shared)
+      .map(({ storage }) => storage);
+  }
+
+  public disks(host: string, datastore: string): Promise<readonly z.infer<typeof diskSchema>[]> {
     const path = `nodes/${host}/storage/${datastore}/content?content=images`;
     return this.#list(
       path,
@@ -279,9 +286,11 @@ export class Proxmox {
     const hosts = proxmoxHosts(this.context.settings);
     const disks = new Map<string, ProxmoxDisk>();
     for (const host of hosts) {
+      const shared = hosts.length > 1 ? await this.sharedDatastores(host) : [];
       for (const datastore of new Set([volumeDatastore, ...Object.values(moreVolumeDatastores)])) {
+        const isShared = shared.includes(datastore);
         for (const disk of await this.disks(host, datastore)) {
-          disks.set(disk.volid, { ...disk, ...(hosts.length > 1 && { host }) });
+          disks.set(`${isShared ? "" : host} ${disk.volid}`, { ...disk, host, isShared });
         }
       }
     }

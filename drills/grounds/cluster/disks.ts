@@ -6,7 +6,10 @@ import { HetznerCloud } from "../../../simulation/hetzner/cloud";
 import { createServer } from "../../../simulation/hetzner/servers";
 import { createVolume } from "../../../simulation/hetzner/volumes";
 import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
-import { allocate } from "../../../simulation/proxmox/volumes";
+import { hosts, hostsSetting } from "../../../simulation/proxmox/home";
+import { allocate, copyVolume, keyOf } from "../../../simulation/proxmox/volumes";
+import { changeSetting } from "../../../simulation/settings";
+import type { Store } from "../../../simulation/store";
 import type { Cluster } from "./cluster";
 import { leftovers } from "./leftovers";
 import type { Lab } from "../../../lab/lab";
@@ -91,4 +94,29 @@ export async function addDisks(lab: Lab, cluster: Cluster): Promise<Disks> {
     foreign.push(name, `primary_ip-${id}`);
   }
   return { claimed, foreign };
+}
+
+/**
+ * Copies each Proxmox disk of a claim to a new datastore, and to a new host with the same datastores.
+ *
+ * @returns the keys of the copies in the simulation
+ */
+export function addCopies(world: Store): readonly string[] {
+  const proxmox = new ProxmoxCluster(world);
+  const disks = proxmox.all("volume").filter(({ id }) => id.includes("-pvc-"));
+  const [first] = hosts(world);
+  if (first === undefined || disks.length === 0) return [];
+  const backup = { id: "backup", type: "zfspool", contents: ["images"], sizeGiB: 100_000 };
+  changeSetting(world, hostsSetting, [
+    ...hosts(world).map((host) => ({ ...host, datastores: [backup, ...host.datastores] })),
+    { ...first, name: "offsite" },
+  ]);
+  const isLocal = (datastoreId: string): boolean =>
+    first.datastores.some(({ id, isShared }) => id === datastoreId && !isShared);
+  return disks
+    .flatMap((disk) => [
+      copyVolume(proxmox, disk, { datastoreId: backup.id }),
+      ...(isLocal(disk.datastoreId) ? [copyVolume(proxmox, disk, { node: "offsite" })] : []),
+    ])
+    .map(keyOf);
 }

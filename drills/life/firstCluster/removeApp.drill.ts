@@ -9,6 +9,9 @@ import { ApiClient } from "../../../lab/kubernetes/apiClient";
 import type { Finished } from "../../../lab/lab";
 import { type Owner, stack } from "../../harness/owner";
 import { app, type Home, up, withHome } from "../../grounds/cluster/home";
+import { addCopies } from "../../grounds/cluster/disks";
+import { ProxmoxCluster } from "../../../simulation/proxmox/cluster";
+import { keyOf } from "../../../simulation/proxmox/volumes";
 import { checkEnd } from "../../harness/hybrid";
 
 const volumes = { "/data": 1 };
@@ -91,6 +94,9 @@ async function removal({ context, owner, setApps }: Home): Promise<void> {
 async function purges({ context, owner }: Home): Promise<void> {
   const purge = (name: string, answer: string): Promise<Finished> =>
     owner.hybrid(["app", "purge", name], { at: answering(answer) });
+  const { world } = context.stage.lab;
+  const stored = (): readonly string[] => new ProxmoxCluster(world).all("volume").map(keyOf);
+  const [copies, before] = [addCopies(world), stored()];
   checkEnd(context, await purge("databases", "yes"), 2, "expected a removed application");
   checkEnd(context, await purge("wiki", "no"), 1, "nothing was deleted");
   context.check("all data stays", await disks(owner), allDisks);
@@ -101,6 +107,13 @@ async function purges({ context, owner }: Home): Promise<void> {
   checkEnd(context, await purge("wiki", "yes"), 0, "nothing to delete");
   checkEnd(context, await purge("notes", "yes"), 0, "volume data (1 GiB", "notes: purged");
   context.check("the neighbour's disk stays", await disks(owner), bound("wiki-2/data"));
+  const deleted = before.filter((key) => !stored().includes(key));
+  context.check("disks that Proxmox has deleted", deleted.length, 3);
+  context.check(
+    "copies among them",
+    deleted.filter((key) => copies.includes(key)),
+    [],
+  );
 }
 
 async function run(home: Home): Promise<void> {

@@ -21,7 +21,7 @@ import type { Finished, Lab } from "../../../lab/lab";
 import { leftovers } from "../../grounds/cluster/leftovers";
 import { withApps } from "../shapes/drill";
 import { enginesOf } from "../../../lab/supervisor/labProcesses";
-import { addDisks } from "../../grounds/cluster/disks";
+import { addCopies, addDisks } from "../../grounds/cluster/disks";
 import type { Stage } from "../../grounds/cluster/stage";
 import type { Owner } from "../../harness/owner";
 import { newStateBackups } from "../../grounds/cluster/stateBackups";
@@ -77,6 +77,7 @@ async function runExample(context: DrillContext, name: string, text: string): Pr
     await addDisks(lab, cluster),
     watchBackups(await stage.owner()),
   ];
+  const copies = addCopies(lab.world);
   const terminal = await Terminal.open(context);
   const [resources, objects] = [await resourcesOf(lab), leftovers(lab.world)];
   const inState = (claim: string): boolean =>
@@ -88,7 +89,12 @@ async function runExample(context: DrillContext, name: string, text: string): Pr
   const adopted = (lab.adopted?.nodes ?? []).flatMap((node) =>
     node.site === "vps" && node.primaryIpv4 ? `primary_ip-${node.primaryIpv4.id}` : [],
   );
-  const staying = [...foreign, ...adopted, ...unknown.map((claim) => claimed.get(claim) ?? "")];
+  const staying = [
+    ...foreign,
+    ...copies,
+    ...adopted,
+    ...unknown.map((claim) => claimed.get(claim) ?? ""),
+  ];
   if (name === unreachableExample) {
     new Outages(lab.world).begin({ kind: "operatorCutOff" });
     await context.eventually("control planes that accept writes", [], () => cluster.writableOn());

@@ -1,4 +1,9 @@
-import { orphanedVolumes } from "../../../cli/health/doctor/orphanedVolumes";
+import {
+  hetznerDisks,
+  proxmoxDisks,
+  unusedDisks,
+} from "../../../cli/health/doctor/orphanedVolumes";
+import type { JsonObject } from "../../../config/base/json";
 import fc from "../../support/properties";
 import { checkContext, outcomes, runCheck, secrets } from "./checkContext";
 import { VendorStub, type World } from "./vendorStub";
@@ -9,8 +14,11 @@ const volume = (id: number, name: string, labels: Record<string, string> = {}) =
   size: 10,
   labels,
 });
-const hetznerVolume = (handle: string) => ({ driver: "csi.hetzner.cloud", handle });
-const proxmoxVolume = (handle: string) => ({ driver: "csi.proxmox.sinextra.dev", handle });
+const csiVolume = (driver: string, volumeHandle: string) => ({
+  spec: { csi: { driver, volumeHandle } },
+});
+const hetznerVolume = (handle: string) => csiVolume("csi.hetzner.cloud", handle);
+const proxmoxVolume = (handle: string) => csiVolume("csi.proxmox.sinextra.dev", handle);
 
 const disks = {
   hetzner: [
@@ -26,26 +34,45 @@ const disks = {
   ],
 };
 
+function orphanedVolumes({ hetzner, proxmox }: typeof disks, volumes: readonly JsonObject[]) {
+  const atHome = proxmox.map((disk) => ({ ...disk, host: "atlas", isShared: false }));
+  const all = [...hetznerDisks(hetzner), ...proxmoxDisks(atHome, false)];
+  return unusedDisks(all, { volumes, claims: [] }).filter(({ namesake }) => !namesake);
+}
+
+const generated = "pvc-0a1b2c3d-0000-4000-8000-123456789abc";
+
+it.each([
+  [`local-zfs:vm-9999-${generated}`, `local-zfs:vm-9999-${generated}-old`],
+  [`local-zfs:vm-9999-${generated}`, `nas:100/vm-100-${generated}.qcow2`],
+  ["local-zfs:vm-9999-pvc-photos", "nas:9999/vm-9999-pvc-photos.raw"],
+])("while %s is in use, %s is no orphan", (own, volid) => {
+  const bound = [proxmoxVolume(`home/atlas/${own.replace(":", "/")}`)];
+  expect(orphanedVolumes({ hetzner: [], proxmox: [{ volid, size: 1 }] }, bound)).toEqual([]);
+});
+
+it("a Hetzner volume with the name of a PersistentVolume is no orphan, although that has another ID", () => {
+  const bound = [{ metadata: { name: generated }, ...hetznerVolume("1") }];
+  expect(orphanedVolumes({ hetzner: [volume(2, generated)], proxmox: [] }, bound)).toEqual([]);
+});
+
 describe("a disk is orphaned", () => {
   it("if a CSI driver created it and no PersistentVolume uses it", () => {
     const bound = [hetznerVolume("1"), proxmoxVolume("home/atlas/local-zfs/vm-9999-pvc-bound")];
-    expect(orphanedVolumes(disks, bound)).toEqual([
+    expect(orphanedVolumes(disks, bound)).toMatchObject([
       {
-        id: "2",
         subject: "Hetzner volume pvc-orphaned",
-        seen: "10 GB, not used by a PersistentVolume, created for the claim shop/cache",
+        createdFor: "shop/cache",
         removal: "hcloud volume delete 2",
       },
       {
-        id: "3",
         subject: "Hetzner volume renamed",
-        seen: "10 GB, not used by a PersistentVolume, created for the claim ?/old",
+        createdFor: "?/old",
         removal: "hcloud volume delete 3",
       },
       {
-        id: "local-zfs:vm-9999-pvc-orphaned",
         subject: "Proxmox disk local-zfs:vm-9999-pvc-orphaned",
-        seen: "5 GiB, not used by a PersistentVolume",
+        size: "5 GiB",
         removal: "pvesm free local-zfs:vm-9999-pvc-orphaned",
       },
     ]);
@@ -74,7 +101,7 @@ describe("a disk is orphaned", () => {
   });
 
   it("if only a volume of another driver has the same handle", () => {
-    const bound = [proxmoxVolume("1"), { driver: "rancher.io/local-path", handle: "1" }];
+    const bound = [proxmoxVolume("1"), csiVolume("rancher.io/local-path", "1")];
     expect(orphanedVolumes({ hetzner: [volume(1, "pvc-one")], proxmox: [] }, bound)).toHaveLength(
       1,
     );

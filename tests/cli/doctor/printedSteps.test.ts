@@ -29,7 +29,12 @@ interface World {
 
 /** The cluster has no PersistentVolume, Proxmox has one disk, and the verification is overdue. */
 async function fixesOf(check: Check, world: World = {}): Promise<string> {
-  const { isDeployed = true, record, attached = {}, guest = { type: "qemu", vmid: 300 } } = world;
+  const {
+    isDeployed = true,
+    record,
+    attached = {},
+    guest = { type: "qemu", vmid: 300, node: "atlas" },
+  } = world;
   const directory = fakeProject({});
   if (world.hasJournal) {
     const file = path.join(directory, journalName("main"));
@@ -63,7 +68,8 @@ async function fixesOf(check: Check, world: World = {}): Promise<string> {
     },
     hetzner: { withToken: () => hetzner },
     proxmox: {
-      volumeDisks: () => Promise.resolve([{ volid, size: 2 ** 30 }]),
+      volumeDisks: () =>
+        Promise.resolve([{ volid, size: 2 ** 30, host: "atlas", isShared: false }]),
       privileges: () => Promise.resolve(["VM.Audit"]),
       resources: () => Promise.resolve([guest]),
       scsiDisks: () => Promise.resolve(attached),
