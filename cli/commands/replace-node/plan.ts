@@ -5,6 +5,7 @@ import { machineStorageClass } from "../../../config/model/storage/volumeClasses
 import type { NodeContext } from "../../deploy/nodes/context";
 import { healthProblems } from "../../deploy/nodes/health";
 import { isResponding } from "../../deploy/nodes/liveness";
+import { needsGpuConsent } from "../../deploy/nodes/preparation";
 import {
   describeVolume,
   isRecoverable,
@@ -114,7 +115,6 @@ export function refusals(
   command: string,
 ): readonly string[] {
   const { node, responds, volumes, otherProblems } = plan;
-  const hasGpu = node.site === "home" && node.gpu?.allowReboot === false;
   const isMember = plan.etcd.controlPlanes.some(({ name, member }) => name === node.name && member);
   const refusal = (subject: string, problems: readonly string[], fix: string): readonly string[] =>
     problems.length === 0 ? [] : [`${subject}: ${problems.join("; ")}. Fix: ${fix}`];
@@ -148,7 +148,9 @@ export function refusals(
     ),
     ...refusal(
       "GPU",
-      hasGpu && !options.gpu ? ["it may not work again until the Proxmox host restarts"] : [],
+      needsGpuConsent(node) && !options.gpu
+        ? ["it may not work again until the Proxmox host restarts"]
+        : [],
       `when you can restart the host, run: ${command} --gpu`,
     ),
   ];

@@ -4,6 +4,7 @@ import { replaceVariable } from "../../../config/base/pulumi/replaceRun";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { machineIdentity, pulumiOptions } from "../../deploy/nodes/machine";
 import { otherChanges } from "../../deploy/nodes/otherChanges";
+import { gpuRisksOf, risksOf } from "../../deploy/nodes/preparation";
 import {
   deployNodes,
   type ProgramOptions,
@@ -88,9 +89,14 @@ async function confirmedPlan(
   node: DeployedNode,
   options: ReplaceOptions,
 ): Promise<ReplacementPlan> {
-  const text = describePlan(await checkedPlan(context, node, options));
+  const shown = await checkedPlan(context, node, options);
+  const text = describePlan(shown);
   await preview(context, node, true);
-  context.progress.say(text);
+  // A drain moves each primary, or fails.
+  const risks = shown.responds
+    ? gpuRisksOf(context.settings, [node.name])
+    : await risksOf(context.settings, context.cluster, { rebooted: [node.name] });
+  context.progress.say([text, ...risks].join("\n"));
   if (!options.yes && !(await context.terminal.confirm(`Replace ${node.name}?`))) {
     throw new Error(`Not confirmed. Without a question: ${context.command} --yes`);
   }

@@ -7,6 +7,7 @@ import {
   healthProblems,
   waitForNodes,
 } from "../../deploy/nodes/health";
+import { prepareNodes } from "../../deploy/nodes/preparation";
 import { deployNodes } from "../../deploy/nodes/programs";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
 import type { Journal } from "../../deploy/nodes/upgradeJournal";
@@ -66,12 +67,18 @@ async function runStep(context: NodeContext, journal: Journal, step: UpgradeStep
   }
 }
 
+interface ConfirmedUpgrade {
+  readonly target: UpgradeTarget;
+  readonly stepCount: number;
+  /** The nodes that `pulumi up` reboots for their machine config. */
+  readonly rebootedLast: readonly string[];
+}
+
 /** Runs the interrupted step, then one step after the other until the target runs, then `pulumi up`. */
 export async function execute(
   context: NodeContext,
   journal: Journal,
-  target: UpgradeTarget,
-  stepCount: number,
+  { target, stepCount, rebootedLast }: ConfirmedUpgrade,
   checkStackFile: () => void,
 ): Promise<void> {
   for (let number = 1; ; number += 1) {
@@ -84,6 +91,8 @@ export async function execute(
     await journal.update({ step: undefined, bootId: undefined });
   }
   context.progress.say(`[${stepCount + 1}/${stepCount + 1}] pulumi up …`);
+  // They can have all instances, and a reboot without a cordon loses no commit.
+  await prepareNodes(context, rebootedLast, "recovery");
   await deployNodes(context, ["--suppress-outputs", ...policyPack], wholeStack);
   await awaitHealthy(context);
 }

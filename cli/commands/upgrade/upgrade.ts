@@ -3,6 +3,7 @@ import { messageOf } from "../../../config/base/messageOf";
 import { checksumOf } from "../../base/files/checksum";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { saveEtcdSnapshot } from "../../deploy/nodes/etcdSnapshot";
+import { gpuRisksOf } from "../../deploy/nodes/preparation";
 import { unlockStack } from "../../deploy/nodes/programs";
 import { runningVersions } from "../../deploy/nodes/runningVersions";
 import { backUpState } from "../../deploy/nodes/stateBackup";
@@ -113,9 +114,12 @@ export async function upgrade(
   }
   const goal = describeTarget(target, steps);
   if (!isNew) terminal.print(`The upgrade to ${goal} is unfinished, and continues.`);
-  terminal.print(`\n${planText(settings, steps, drains, lastReboots(context, target))}\n`);
+  const rebootedLast = lastReboots(context, target);
+  terminal.print(`\n${planText(settings, steps, drains, rebootedLast)}\n`);
   if (isNew) await showDeprecatedApis(context, steps);
   refuseUpgrade(refusals);
+  const upgraded = steps.filter(({ part }) => part === "talos").map(({ node }) => node);
+  for (const risk of gpuRisksOf(settings, [...upgraded, ...rebootedLast])) terminal.print(risk);
 
   if (!options.yes && !(await terminal.confirm(`Upgrade ${stack} to ${goal}?`))) {
     throw new Error(
@@ -131,7 +135,12 @@ export async function upgrade(
   try {
     // The earlier run may have been killed during `pulumi up`.
     if (!isNew && earlier.step?.part !== "talos") await unlockStack(context);
-    await execute(context, journal, target, steps.length, checkStackFile);
+    await execute(
+      context,
+      journal,
+      { target, stepCount: steps.length, rebootedLast },
+      checkStackFile,
+    );
   } catch (error) {
     // If the API is down, the next run finds that this process has ended.
     await journal.update({ holder: undefined }).catch(() => undefined);

@@ -88,6 +88,32 @@ describe("hybrid replace-node", () => {
     expect(fake.actions).toEqual(["delete", "replace", "uncordon"]);
   });
 
+  it("cordons the standby's node with a lost primary, until its pod is deleted", async () => {
+    const pods = "/api/v1/namespaces/databases/pods";
+    fake.cluster.set("/apis/postgresql.cnpg.io/v1/namespaces/databases/clusters/postgres", {
+      spec: { instances: 2, postgresql: { synchronous: { number: 1 } } },
+    });
+    for (const [nodeName, role] of Object.entries({ worker: "primary", cp: "replica" })) {
+      const labels = { "cnpg.io/cluster": "postgres", "cnpg.io/instanceRole": role };
+      fake.cluster.set(`${pods}/${role}`, { metadata: { labels }, spec: { nodeName } });
+    }
+    fake.programs["kubectl"] = () => {
+      fake.cluster.changes.push("kubectl delete");
+      fake.cluster.objects.delete(`${pods}/primary`);
+      return {};
+    };
+    const { code, output } = await replace("worker --lost", "yes\n");
+    expect(output).toMatch(/its primary stays on worker.*Replace worker\?/s);
+    expect(fake.cluster.changes.filter((change) => /nodes|kubectl/.test(change))).toEqual([
+      "PATCH nodes/cp",
+      "PATCH nodes/worker",
+      "kubectl delete",
+      "PATCH nodes/cp",
+      "PATCH nodes/worker",
+    ]);
+    expect(code).toBe(0);
+  });
+
   it.each([
     ["worker", "Not confirmed"],
     ["cp --yes", "cp is the only control plane"],

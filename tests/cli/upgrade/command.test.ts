@@ -1,4 +1,5 @@
-import { closeFakeNodes, FakeNodes } from "../maintenance/fakeNodes";
+import { prodNodes } from "../../support/settings";
+import { closeFakeNodes, controlPlane, FakeNodes, worker } from "../maintenance/fakeNodes";
 
 afterEach(closeFakeNodes);
 
@@ -16,6 +17,15 @@ describe("hybrid upgrade", () => {
     expect(stdout).toMatch(/\[1\/3\] worker: Talos.*\[2\/3\] cp: Talos.*runs Talos v1.13.9/s);
     expect(fake.cluster.objects.has(journal)).toBe(false);
     expect(code).toBe(0);
+  });
+
+  it("refuses a GPU node without --gpu, and names its risk before the question", async () => {
+    const gpuNode = { ...prodNodes.homeGpu0, name: "gpu" };
+    const fake = await FakeNodes.start(newer, [controlPlane, worker, gpuNode]);
+    expect((await fake.hybrid("upgrade --yes")).stderr).toMatch(/gpu: its GPU may hang.* --gpu/);
+    const { output } = await fake.hybrid("upgrade --gpu", { input: "no\n" });
+    expect(output).toMatch(/gpu: its GPU may hang.*Upgrade main to/s);
+    expect(fake.actions).toEqual([]);
   });
 
   it("changes nothing without a yes", async () => {
