@@ -1,4 +1,4 @@
-import { detachAll, settleSites } from "../../cli/commands/recover/attachments";
+import { detachAll, settleSites, showRestarts } from "../../cli/commands/recover/attachments";
 import { hetznerObjects } from "../../cli/commands/destroy/hetzner";
 import { releaseDisks } from "../../cli/commands/restore/nodes";
 import type { NodeContext } from "../../cli/deploy/nodes/context";
@@ -13,6 +13,7 @@ import { recordName } from "../../config/base/pulumi/restoreRun";
 import { reservedVmId } from "../../config/checks/nodes/reservedVmId";
 import { tolerateDeployed } from "../../config/checks/common/tolerance";
 import { type JsonObject, valueAt } from "../../config/base/json";
+import { messageOf } from "../../config/base/messageOf";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { Site } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
@@ -23,14 +24,17 @@ import { powerOff } from "../../simulation/hetzner/serverActions";
 import { createServer } from "../../simulation/hetzner/servers";
 import { type ServedVendors, serveVendors } from "../../simulation/http/serveVendors";
 import { ProxmoxCluster } from "../../simulation/proxmox/cluster";
+import { atlas, hostsSetting } from "../../simulation/proxmox/home";
 import { ownerPrivilegesSetting } from "../../simulation/proxmox/permissions";
+import { attachVolume } from "../../simulation/proxmox/vmDisks";
 import { startVm, stopVm } from "../../simulation/proxmox/vmPower";
 import { createVm, updateVm } from "../../simulation/proxmox/vms";
+import { copyVolume, disksOf, getVolume } from "../../simulation/proxmox/volumes";
 import { changeSetting } from "../../simulation/settings";
 import { Store } from "../../simulation/store";
 import { closeFakes, deployedProject, FakeCluster, fakeProject } from "../support/fakeCluster";
 import { fakeContext, fakeMachine, hetznerAt } from "../support/runHybrid";
-import { settings } from "../support/settings";
+import { prodNodes, settings } from "../support/settings";
 
 /* `make drill NAME=attachments` runs the commands with Kubernetes's attach controller. */
 
@@ -90,6 +94,7 @@ beforeEach(async () => {
       ...inState(resourceType.homeVm, "home", 200),
     ],
     nodes: [],
+    controlPlanes: [],
     administrator: () => Promise.resolve(context),
     state: { outputs: () => Promise.resolve({ kubeconfig: "" }) },
     hetzner: hetznerAt(vendors.hetzner, token),
@@ -171,6 +176,118 @@ it("stops a restore of etcd at an unknown disk in a slot, and leaves it there", 
   const [own, unknown] = [held("home", "a"), held("home", "b")];
   await expect(detachAll(context, "home", own.snapshot)).rejects.toThrow("detach scsi2");
   expect(unknown.isAttached()).toBe(true);
+});
+
+describe("a copy of a disk", () => {
+  const uid = "0a1b2c3d-0000-4000-8000-0a1b2c3d4e5f";
+  const newerClaim = {
+    type: resourceType.claim,
+    outputs: { metadata: { uid }, spec: { storageClassName: "proxmox" } },
+  };
+  const noHandles = Buffer.from("");
+  const withClaim = (): NodeContext =>
+    extended(context, { resources: [...context.resources, newerClaim] }) as NodeContext;
+  const disksIn = (vmId: number): readonly string[] =>
+    disksOf(new ProxmoxCluster(world), vmId).map(({ id }) => id);
+
+  /** Attaches a copy of the claim's disk on another datastore to a VM. */
+  function attachCopy(vmId: number): string {
+    const tank = { id: "tank", type: "zfspool", contents: ["images"], sizeGiB: 100 } as const;
+    changeSetting(world, hostsSetting, [{ ...atlas, datastores: [...atlas.datastores, tank] }]);
+    const proxmox = new ProxmoxCluster(world);
+    const source = getVolume(proxmox, `local-zfs:vm-9999-pvc-${uid}`);
+    return attachVolume(proxmox, copyVolume(proxmox, source, { datastoreId: tank.id }).id, vmId).id;
+  }
+
+  it.each(["the snapshot", "the state"])("stays in another VM if %s has the disk", async (who) => {
+    const { snapshot, isAttached } = held("home", uid);
+    const copy = attachCopy(300);
+    await detachAll(withClaim(), "home", who === "the state" ? noHandles : snapshot);
+    expect([isAttached(), disksIn(300)]).toEqual([false, [copy]]);
+  });
+
+  it.each(["the snapshot", "the state"])("is no disk that %s has", async (who) => {
+    const { snapshot } = held("home", uid);
+    const copy = attachCopy(200);
+    await expect(
+      detachAll(withClaim(), "home", who === "the state" ? noHandles : snapshot),
+    ).rejects.toThrow(`neither the snapshot nor the state has ${copy}`);
+    expect(disksIn(200)).toEqual([copy]);
+  });
+
+  it("is not the disk of the same datastore on another host", async () => {
+    const { snapshot, isAttached } = held("home", uid, "other");
+    const elsewhere = Buffer.from(snapshot.toString().replace("/atlas/", "/titan/"));
+    expect(elsewhere).not.toEqual(snapshot);
+    await detachAll(withClaim(), "home", elsewhere);
+    expect(isAttached()).toBe(true);
+  });
+
+  it("stops the command in the slot of the disk, before any change", async () => {
+    const { volume, record } = held("home", uid);
+    csiDriver(world, csiDrivers.home)?.detach(volume.spec.csi.volumeHandle, "home");
+    const copy = attachCopy(200);
+    record();
+    await expect(settleSites(context, true)).rejects.toThrow(
+      `has ${copy}, which only has the name`,
+    );
+    expect([disksIn(200), api.changes]).toEqual([[copy], []]);
+  });
+});
+
+it("goes on as soon as a silent node is switched off", async () => {
+  const { volume, isAttached } = held("home", "a");
+  mounted = undefined;
+  afterRead = switchOff;
+  await releaseDisks(context, [volume]);
+  expect(isAttached()).toBe(false);
+});
+
+it("does not advise to switch off the only control plane", async () => {
+  const { volume } = held("vps", "a");
+  mounted = undefined;
+  await expect(releaseDisks(context, [volume])).rejects.toThrow("switch the server vps off");
+  const alone = extended(context, { controlPlanes: [{ name: "vps" }] }) as unknown as NodeContext;
+  await expect(releaseDisks(alone, [volume])).rejects.toThrow("restart the server vps at Hetzner");
+});
+
+it.each([
+  ["members", [] as string[]],
+  ["unreachable", ["DELETE volumeattachments/a"]],
+])(
+  "takes a node that the vendor does not list for gone, unless Talos runs: %s",
+  async (kind, ended) => {
+    const { volume } = held("home", "a");
+    csiDriver(world, csiDrivers.home)?.detach(volume.spec.csi.volumeHandle, "home");
+    api.set(`${attachmentsPath}/a`, {
+      spec: { nodeName: "hidden", source: { persistentVolumeName: "pvc-a" } },
+      status: { attached: true },
+    });
+    const stack = extended(context, {
+      nodes: [{ name: "hidden", address: "127.0.0.1" }],
+      clients: { listEtcdMembers: () => Promise.resolve({ kind }) },
+    }) as unknown as NodeContext;
+    const message = await releaseDisks(stack, [volume]).then(() => "", messageOf);
+    expect(message.includes("hidden runs, but")).toBe(ended.length === 0);
+    expect(api.changes.filter((change) => change.startsWith("DELETE"))).toEqual(ended);
+  },
+);
+
+it("names a GPU node that a restore of etcd can restart, unless it is off", async () => {
+  const { snapshot } = held("home", "a");
+  const said: string[] = [];
+  const stack = extended(context, {
+    settings: { ...context.settings, nodes: [{ ...prodNodes.homeGpu0, name: "home" }] },
+    progress: { say: (line: string) => said.push(line) },
+  }) as unknown as NodeContext;
+  await showRestarts(stack, snapshot);
+  expect(said).toEqual([
+    "These nodes can restart: home",
+    expect.stringContaining("home: its GPU may hang"),
+  ]);
+  switchOff();
+  await showRestarts(stack, snapshot);
+  expect(said).toHaveLength(2);
 });
 
 it("does not take a guest for a node by its ID alone", async () => {

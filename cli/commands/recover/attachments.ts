@@ -4,6 +4,7 @@ import { hasEtcdData } from "../../../components/gate/machineState";
 import { textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import type { Site } from "../../../config/sections/settings";
 import { RestoreLease } from "../../backups/loss/lease";
 import { exitCodes } from "../../base/command/exitCodes";
@@ -12,15 +13,22 @@ import {
   detachDisks,
   forgetAttachment,
   mountsOf,
+  nodesAt,
   settleAttachments,
 } from "../../deploy/nodes/attachments";
 import { type NodeContext, openNodes } from "../../deploy/nodes/context";
-import { talosctl } from "../../deploy/nodes/programs";
+import { rebootNodes, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
 import { attachmentsPath, nameOf, uidOf } from "../../stack/cluster/objects";
 import { extended, type StackContext } from "../../stack/context";
 import { outputsOf } from "../../stack/state/resources";
-import { csiDrivers, diskOfHandle, holdersAt } from "../../stack/vendors/attachedDisks";
+import {
+  type AttachedDisk,
+  csiDrivers,
+  type Holder,
+  holdersAt,
+} from "../../stack/vendors/attachedDisks";
+import { isHandleOf, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { isCsiDisk } from "../../stack/vendors/proxmox";
 
 const runbook = "docs/runbooks/etcd.md#restore-etcd";
@@ -61,27 +69,67 @@ async function requireReset({ controlPlanes, clients, stack }: NodeContext): Pro
     );
 }
 
+type IsOwn = (disk: AttachedDisk, holder: Holder) => boolean;
+
+/** Tells the disks of this cluster from their copies, and from those of others. */
+function ownDisksOf({ resources, settings }: NodeContext, site: Site, snapshot: Buffer): IsOwn {
+  const handles = handlesIn(snapshot, site);
+  // A claim that is newer than the snapshot has no handle. Its UID names its disk, where its class points.
+  const newerClaims = resources
+    .filter(({ type }) => type === resourceType.claim)
+    .map(outputsOf)
+    .filter((claim) => !handles.some((handle) => handle.includes(`pvc-${uidOf(claim)}`)));
+  const isOfNewerClaim = ({ place }: AttachedDisk): boolean =>
+    "volid" in place &&
+    newerClaims.some((claim) => {
+      const datastore = datastoreOfClass(settings, textAt(claim, "spec", "storageClassName"));
+      const hasName = volumeNameOfDisk(place) === `pvc-${uidOf(claim)}`;
+      return hasName && place.volid.startsWith(`${datastore}:`);
+    });
+  return (disk, { node }) =>
+    handles.some((handle) => isHandleOf(handle, disk.place)) ||
+    (node !== undefined && isOfNewerClaim(disk));
+}
+
+/** The machines with a disk of this cluster, and its nodes with any disk of a CSI driver. */
+async function holdersToEmpty(
+  context: NodeContext,
+  site: Site,
+  isOwn: IsOwn,
+): Promise<readonly Holder[]> {
+  return (await holdersAt(context, site)).filter((holder) =>
+    holder.disks.some((disk) => isOwn(disk, holder) || (holder.node && isCsiDisk(disk.id))),
+  );
+}
+
+/** The nodes that `detachAll` can restart: all of the site, if its vendor does not respond now. */
+async function nodesToRestart(
+  context: NodeContext,
+  site: Site,
+  snapshot: Buffer,
+): Promise<readonly string[]> {
+  try {
+    const holders = await holdersToEmpty(context, site, ownDisksOf(context, site, snapshot));
+    return holders.flatMap(({ node, isOff }) => (node && !isOff ? node.name : []));
+  } catch {
+    return context.settings.nodes.filter((node) => node.site === site).map(({ name }) => name);
+  }
+}
+
 /** Without an API server, a node that reboots starts no pod with a volume. */
 export async function detachAll(context: NodeContext, site: Site, snapshot: Buffer): Promise<void> {
-  const known = handlesIn(snapshot, site).map(diskOfHandle);
-  // A claim can be newer than the snapshot. Its UID names its disk.
-  const uids = context.resources.flatMap(
-    (one) => (one.type === resourceType.claim && uidOf(outputsOf(one))) || [],
-  );
-  const isOwn = (id: string): boolean => known.includes(id) || uids.some((uid) => id.includes(uid));
+  const isOwn = ownDisksOf(context, site, snapshot);
   const marks = ["/kubernetes.io~csi/", "/kubernetes.io/csi/"];
-  for (const holder of await holdersAt(context, site)) {
+  for (const holder of await holdersToEmpty(context, site, isOwn)) {
     const { node, title, disks } = holder;
-    const ids = disks.map(({ id }) => id).filter(isOwn);
-    const other = node && disks.find(({ id }) => isCsiDisk(id) && !isOwn(id));
-    if (ids.length === 0 && other === undefined) continue;
-    const mounts = await mountsOf(context, holder);
+    const mounts = await mountsOf(context, site, holder);
     if (node && marks.some((mark) => mounts.includes(mark))) {
       context.progress.say(`restarting ${node.name}, which stops its pods`);
-      await talosctl(context, node, ["reboot", "--wait=false"]);
+      await rebootNodes(context, [node], "recovery");
     }
     context.progress.say(`detaching the volumes from ${title}`);
-    await detachDisks(context, site, holder, ids, marks);
+    await detachDisks(context, site, holder, (disk) => isOwn(disk, holder), marks);
+    const other = disks.find((disk) => isCsiDisk(disk.id) && !isOwn(disk, holder));
     if (other)
       throw new Error(
         `${title}: neither the snapshot nor the state has ${other.id}, and a pod could mount it by its slot. Fix: it is unmounted, so detach ${other.slot} in Proxmox VE, and run the command again`,
@@ -89,11 +137,22 @@ export async function detachAll(context: NodeContext, site: Site, snapshot: Buff
   }
 }
 
+/** Prints what the restarts put at risk. etcd is reset, so no API server runs. */
+export async function showRestarts(context: NodeContext, snapshot: Buffer): Promise<void> {
+  const { progress, settings } = context;
+  const rebooted: string[] = [];
+  for (const site of sitesWithDisks(settings))
+    rebooted.push(...(await nodesToRestart(context, site, snapshot)));
+  if (rebooted.length > 0) progress.say(`These nodes can restart: ${rebooted.join(", ")}`);
+  for (const risk of await risksOf(settings, undefined, { rebooted })) progress.say(risk);
+}
+
 /** Empties the vendors' record before the bootstrap, and that of Kubernetes as soon as it is back. */
 async function accompanyBootstrap(context: NodeContext, file: string, yes: boolean): Promise<void> {
   const { cluster, progress, settings, stack, terminal, wait } = context;
   const snapshot = readSnapshot(file);
   await requireReset(context);
+  await showRestarts(context, snapshot);
   await terminal.requireConsent(
     `Restart the nodes of ${stack} that have volumes mounted, and detach these?`,
     { yes, otherwise: "nothing was changed" },
@@ -121,6 +180,17 @@ async function accompanyBootstrap(context: NodeContext, file: string, yes: boole
   });
 }
 
+async function confirmCordon(context: NodeContext, site: Site, yes: boolean): Promise<void> {
+  const { cluster, progress, settings, terminal } = context;
+  const cordoned = await nodesAt(context, site);
+  progress.say(`Until the disks are detached, no new pod starts on ${cordoned.join(", ")}.`);
+  for (const risk of await risksOf(settings, cluster, { cordoned })) progress.say(risk);
+  await terminal.requireConsent("Restart the pods of these claims, and attach their disks again?", {
+    yes,
+    otherwise: "these attachments still differ",
+  });
+}
+
 /** A vendor that does not respond keeps back only its own site. @returns the exit code */
 export async function settleSites(context: NodeContext, yes: boolean): Promise<number> {
   const { cluster, command, progress, settings, stack, terminal } = context;
@@ -134,11 +204,7 @@ export async function settleSites(context: NodeContext, yes: boolean): Promise<n
     isKnown &&= shown !== undefined;
     if (shown === undefined) continue;
     for (const { claim, seen } of shown) progress.say(`${claim}: ${seen}`);
-    if (shown.length > 0)
-      await terminal.requireConsent(
-        "Restart the pods of these claims, and attach their disks again?",
-        { yes, otherwise: "these attachments still differ" },
-      );
+    if (shown.length > 0) await confirmCordon(context, site, yes);
     const lease = await RestoreLease.ofCluster(context, stack);
     try {
       const guarded = extended(context, { cluster: lease.guarding(cluster) });

@@ -14,9 +14,12 @@ import {
   namespaceOf,
   nodeNameOf,
 } from "../../stack/cluster/objects";
-import { diskOfHandle, type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
+import { type AttachedDisk, type Holder, holdersAt } from "../../stack/vendors/attachedDisks";
+import { isHandleOf, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import type { NodeContext } from "./context";
 import { cordonNodes, uncordonNodes } from "./cordons";
+import { runsTalos } from "./liveness";
+import { gpuRisksOf } from "./preparation";
 import { talosctl } from "./programs";
 
 /* No disk is detached before its node confirms the unmount, or the vendor that the node is off. */
@@ -36,19 +39,41 @@ export async function forgetAttachment(cluster: Cluster, name: string): Promise<
   if (isDeleted((await cluster.find(path)) ?? {})) await release(cluster, name);
 }
 
+const holderNow = async (
+  context: NodeContext,
+  site: Site,
+  { title }: Holder,
+): Promise<Holder | undefined> =>
+  (await holdersAt(context, site)).find((holder) => holder.title === title);
+
+/** What lets the next run know that a node has no mount. */
+function unconfirmedFix(context: NodeContext, site: Site, { node, title }: Holder): string {
+  const { command, controlPlanes, settings } = context;
+  const isOnlyApi = controlPlanes.length === 1 && controlPlanes[0]?.name === node?.name;
+  const atVendor = site === "vps" ? "at Hetzner" : "in Proxmox VE";
+  const remedy = isOnlyApi ? `restart ${title}` : `switch ${title} off`;
+  return [
+    `its disks stay attached. Check that this machine reaches ${node?.address}, or else ${remedy} ${atVendor}. Then run '${command}' again`,
+    ...gpuRisksOf(settings, [node?.name ?? ""]),
+  ].join("\n");
+}
+
 /**
- * Waits until a node reports its mounts; none if it is off.
+ * Waits until a node reports its mounts, or its vendor that it is off: then it has none. Silence confirms nothing.
  *
  * @param ended also waits until no mount has one of these texts
  */
 export async function mountsOf(
   context: NodeContext,
-  { node, title, isOff }: Holder,
+  site: Site,
+  holder: Holder,
   ended: readonly string[] = [],
 ): Promise<string> {
+  const { node, title } = holder;
   if (node === undefined) throw new Error(`${title}: is no node of this stack. Fix: ${foreignFix}`);
-  if (isOff) return "";
   const look = async (): Promise<string | NotYet> => {
+    // The owner can switch it on or off during the wait.
+    if ((await holderNow(context, site, holder))?.isOff) return "";
     const mounts = await talosctl(context, node, ["read", "/proc/mounts"]);
     if (!mounts.includes(" /proc ")) return new NotYet("it has listed no mounts");
     return ended.some((text) => mounts.includes(text)) ? new NotYet("one is mounted") : mounts;
@@ -58,7 +83,7 @@ export async function mountsOf(
     seconds: 600,
     pollSeconds: 3,
     tolerates: () => true,
-    fix: `its disks stay attached. Switch ${title} off, and run '${context.command}' again`,
+    fix: unconfirmedFix(context, site, holder),
   });
 }
 
@@ -67,19 +92,16 @@ export async function detachDisks(
   context: NodeContext,
   site: Site,
   holder: Holder,
-  ids: readonly string[],
+  isChosen: (disk: AttachedDisk) => boolean,
   marks: readonly string[],
 ): Promise<void> {
-  const current = async (): Promise<Holder | undefined> =>
-    (await holdersAt(context, site)).find(({ title }) => title === holder.title);
-  // It may have been started since the first look.
-  await mountsOf(context, (await current()) ?? holder, marks);
+  await mountsOf(context, site, holder, marks);
   const look = async (): Promise<NotYet | undefined> => {
-    const now = await current();
-    const left = now?.disks.filter(({ id }) => ids.includes(id)) ?? [];
+    const now = await holderNow(context, site, holder);
+    const left = now?.disks.filter(isChosen) ?? [];
     if (now === undefined || left.length === 0) return undefined;
     // The attempts can take minutes, so each needs its own confirmation.
-    const mounts = await mountsOf(context, now);
+    const mounts = await mountsOf(context, site, now);
     if (marks.some((mark) => mounts.includes(mark))) return new NotYet("one is mounted again");
     for (const disk of left) await disk.detach();
     return new NotYet(left.map(({ id }) => id).join(", "));
@@ -125,6 +147,33 @@ async function stopPods(
   }
 }
 
+/** Proxmox CSI looks for a disk in a VM by its name alone, so it would give the next pod this copy again. */
+function refuseAttachedCopy({ command }: NodeContext, difference: Difference): void {
+  const { attachment, claim, handle, holder, volume } = difference;
+  const copy = holder?.disks.find(
+    ({ place }) =>
+      "volid" in place && volumeNameOfDisk(place) === volume && !isHandleOf(handle, place),
+  );
+  if (attachment === undefined || holder === undefined || copy === undefined) return;
+  throw new Error(
+    `${claim}: ${copy.slot} of ${holder.title} has ${copy.id}, which only has the name of its disk ${handle}. Either can have the newer data. ` +
+      `Fix: docs/runbooks/etcd.md#a-copy-is-attached, then run '${command}' again`,
+  );
+}
+
+/** A token can lack the right to see a machine, which then looks deleted. */
+async function refuseUnlistedNode(context: NodeContext, difference: Difference): Promise<void> {
+  const { attachment, claim, holder } = difference;
+  if (holder !== undefined || attachment === undefined) return;
+  const record = await context.cluster.find(`${attachmentsPath}/${attachment}`);
+  const node = context.nodes.find(({ name }) => name === nodeNameOf(record ?? {}));
+  if (node === undefined || !(await runsTalos(context, node))) return;
+  throw new Error(
+    `${claim}: ${node.name} runs, but its vendor does not list it, so its disks are unknown. ` +
+      `Fix: give the vendor's token in the stack file access to that machine, and run '${context.command}' again`,
+  );
+}
+
 /** Ends the attachments that differ, on both sides. Kubernetes then attaches each disk where a pod needs it. */
 export async function settleAttachments(
   context: NodeContext,
@@ -133,17 +182,22 @@ export async function settleAttachments(
 ): Promise<void> {
   const foreign = differences.find(isForeign);
   if (foreign) throw new Error(`${foreign.claim}: ${foreign.seen}. Fix: ${foreignFix}`);
+  for (const difference of differences) {
+    refuseAttachedCopy(context, difference);
+    await refuseUnlistedNode(context, difference);
+  }
   const holders = new Set(differences.flatMap(({ holder }) => holder ?? []));
-  // A silent node must not leave the site cordoned.
-  for (const holder of holders) await mountsOf(context, holder);
+  // A silent node must not leave the site cordoned. The others wait too: one volume can differ on two nodes.
+  for (const holder of holders) await mountsOf(context, site, holder);
   if (differences.length > 0) await stopPods(context, site, differences);
   for (const holder of holders) {
     const own = differences.filter((one) => one.holder === holder);
     context.progress.say(
       `detaching ${own.map(({ claim }) => claim).join(", ")} from ${holder.title}`,
     );
-    const ids = own.map(({ handle }) => diskOfHandle(handle));
-    await detachDisks(context, site, holder, ids, own.flatMap(marksOf));
+    const isOwn = ({ place }: AttachedDisk): boolean =>
+      own.some(({ handle }) => isHandleOf(handle, place));
+    await detachDisks(context, site, holder, isOwn, own.flatMap(marksOf));
     for (const one of await context.cluster.list(attachmentsPath)) {
       const name = attachedVolumeOf(one);
       if (nodeNameOf(one) === holder.node?.name && own.some(({ volume }) => volume === name))
