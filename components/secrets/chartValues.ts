@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
 import { tags } from "../../catalog/images";
 import { strictContainer } from "../../config/base/kubernetes/containerSecurity";
@@ -7,6 +8,7 @@ import {
   withReplicas,
 } from "../../config/model/nodes/placement";
 import { onWorkloadNodes, spreadAcross } from "../platform/placement";
+import { configHashKey } from "../platform/storageSecrets";
 
 /** Values of the external-secrets chart, which copies secrets from Vault to Kubernetes Secrets. */
 export function externalSecretsValues(placement: ClusterPlacement = hybridPlacement) {
@@ -51,12 +53,18 @@ export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) =>
 /**
  * Values of the sealed-secrets chart. The controller runs at home if it can, because the VPS have little memory.
  * While home is down, decrypted Secrets remain and new SealedSecrets wait.
+ *
+ * @param keysHash restarts the controller, which reads its keys only at its start
  */
-export const sealedSecretsValues = (placement: ClusterPlacement = hybridPlacement) => ({
+export const sealedSecretsValues = (
+  placement: ClusterPlacement = hybridPlacement,
+  keysHash?: pulumi.Input<string>,
+) => ({
   // The default name that `kubeseal` connects to.
   fullnameOverride: "sealed-secrets-controller",
   image: { tag: tags.sealedSecrets },
   // Disables key renewal. Must be a string: the chart treats the number 0 as unset.
   keyrenewperiod: "0",
+  ...(keysHash !== undefined && { podAnnotations: { [configHashKey]: keysHash } }),
   affinity: onWorkloadNodes(placement.bulkSite, placement),
 });

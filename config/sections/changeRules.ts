@@ -632,8 +632,14 @@ const rules = {
   hcloudToken: { ...inPlace, note: "It must belong to the same project." },
   hcloudCsiToken: { ...inPlace, note: "It must belong to the same project." },
   proxmoxApiToken: inPlace,
-  sealingCertificate: { ...inPlace, note: "See docs/runbooks/rotate-secrets.md." },
-  sealingPrivateKey: { ...inPlace, note: "See docs/runbooks/rotate-secrets.md." },
+  sealingCertificate: {
+    ...inPlace,
+    note: "Restarts the controller (docs/runbooks/rotate-secrets.md#the-sealing-key).",
+  },
+  sealingPrivateKey: {
+    ...inPlace,
+    note: "It must keep the key that the cluster seals with (docs/runbooks/rotate-secrets.md#the-sealing-key).",
+  },
   backupAccessKeyId: inPlace,
   backupSecretKey: inPlace,
   vaultTransitToken: atVaultStart,

@@ -31,14 +31,9 @@ const rotations: readonly Rotation[] = [
     restarts: [],
   },
   {
-    secret: "the CSI driver's token for Hetzner, and the sealing key",
-    steps: [
-      ["set-csi-token", "c".repeat(64)],
-      ...(["new-sealing-key", "set-sealing-key", "apply", "restart-sealing"] as const).map(
-        (step) => [step] as const,
-      ),
-    ],
-    restarts: ["kube-system/hcloud-csi-controller", "kube-system/sealed-secrets-controller"],
+    secret: "the CSI driver's token for Hetzner",
+    steps: [["set-csi-token", "c".repeat(64)], ["apply"]],
+    restarts: ["kube-system/hcloud-csi-controller"],
   },
   renewed("lab-auth-dns-api-key", ["dns/external-dns", "dns/pdns-api", "dns/powerdns-operator"]),
   renewed("lab-auth-database-pdns-reader", ["dns/pdns-lab-vps-cp-0", "dns/pdns-lab-vps-cp-1"]),

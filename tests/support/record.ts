@@ -35,7 +35,8 @@ export const unwrapSecret = (_key: string, value: Json): Json | undefined =>
   isObject(value) && pulumi.runtime.specialSigKey in value ? value["value"] : value;
 
 async function dependencies({ dependsOn }: pulumi.ResourceOptions): Promise<unknown[]> {
-  return [await dependsOn].flat();
+  if (!pulumi.Output.isInstance(dependsOn)) return [await dependsOn].flat();
+  return [await (dependsOn as unknown as { promise: () => Promise<unknown> }).promise()].flat();
 }
 
 /**

@@ -1,4 +1,5 @@
 import { charts } from "../../catalog";
+import { tags } from "../../catalog/images";
 import { gatewayApiVersion } from "../../catalog/gatewayApi";
 import { defaultVersions } from "../../catalog/images";
 import { plugins } from "../../catalog/plugins";
@@ -90,6 +91,12 @@ describe("a version that is pinned in two places is the same", () => {
       );
     },
   );
+
+  it("for the image of Sealed Secrets, and the programs of its drill", () => {
+    expect(required("sealed-secrets", "github.com/bitnami/sealed-secrets")).toBe(
+      tags.sealedSecrets,
+    );
+  });
 
   it("for the CRDs of the Gateway API", () => {
     expect(required("gateway-api", "sigs.k8s.io/gateway-api")).toBe(gatewayApiVersion);

@@ -1,8 +1,11 @@
-import { jsonOption } from "../../base/command/options";
+import { jsonOption, yesOption } from "../../base/command/options";
 import { defineCommand } from "../../stack/command";
 
 export const secretCommands = [
-  { name: "secret", summary: "list, set and generate the encrypted secrets of the stack file" },
+  {
+    name: "secret",
+    summary: "list, set, generate and retire the encrypted secrets of the stack file",
+  },
   defineCommand({
     name: "secret list",
     summary: "list the secrets that the stack needs, and which are set",
@@ -16,7 +19,8 @@ export const secretCommands = [
   defineCommand({
     name: "secret set",
     summary: "set a secret from a hidden prompt, standard input or a file",
-    details: "The value is never an argument, so no process list and no shell history shows it.",
+    details:
+      "The value is never an argument, so no process list and no shell history shows it. sealingPrivateKey keeps its former keys.",
     stack: true,
     arguments: [{ name: "<key>", description: "such as hcloudToken, or apps:smtpPassword" }],
     options: {
@@ -33,8 +37,21 @@ export const secretCommands = [
     name: "secret generate",
     summary: "generate the certificate and the key of Sealed Secrets, unless they are set",
     stack: true,
+    options: {
+      rotate: { description: "generate a new pair, and keep the former keys for decryption" },
+    },
     needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
-    examples: ["hybrid secret generate"],
+    examples: ["hybrid secret generate", "hybrid secret generate --rotate"],
     load: () => import("./generate"),
+  }),
+  defineCommand({
+    name: "secret retire",
+    summary: "remove the former keys of Sealed Secrets from the stack file",
+    details: "Before it asks, it lists the SealedSecrets in the cluster that still need them.",
+    stack: true,
+    options: { yes: yesOption },
+    needs: () => ({ tools: ["pulumi"], passphrase: "required" }),
+    examples: ["hybrid secret retire"],
+    load: () => import("./retire"),
   }),
 ];

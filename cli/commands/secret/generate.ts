@@ -3,30 +3,35 @@ import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { generateSealingKeys } from "../../stack/project/sealingKeys";
 import { StackSecrets } from "../../stack/project/stackSecrets";
+import { addSealingKeys } from "./addSealingKeys";
 
 const pair = ["sealingCertificate", "sealingPrivateKey"] as const;
 
-/** Never replaces a key: nothing else decrypts what was sealed for it. */
-export async function run(invocation: Invocation): Promise<number> {
-  const { stack, interruption, terminal } = invocation;
+/** Never removes a key: nothing else decrypts what was sealed for it. */
+export async function run(invocation: Invocation<{ readonly rotate: boolean }>): Promise<number> {
+  const { stack, interruption, options, terminal } = invocation;
   const secrets = new StackSecrets(invocation);
   const [missing, present] = [true, false].map((isMissing) =>
     pair.find((key) => (secrets.stateOf(fullKey(key)) === "missing") === isMissing),
   );
-  if (missing === undefined) {
+  if (missing === undefined && !options.rotate) {
     terminal.print(`${pair.join(" and ")} are set; nothing was changed`);
     return exitCodes.success;
   }
-  if (present !== undefined) {
+  if (present !== undefined && !options.rotate) {
     throw new Error(
       `${missing}: is missing, but ${present} is set. Fix: 'hybrid secret set ${missing} --from-file <file> --stack ${stack}'; ` +
-        `for a new pair, first remove ${fullKey(present)} from Pulumi.${stack}.yaml`,
+        "for a new pair, add --rotate",
     );
   }
   secrets.refuseMisreadValues();
   const keys = await generateSealingKeys(invocation.keyMaker);
   interruption.throwIfAborted();
-  for (const key of pair) await secrets.set(fullKey(key), keys[key].trim());
+  // In this order, the certificate always has its key.
+  await addSealingKeys(invocation, secrets, keys.sealingPrivateKey.trim());
+  await secrets.set(fullKey("sealingCertificate"), keys.sealingCertificate.trim());
   terminal.print(`generated ${pair.join(" and ")} in Pulumi.${stack}.yaml`);
+  if (options.rotate)
+    terminal.print("The former keys still decrypt. 'hybrid up' applies the new one.");
   return exitCodes.success;
 }

@@ -1,12 +1,14 @@
 import { messageOf } from "../../../config/base/messageOf";
 import { nearest } from "../../../config/base/nearest";
 import { coreSecrets, type SecretSpec } from "../../../config/base/secrets/coreSecrets";
+import { certifiedFingerprint, sealingKeysIn } from "../../../config/base/secrets/sealingKeys";
 import { fullKey, shortKey } from "../../../config/file/stackKeys";
 import { decodeText } from "../../../config/file/yamlText";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
 import { StackSecrets } from "../../stack/project/stackSecrets";
+import { addSealingKeys } from "./addSealingKeys";
 
 type SetInvocation = Invocation<{ readonly fromFile: string | undefined }>;
 
@@ -55,6 +57,19 @@ function cleanValue(text: string, spec?: SecretSpec): string {
   return text.replaceAll("\r\n", "\n").trim();
 }
 
+/** The controller of Sealed Secrets crashes at its start with any other value. */
+function refuseUnusable(key: string, value: string): void {
+  const fix = "Fix: correct the file, or run 'hybrid secret generate --rotate'";
+  if (key === "sealingCertificate" && certifiedFingerprint(value) === undefined)
+    throw new UsageError(
+      `${key}: expected the certificate of an RSA key in PEM, got other text. ${fix}`,
+    );
+  if (key === "sealingPrivateKey" && sealingKeysIn(value).length === 0)
+    throw new UsageError(
+      `${key}: expected an unencrypted RSA private key in PEM, got other text. ${fix}`,
+    );
+}
+
 export async function run(invocation: SetInvocation): Promise<number> {
   const [word = ""] = invocation.args;
   const spec = specOf(word);
@@ -67,7 +82,9 @@ export async function run(invocation: SetInvocation): Promise<number> {
       `${key}: expected a value, got none. Fix: type it, or use --from-file <file>`,
     );
   }
-  await secrets.set(spec === undefined ? key : fullKey(key), value);
+  refuseUnusable(key, value);
+  if (key === "sealingPrivateKey") await addSealingKeys(invocation, secrets, value);
+  else await secrets.set(spec === undefined ? key : fullKey(key), value);
   invocation.terminal.print(
     `${key} is set in Pulumi.${invocation.stack}.yaml. 'hybrid up' applies it.`,
   );

@@ -52,7 +52,8 @@ const everyStack = [
   },
   {
     key: "sealingPrivateKey",
-    description: "Required. Private key (PEM) that decrypts SealedSecrets.",
+    description:
+      "Required. Private keys (PEM) that decrypt SealedSecrets: that of the certificate, and any former ones.",
     file: "tls.key",
     isGenerated: true,
     dummy: dummyPem("PRIVATE KEY"),

@@ -12,6 +12,7 @@ import type { Settings } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
 import { exampleText } from "../../support/examples";
+import { newSealingPair } from "../../support/sealingPairs";
 import { recordedState } from "./recorded";
 
 const backup = { bucket: "backups", endpoint: "https://s3.example.net" };
@@ -82,6 +83,25 @@ describe("a move", () => {
       { settings, secrets: { sealingPrivateKey: "new", "apps:b": "new" } },
     );
     expect(edits).toEqual({ changes: [], secrets: { sealingPrivateKey: "old", "apps:a": "old" } });
+  });
+
+  it("keeps the sealing key of the new stack as a former key, also in a repeated move", async () => {
+    const settings = stackOf("old");
+    const [old, fresh] = await Promise.all([newSealingPair(), newSealingPair()]);
+    const from = {
+      settings,
+      secrets: { sealingCertificate: old.certificate, sealingPrivateKey: old.key },
+    };
+    const to = {
+      settings,
+      secrets: { sealingCertificate: fresh.certificate, sealingPrivateKey: fresh.key },
+    };
+    const { secrets } = carriedSettings(from, to);
+    expect(secrets).toEqual({
+      sealingCertificate: old.certificate,
+      sealingPrivateKey: fresh.key + old.key,
+    });
+    expect(carriedSettings(from, { settings, secrets }).secrets).toEqual({});
   });
 
   it("accepts a prefix that only starts like the old one", () => {

@@ -1,5 +1,6 @@
 import type { ExportedState } from "../../../../config/base/pulumi/state";
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
+import { joinSealingKeys } from "../../../../config/base/secrets/sealingKeys";
 import type { Settings } from "../../../../config/sections/settings";
 import { without } from "../../../deploy/removal/stateEdits";
 import { referenceOf, type Resource } from "../../../stack/state/resources";
@@ -67,7 +68,13 @@ export interface StackKeys {
 
 /** The secrets and the key numbers on which the data of the old stack depends. */
 export function carriedSettings(from: StackKeys, to: StackKeys): StackEdits {
-  const secrets = Object.entries(from.secrets).filter(([key, value]) =>
+  const carried = { ...from.secrets };
+  // Something may be sealed with the key of the new stack already.
+  carried["sealingPrivateKey"] &&= joinSealingKeys(
+    to.secrets["sealingPrivateKey"] ?? "",
+    carried["sealingPrivateKey"],
+  );
+  const secrets = Object.entries(carried).filter(([key, value]) =>
     ofSealing.includes(key)
       ? to.secrets[key] !== value
       : !ofVendors.includes(key) && !to.secrets[key],
