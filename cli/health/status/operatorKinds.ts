@@ -50,6 +50,7 @@ const succeeded: Reader = (object) =>
 export const readers: Readonly<Record<string, Readonly<Record<string, Reader>>>> = {
   "external-secrets.io/v1": { clustersecretstores: ready, externalsecrets: ready },
   "external-secrets.io/v1alpha1": { pushsecrets: ready },
+  "bitnami.com/v1alpha1": { sealedsecrets: unless("Synced") },
   "dns.cav.enablers.ob/v1alpha2": {
     clusterzones: synced,
     clusterrrsets: synced,

@@ -9,6 +9,7 @@ import { lastWarning, type StatusContext, up } from "./context";
 import { type Reader, readers } from "./operatorKinds";
 import { settlingSeconds } from "./podCause";
 import type { ObjectStatus, Problem, Report } from "./report";
+import { sealedSecretAdvice, sealedSecretsResource, tenantSealingNotes } from "./sealedSecrets";
 
 interface Listed {
   /** As kubectl names it, with its group. */
@@ -42,6 +43,7 @@ const synchronize = "force a synchronization (docs/runbooks/vault-keys.md#force-
 
 function adviceFor(context: StatusContext, resource: string, object: Json, fault: Json) {
   const [namespace, message] = [namespaceOf(object), textAt(fault, "message")];
+  if (resource === sealedSecretsResource) return sealedSecretAdvice(object, message);
   if (resource.endsWith(".external-secrets.io")) {
     // The condition has a general text, and the event the response of Vault.
     const detail = textAt(lastWarning(context.cluster, object), "message") || message;
@@ -91,12 +93,12 @@ export function withOperators(
     hasGaleraProblem &&
     resource.endsWith(".k8s.mariadb.com") &&
     namespaceOf(object) === dnsNamespace;
-  const objects = lists.flatMap((list) =>
+  const judgeList = (list: Listed): readonly ObjectStatus[] =>
     list.objects
       .filter((object) => !followsGalera(list, object))
       .filter((one) => !failedStores.includes(textAt(one, "spec", "secretStoreRef", "name")))
-      .flatMap((one) => judgeObject(context, list, one)),
-  );
+      .flatMap((one) => judgeObject(context, list, one));
+  const sealed = lists.filter(({ resource }) => resource === sealedSecretsResource);
   const forbidden = lists.filter(({ error }) => error?.status === 403).map((one) => one.resource);
   const note = {
     name: "operators",
@@ -109,8 +111,12 @@ export function withOperators(
   );
   return {
     ...report,
-    objects: [...report.objects, ...objects],
-    notes: [...report.notes, ...(forbidden.length > 0 ? [note] : [])],
+    objects: [...report.objects, ...lists.flatMap(judgeList)],
+    notes: [
+      ...report.notes,
+      ...tenantSealingNotes(sealed.flatMap(judgeList)),
+      ...(forbidden.length > 0 ? [note] : []),
+    ],
     unread: [...report.unread, ...failed],
   };
 }

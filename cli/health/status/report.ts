@@ -79,7 +79,8 @@ export interface Problem {
 
 export interface Note {
   readonly name: string;
-  readonly kind: "disk" | "restarts" | "clock" | "bucket" | "backup-test" | "role" | "route";
+  readonly kind:
+    "disk" | "restarts" | "clock" | "bucket" | "backup-test" | "role" | "route" | "secret";
   readonly text: string;
   readonly next: string;
 }

@@ -99,6 +99,39 @@ it("waits for a new object, and does not count that of a tenant", async () => {
   expect([young.code, ofTenant.code]).toEqual([3, 0]);
 });
 
+describe("a SealedSecret", () => {
+  const sealed = "/apis/bitnami.com/v1alpha1/sealedsecrets";
+  const failed = (message: string): JsonObject => ({
+    kind: "SealedSecret",
+    ...conditions("Synced", "False", { message }),
+  });
+  const withoutKey = failed("no key could decrypt secret (token)");
+
+  it("is named with its fix if it does not open", async () => {
+    const { screen, code, names } = await judged((api) => {
+      api.set(sealed, "wiki/open", conditions("Synced", "True"));
+      api.set(sealed, "wiki/login", withoutKey);
+      api.set(sealed, "wiki/taken", failed('failed update: Resource "taken" already exists'));
+    });
+    expect([names, code]).toEqual([["SealedSecret wiki/login", "SealedSecret wiki/taken"], 1]);
+    expect(screen).toMatch(
+      /wiki\/login: it does not open[^]*Next: seal it again.*#a-sealedsecret-does-not-open/,
+    );
+    expect(screen).toMatch(/wiki\/taken: the controller cannot write its Secret\n.*already exists/);
+  });
+
+  it("is a note if it is a tenant's", async () => {
+    const { screen, code } = await judged((api) => {
+      api.set("namespaces", "team", { metadata: { labels: { [tenantLabel]: "team" } } });
+      api.set(sealed, "team/web", withoutKey);
+    });
+    expect([screen, code]).toEqual([
+      expect.stringMatching(/Notes\n[^]*SealedSecret team\/web \(tenant\): it does not open/),
+      0,
+    ]);
+  });
+});
+
 it("notes the kinds that a role may not list, but not those that the cluster lacks", async () => {
   const { report, code, api } = await judged((one) => {
     one.served = ["external-secrets.io/v1"];

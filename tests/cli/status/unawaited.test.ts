@@ -174,8 +174,10 @@ describe("the resources of the program", () => {
     const others = custom.filter((one) => !read.includes(pathOf(one))).map(resourceOf);
     expect(new Set(others)).toEqual(new Set(Object.keys(unread)));
     const created = new Set<string>(custom.map(pathOf));
-    // Only a program without derived keys creates it.
     expect(ofReaders.filter((one) => !created.has(one))).toEqual([
+      // Only owners and tenants create them.
+      "/apis/bitnami.com/v1alpha1/sealedsecrets",
+      // Only a program without derived keys creates it.
       "/apis/k8s.mariadb.com/v1alpha1/physicalbackups",
     ]);
   });
