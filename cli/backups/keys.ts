@@ -1,11 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { UsageError } from "../base/command/exitCodes";
 import { createFile } from "../base/files/newFile";
 import { privateMode } from "../stack/keysFolder";
-import { identityFile, passphraseFile } from "../stack/passphrase";
-import { readText } from "../stack/texts";
+import { identityFile, passphraseFile, passphraseSources } from "../stack/passphrase";
 import { recipientOf } from "./state/identity";
 
 export interface Passphrase {
@@ -22,25 +21,19 @@ export function findPassphrase(
   stack: string,
   env: NodeJS.ProcessEnv,
 ): Passphrase | undefined {
-  const [text, named] = [env[variable], env[`${variable}_FILE`]];
-  const own = passphraseFile(directory, stack);
-  if (named && text === undefined && !existsSync(named)) {
-    throw new UsageError(`${variable}_FILE: names no file. Fix: unset ${variable}_FILE`);
+  const [first] = passphraseSources(directory, stack, env);
+  if (first === undefined) return undefined;
+  const { name: source, usual: text } = first;
+  if (text === undefined) {
+    throw new UsageError(
+      existsSync(env[source] ?? "")
+        ? `${source}: expected a file with text in UTF-8, got "${env[source]}". Fix: save it as UTF-8, or unset ${source}`
+        : `${source}: names no file. Fix: unset ${source}`,
+    );
   }
-  const found =
-    text !== undefined
-      ? { text, source: variable }
-      : named
-        ? // Pulumi reads this file itself, and keeps a byte order mark.
-          {
-            text: readFileSync(named, "utf8").replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, ""),
-            source: `${variable}_FILE`,
-          }
-        : existsSync(own) && { text: readText(own).trim(), source: path.relative(directory, own) };
-  if (found === false) return undefined;
-  if (found.text !== "") return found;
+  if (text !== "") return { text, source };
   throw new UsageError(
-    `${found.source}: is empty, so everyone could decrypt the secrets. Fix: ${found.source.startsWith(variable) ? "unset" : "rm"} ${found.source}`,
+    `${source}: is empty, so everyone could decrypt the secrets. Fix: ${source.startsWith(variable) ? "unset" : "rm"} ${source}`,
   );
 }
 

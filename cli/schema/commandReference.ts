@@ -82,8 +82,8 @@ package of the same name.
 
 A command works in every folder of the project, and installs the tools that it needs. With \`--help\`, it prints all its examples. Without
 \`--stack\`, it uses the stack of \`PULUMI_STACK\` or \`pulumi stack select\`, or else the only stack file besides \`Pulumi.lab.yaml\`.
-With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](lab.md). The passphrase of the stack comes from
-\`PULUMI_CONFIG_PASSPHRASE\`, from \`keys/<stack>.passphrase\` or from a question.`;
+With \`--stack lab\`, \`upgrade\`, \`replace-node\` and \`recover\` work on the [lab](lab.md). The [passphrase](state-backup.md#the-passphrase) of the stack comes from
+Pulumi's variables, from \`keys/<stack>.passphrase\` or from a question.`;
 
 const aliases = `## Make targets
 

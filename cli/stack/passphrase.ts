@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { projectDirectory } from "../../config/base/root";
@@ -6,7 +6,7 @@ import { readParsedStack } from "../../config/file/stackFile";
 import { stackNames } from "../../config/base/pulumi/stackNames";
 import type { Needs } from "../base/command/definition";
 import type { StackContext } from "./context";
-import { readText } from "./texts";
+import { readingOfPulumi, readingsOf } from "./passphraseFile";
 
 /** The folder of a project with the keys that `hybrid init` generates. Git ignores it. */
 export const keysFolder = "keys";
@@ -26,22 +26,84 @@ export const keyFilesOf = (directory: string, stack: string): readonly string[] 
 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 
-const textOf = (file: string): string => readText(file).trim();
+const fileVariable = `${variable}_FILE`;
+/** Keeps the value of the shell once another passphrase replaces it. It can be that of an older backup. */
+const replacedVariable = "HYBRID_REPLACED_PASSPHRASE";
+
+export interface PassphraseSource {
+  /** Its variable, or its file in the project. */
+  readonly name: string;
+  /** What it means if no salt tells. Undefined if only Pulumi can read it, or report why it cannot. */
+  readonly usual: string | undefined;
+  /** All that it can mean. */
+  readonly readings: readonly string[];
+}
+
+function namedFile(file: string): PassphraseSource {
+  try {
+    const bytes = readFileSync(file);
+    return { name: fileVariable, usual: readingOfPulumi(bytes), readings: readingsOf(bytes) };
+  } catch {
+    return { name: fileVariable, usual: undefined, readings: [] };
+  }
+}
+
+/** Those that exist: Pulumi's variables in Pulumi's order, then `keys/`. A variable can belong to another stack. */
+export function passphraseSources(
+  directory: string,
+  stack: string,
+  env: NodeJS.ProcessEnv = process.env,
+): readonly PassphraseSource[] {
+  const [given, named, own] = [env[variable], env[fileVariable], passphraseFile(directory, stack)];
+  const sources: PassphraseSource[] = [];
+  if (given !== undefined) sources.push({ name: variable, usual: given, readings: [given] });
+  const replaced = env[replacedVariable];
+  if (given !== undefined && replaced)
+    sources.push({ name: replacedVariable, usual: replaced, readings: [replaced] });
+  if (named) sources.push(namedFile(named));
+  if (existsSync(own)) {
+    const readings = readingsOf(readFileSync(own));
+    sources.push({ name: path.relative(directory, own), usual: readings[0], readings });
+  }
+  return sources;
+}
+
+/** Each try takes half a second, so `keys/` comes first: it belongs to this stack. */
+export const candidatesOf = (sources: readonly PassphraseSource[]): readonly string[] => [
+  ...new Set(sources.toReversed().flatMap(({ readings }) => readings)),
+];
 
 /** Whether a passphrase belongs to the `encryptionsalt` of a stack file. */
 export const isPassphraseOf = (encryptionSalt: string, passphrase: string): boolean =>
   new PassphraseCipher(passphrase, encryptionSalt).isCorrect;
 
+/** A restore can start without a stack file, or with a corrupted one. Any other command reports that itself. */
+function readableSalt(directory: string, stack: string): string | undefined {
+  try {
+    return saltOfStackFile(directory, stack);
+  } catch {
+    return undefined;
+  }
+}
+
 /**
- * Gives the passphrase in `keys/` to the Pulumi commands of this process, unless one of Pulumi's variables is set.
+ * Gives a passphrase to the Pulumi commands of this process: the one that opens the stack file, or else that of the first source.
  *
- * @returns whether they have a passphrase
+ * @returns whether there is a source
  */
 export function useStoredPassphrase(stack: string, directory = projectDirectory()): boolean {
-  if (process.env[variable] !== undefined || process.env[`${variable}_FILE`]) return true;
-  const file = passphraseFile(directory, stack);
-  if (!existsSync(file)) return false;
-  process.env[variable] = textOf(file);
+  const sources = passphraseSources(directory, stack);
+  const [first] = sources;
+  if (first === undefined) return false;
+  // No variable can hold a NUL.
+  const candidates = candidatesOf(sources).filter((text) => !text.includes("\0"));
+  const hasChoice = candidates.some((text) => text !== first.usual);
+  const salt = hasChoice ? readableSalt(directory, stack) : undefined;
+  const correct = candidates.find((text) => salt !== undefined && isPassphraseOf(salt, text));
+  const passphrase = correct ?? first.usual;
+  if (first.name === variable && passphrase !== first.usual)
+    process.env[replacedVariable] ??= first.usual;
+  if (passphrase !== undefined) process.env[variable] = passphrase;
   return true;
 }
 
@@ -51,21 +113,9 @@ export function saltOfStackFile(directory: string, stack: string): string | unde
   return typeof salt === "string" ? salt : undefined;
 }
 
-/** The variables of a shell can belong to another stack. They are dropped if the file in `keys/` is correct. */
-function dropOtherPassphrase(directory: string, stack: string): void {
-  const { env } = process;
-  const file = passphraseFile(directory, stack);
-  const isSet = env[variable] !== undefined || Boolean(env[`${variable}_FILE`]);
-  if (!isSet || !existsSync(file) || !stackNames(directory).includes(stack)) return;
-  if (env[variable] === textOf(file)) return;
-  const salt = saltOfStackFile(directory, stack);
-  if (salt === undefined || !isPassphraseOf(salt, textOf(file))) return;
-  for (const name of [variable, `${variable}_FILE`]) Reflect.deleteProperty(env, name);
-}
-
 /**
- * Gives the passphrase of a stack to the Pulumi commands of this process. Its sources, in this order: the
- * file in `keys/` if it is correct, Pulumi's variables, a question on a terminal. A stack with another secrets provider needs none.
+ * Gives the passphrase of a stack to the Pulumi commands of this process. Without a stored one, it asks on a terminal.
+ * A stack with another secrets provider needs none.
  *
  * @throws Error if it is required, and there is no source
  */
@@ -76,9 +126,7 @@ export async function preparePassphrase(
   const file = passphraseFile(directory, stack);
   const canAsk =
     need === "optional" && terminal.isInteractive && stackNames(directory).includes(stack);
-  if (need !== "required" && !canAsk && !existsSync(file)) return;
-  dropOtherPassphrase(directory, stack);
-  if (useStoredPassphrase(stack, directory)) return;
+  if (useStoredPassphrase(stack, directory) || (need !== "required" && !canAsk)) return;
   const salt = saltOfStackFile(directory, stack);
   if (salt === undefined) return;
   if (!terminal.isInteractive) {

@@ -33,7 +33,7 @@ async function stackKey({ directory, stack, pulumi }: StateSource): Promise<Part
   const passphrase = matchingPassphrase(salt, passphrasesOf(directory, stack))?.passphrase;
   if (passphrase !== undefined) return { passphrase };
   throw new UsageError(
-    `PULUMI_CONFIG_PASSPHRASE: expected the passphrase of the stack '${stack}', got an empty or another one. Fix: set it`,
+    `PULUMI_CONFIG_PASSPHRASE: expected the passphrase of the stack '${stack}', got an empty or another one. Fix: set it. If the passphrase is empty or no text, first run: pulumi stack change-secrets-provider passphrase --stack ${stack}`,
   );
 }
 

@@ -1,12 +1,19 @@
 import { existsSync, statSync } from "node:fs";
 import { decodeText } from "../../../config/file/yamlText";
+import { tryParseJson } from "../../../config/base/json";
 import { UsageError } from "../../base/command/exitCodes";
 import type { Terminal } from "../../base/terminal/terminal";
-import { bucketFields, parseSheet, type Sheet, type SheetField } from "./sheet";
+import { bucketFields, parseSheet, quoted, type Sheet, type SheetField } from "./sheet";
 
 const limitKiB = 64;
 
 const hidden: readonly SheetField[] = ["secretKey", "identity", "passphrase", "authenticationKey"];
+
+/** The owner types it as the sheet shows it, or as at the question of any other command. */
+function typedPassphrase(typed: string): string {
+  const isAsOnSheet = typeof tryParseJson(typed.trim()) === "string";
+  return isAsOnSheet || typed.trim() === "" ? typed.trim() : quoted(typed);
+}
 
 async function typedSheet(terminal: Terminal): Promise<string> {
   terminal.note("Type the values of the sheet. Leave empty what it does not have.");
@@ -14,7 +21,8 @@ async function typedSheet(terminal: Terminal): Promise<string> {
   const askFor = async (...fields: readonly SheetField[]): Promise<boolean> => {
     let hasAnswer = false;
     for (const field of fields) {
-      const answer = (await terminal.prompt(field, { isHidden: hidden.includes(field) })).trim();
+      const typed = await terminal.prompt(field, { isHidden: hidden.includes(field) });
+      const answer = field === "passphrase" ? typedPassphrase(typed) : typed.trim();
       lines.push(`${field}: ${answer}`);
       hasAnswer ||= answer !== "";
     }

@@ -45,9 +45,24 @@ export const sheetFile = (directory: string, stack: string): string =>
 
 export const bucketFields = ["endpoint", "bucket", "prefix", "accessKeyId", "secretKey"] as const;
 
-/** Spaces at its ends and control characters would be lost on paper. */
-const quoted = (value: string): string =>
-  /^[\s"]|\s$|\p{C}|[\u2028\u2029]/u.test(value) ? JSON.stringify(value) : value;
+/** What paper, a terminal or a notes program would lose, or show as a space. */
+const invisible = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]/gu;
+
+const escaped = (character: string): string =>
+  character
+    .split("")
+    .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`)
+    .join("");
+
+/** A value that its line would not show exactly is a JSON string. */
+export function quoted(value: string): string {
+  const isPlain = !/^[ "]| $/.test(value) && value.search(invisible) < 0;
+  return isPlain ? value : JSON.stringify(value).replaceAll(invisible, escaped);
+}
+
+/** A paste can add spaces to a typed passphrase. */
+export const passphrasesOnSheet = ({ passphrase = "" }: Sheet): readonly string[] =>
+  [...new Set([passphrase, passphrase.trim()])].filter((text) => text !== "");
 
 function installation({ source, clone, version = "" }: Sheet): readonly string[] {
   const paths = "$PWD/.tools/bin:$PWD/node_modules/.bin:$PATH";

@@ -1,13 +1,11 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { existsSync } from "node:fs";
 import { textAt, tryParseJson } from "../../../config/base/json";
 import { deriveKey } from "../../../config/base/secrets/derive";
 import { readSeed } from "../../../config/deployed/state/seed";
 import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import { BackupError } from "../../stack/bucket/backupError";
-import { passphraseFile } from "../../stack/passphrase";
-import { readText } from "../../stack/texts";
+import { candidatesOf, passphraseSources } from "../../stack/passphrase";
 import { type Archive, writeArchive } from "./archive";
 
 /*
@@ -24,12 +22,8 @@ export interface OwnerKeys {
 
 /** The passphrases in `keys/` and in Pulumi's variables. One of them can belong to another stack. */
 export function passphrasesOf(directory: string, stack: string): readonly string[] {
-  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: named } = process.env;
-  const inFiles = [passphraseFile(directory, stack), named ?? ""]
-    .filter((file) => existsSync(file))
-    .map((file) => readText(file).trim());
   // Everybody knows the empty one.
-  return [...new Set([given ?? "", ...inFiles])].filter((text) => text !== "");
+  return candidatesOf(passphraseSources(directory, stack)).filter((text) => text !== "");
 }
 
 /** The passphrase that belongs to an `encryptionsalt`, with its cipher. */
@@ -95,7 +89,7 @@ export function authenticates(
     if (saltOf(archive.state) === "") return false;
     throw new BackupError(
       "cannot be authenticated: missing or incorrect passphrase, or the backup is forged. Nothing was changed. " +
-        "Fix: Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup",
+        "Fix: Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup. On the sheet, spaces at its ends need double quotes around it",
     );
   }
   if (timingSafeEqual(Buffer.from(archive.hmac), Buffer.from(hmacOf(text, key)))) return true;

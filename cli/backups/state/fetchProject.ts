@@ -1,14 +1,22 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { decodeText } from "../../../config/file/yamlText";
 import { createFile, replaceFile } from "../../base/files/newFile";
 import { shellWord } from "../../base/terminal/shell";
 import { BackupError } from "../../stack/bucket/backupError";
 import type { StackContext } from "../../stack/context";
 import { createKeysFolder, privateMode } from "../../stack/keysFolder";
 import { identityFile, passphraseFile } from "../../stack/passphrase";
+import { readingsOf } from "../../stack/passphraseFile";
 import { npmrcName } from "../../stack/project/npmrc";
 import { recordSheet } from "../sheet/record";
-import { formatSheet, type Sheet, sheetFile, sheetSources } from "../sheet/sheet";
+import {
+  formatSheet,
+  passphrasesOnSheet,
+  type Sheet,
+  sheetFile,
+  sheetSources,
+} from "../sheet/sheet";
 import type { Archive } from "./archive";
 import { isAuthentic } from "./authentication";
 import { stackSettings } from "./destinations";
@@ -39,13 +47,13 @@ export async function fetchArchive(
   }: Pick<StackContext, "bucket"> & { readonly terminal: Pick<Place["terminal"], "print"> },
   { sheet, at, file }: Omit<FetchRequest, "replaces">,
 ): Promise<Archive> {
-  const { project, stack, passphrase, authenticationKey } = sheet;
+  const { project, stack, authenticationKey } = sheet;
   const identities = await readIdentities(sheet.identity ?? "").catch(() => {
     throw new BackupError(
       "identity: expected an age identity, AGE-SECRET-KEY-1 and 58 characters. Fix: correct it on the sheet",
     );
   });
-  const keys = { passphrases: passphrase ? [passphrase] : [], authenticationKey };
+  const keys = { passphrases: passphrasesOnSheet(sheet), authenticationKey };
   const command = `hybrid state fetch${file === undefined ? "" : ` ${shellWord(file)}`}`;
   const request = { project, stack, at, identities, keys, command, withProject: true };
   const backup = await selectStateBackup(
@@ -62,20 +70,22 @@ export async function fetchArchive(
 
 /** Writes the sheet and its keys to `keys/`. */
 export function writeKeys({ directory, terminal: { print: log } }: Place, sheet: Sheet): void {
-  const { stack, passphrase, identity = "" } = sheet;
+  const { stack, passphrase = "", identity = "" } = sheet;
   createKeysFolder(directory);
-  const keys = [
-    [passphraseFile(directory, stack), passphrase],
-    [identityFile(directory), identity],
-  ] as const;
-  for (const [file, key] of keys) {
+  const write = (file: string, key: string, hasKey: (bytes: Buffer) => boolean): void => {
     // Other data can depend on a key that exists.
-    if (!key || createFile(file, `${key}\n`, privateMode)) continue;
-    if (`\n${readFileSync(file, "utf8").replaceAll("\r", "")}\n`.includes(`\n${key}\n`)) continue;
+    if (key === "" || createFile(file, `${key}\n`, privateMode) || hasKey(readFileSync(file)))
+      return;
     log(
       `warning: ${path.relative(directory, file)}: has another key than the sheet, and is kept. Fix: rename it, then run the command again`,
     );
-  }
+  };
+  write(passphraseFile(directory, stack), passphrase, (bytes) =>
+    readingsOf(bytes).includes(passphrase),
+  );
+  write(identityFile(directory), identity, (bytes) =>
+    decodeText(bytes).split(/\r?\n/).includes(identity),
+  );
   replaceFile(sheetFile(directory, stack), formatSheet(sheet), privateMode);
 }
 

@@ -9,6 +9,7 @@ import type { StackContext } from "../../stack/context";
 import { projectName, stackFileOf } from "../../stack/project/pulumiFiles";
 import { type SheetAccess, sheetAccess } from "../sheet/access";
 import { sheetSources, storedSheet } from "../sheet/sheet";
+import { useStoredPassphrase } from "../../stack/passphrase";
 import { isAuthentic, passphrasesOf } from "./authentication";
 import { type Destinations, destinationsOf, remoteDestinations } from "./destinations";
 import { removeStaleLocks } from "./locks";
@@ -139,6 +140,8 @@ export async function restoreState(
   // Before the state, which stays outdated until both are restored.
   const written = withProject ? replaceProject(context, archive) : [];
   restoreStackFile(archive, context);
+  // The stack file can be new here, and its salt selects the passphrase.
+  useStoredPassphrase(stack, directory);
   restoreFilesBeside(archive, context);
   if (!exists) await createStack(context);
   log(`importing ${archivedState.deployment.resources.length} resources …`);

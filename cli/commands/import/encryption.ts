@@ -16,8 +16,7 @@ async function byPassphrase(
   values: Values,
 ): Promise<Values> {
   await prepare({ tools: [], passphrase: "required" });
-  const { PULUMI_CONFIG_PASSPHRASE: given, PULUMI_CONFIG_PASSPHRASE_FILE: file = "" } = process.env;
-  const cipher = new PassphraseCipher(given ?? readFileSync(file, "utf8").trim(), salt);
+  const cipher = new PassphraseCipher(process.env["PULUMI_CONFIG_PASSPHRASE"] ?? "", salt);
   if (!cipher.isCorrect) {
     throw new UsageError(
       `passphrase: expected that of the stack ${stack}, got another one. Fix: read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`,

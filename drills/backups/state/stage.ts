@@ -150,6 +150,8 @@ export async function openStage(): Promise<DaemonStage> {
     ...offlineEnvironment(root, { home, state: places.backend }, process.env),
     HOME: home,
     NO_COLOR: "1",
+    // Each source must keep the space.
+    PULUMI_CONFIG_PASSPHRASE: "ends with a space ",
     AWS_REGION: "us-east-1",
     AWS_ACCESS_KEY_ID: "drill",
     AWS_SECRET_ACCESS_KEY: "drill",
