@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { unjoinedNodes } from "../config/base/pulumi/restoreRun";
 import { eachPort } from "../config/model/apps/ports";
 import { hasVendor } from "../config/model/nodes/topology";
 import { orRefuse } from "../config/problems/refusal";
@@ -118,7 +119,9 @@ export class HybridCluster extends pulumi.ComponentResource {
     if (upgrade === undefined) reportPendingSchematics(settings, access.providerKubeconfig);
 
     const placement = placementOf(settings);
-    const configured = members.nodes.map(({ configuration }) => configuration);
+    const configured = members.nodes
+      .filter(({ hostname }) => !unjoinedNodes().includes(hostname))
+      .map(({ configuration }) => configuration);
     const kubernetes = new ClusterProvider(
       name,
       {

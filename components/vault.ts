@@ -1,6 +1,7 @@
 import { charts } from "../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { restoresNewCluster, unjoinedNodes } from "../config/base/pulumi/restoreRun";
 import { type Dependencies, dependenciesOf } from "./run/dependencies";
 import { coreLoginOf } from "../config/model/features/coreLogin";
 import type { Settings } from "../config/sections/settings";
@@ -60,7 +61,12 @@ function createServers(
   const flavor: Flavor = flavors[settings.vault.flavor];
   const child = { parent };
   const placement = placementOf(settings);
-  const serverCount = topologyOf(settings).quorum.length;
+  const { quorum } = topologyOf(settings);
+  // In a new cluster, no server has data. The first one gets a node, and the others join it.
+  const lacksMember =
+    quorum.some((node) => unjoinedNodes().includes(node.name)) &&
+    restoresNewCluster(pulumi.getStack());
+  const serverCount = lacksMember ? 1 : quorum.length;
   const inNamespace = { ...child, dependsOn: [namespace] };
   for (const [policy, spec] of Object.entries(networkPolicies(flavor))) {
     new k8s.networking.v1.NetworkPolicy(

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { type InstalledChart, charts } from "../../catalog";
 import { type ChartValues, mergeValues, releaseValues } from "../../catalog/values";
+import { unjoinedNodes } from "../../config/base/pulumi/restoreRun";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { reportHelmOverrides } from "../overrides/report";
 import { upgradeHooks } from "./chartUpgrade";
@@ -29,6 +30,11 @@ export const withHelmValues =
     return { props: { ...release, values }, opts };
   };
 
+/** All features follow these releases, and need none of their pods. A restore must not wait for their node. */
+const mayLackNode = ({ name }: InstalledChart): boolean =>
+  unjoinedNodes().length > 0 &&
+  [charts.reloader.name, charts.sealedSecrets.name].some((own) => own === name);
+
 /**
  * Installs a chart of the catalogue. The releases are protected by default, because a deletion would interrupt
  * other services: it removes the network, a CSI driver, or CRDs with all their objects.
@@ -55,7 +61,7 @@ export function installChart(
       version: chart.version,
       ...(chart.repository !== undefined && { repositoryOpts: { repo: chart.repository } }),
       values: releaseValues(chart, values),
-      skipAwait: chart.skipAwait === true,
+      skipAwait: chart.skipAwait === true || mayLackNode(chart),
       timeout: chart.timeoutSeconds,
       atomic: chart.atomic,
       cleanupOnFail: chart.atomic,

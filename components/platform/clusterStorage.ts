@@ -3,6 +3,7 @@ import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { machineVolumes } from "../../catalog/localPath";
+import { unjoinedNodes } from "../../config/base/pulumi/restoreRun";
 import { machineSharesOf } from "../../config/model/apps/shares";
 import {
   hcloudStorageClass,
@@ -132,7 +133,12 @@ export class ClusterStorage extends pulumi.ComponentResource {
       // The controller needs `maxUnavailable: 1`, because a second pod would stay pending.
       const [workload] = chart.workloads;
       const overrides = settings.helmValues?.[chart.name];
-      awaitRollout(`${name}-proxmox-rollout`, { release, chart, workload, overrides }, child);
+      // All else follows the storage, and a restore must not hold it back for a node that is off.
+      const mayLackNode = settings.nodes.some(
+        (node) => node.site === "home" && unjoinedNodes().includes(node.name),
+      );
+      if (!mayLackNode)
+        awaitRollout(`${name}-proxmox-rollout`, { release, chart, workload, overrides }, child);
       return release;
     };
 

@@ -34,8 +34,12 @@ export interface Loss {
   readonly storage: ClusterStorage;
   /** The claims whose disks are gone, as `<namespace>/<name>`. */
   readonly lostClaims: readonly string[];
-  /** For a new cluster: a PersistentVolume for each disk that has survived, with namespace and name in `claimRef`. */
+  /** A PersistentVolume for each surviving disk that the cluster lacks, with namespace and name in `claimRef`. */
   readonly volumes: readonly JsonObject[];
+  /** The claims of a running cluster that get one of these in place of their own PersistentVolume. */
+  readonly movedClaims?: readonly string[];
+  /** The claims whose disks wait for the owner's choice. */
+  readonly undecidedClaims?: readonly string[];
   /** Of shares on machines, by `shareName`. The fate of any other share is unknown. */
   readonly shares?: Readonly<Record<string, ShareFate>>;
   /** Only backups until this time count. ISO 8601. */
@@ -44,6 +48,9 @@ export interface Loss {
 
 export const isLost = ({ lostClaims }: Loss, claim: JsonObject): boolean =>
   lostClaims.includes(qualifiedName(claim));
+
+export const isMoved = ({ movedClaims = [] }: Loss, claim: JsonObject): boolean =>
+  movedClaims.includes(qualifiedName(claim));
 
 export const claimOfVolume = (volume: JsonObject): string =>
   qualifiedName({ metadata: objectAt(volume, "spec", "claimRef") });
@@ -54,7 +61,9 @@ export const isRebound = ({ volumes }: Loss, claim: JsonObject): boolean =>
 /** Whether data with a replica on each of these claims is lost. The claims of a lost cluster can be unknown. */
 export const areLost = (loss: Loss, claims: readonly JsonObject[]): boolean =>
   loss.isNewCluster
-    ? !claims.some((claim) => isRebound(loss, claim))
+    ? !claims.some(
+        (claim) => isRebound(loss, claim) || loss.undecidedClaims?.includes(qualifiedName(claim)),
+      )
     : claims.length > 0 && claims.every((claim) => isLost(loss, claim));
 
 /** The cluster of CloudNativePG to which a claim or a pod belongs; empty for others. */

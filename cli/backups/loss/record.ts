@@ -4,7 +4,7 @@ import {
   recordNamespace,
   recordPath as path,
 } from "../../../config/base/pulumi/restoreRun";
-import { objectAt, templateText } from "../../../config/base/json";
+import { type JsonObject, objectAt, templateText } from "../../../config/base/json";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Backup, Holder } from "../data/holder";
 import type { Loss } from "./loss";
@@ -105,6 +105,31 @@ export interface SavedExport {
   readonly creates: Pick<Recovery, "namespaces" | "claims">;
 }
 
+/** A claim with disks of its name, between which the owner has not chosen. It is neither lost nor bound. */
+export interface UndecidedDisk {
+  /** These three are as they were before the loss. The next plan needs them. */
+  readonly claim: JsonObject;
+  readonly namespace?: JsonObject | undefined;
+  /** The cluster of CloudNativePG that has the claim. */
+  readonly database?: JsonObject | undefined;
+  /** Lists the disks. */
+  readonly cause: string;
+}
+
+/** What a run leaves for a later one: it neither starts nor gets a backup, also with `--skip`. */
+export interface Hold {
+  readonly cause: string;
+  readonly fix: string;
+  /** Namespaces and stores. */
+  readonly names: readonly string[];
+  /** As `<namespace>/<name>`. */
+  readonly claims: readonly string[];
+  /** The silent node that is the cause. */
+  readonly node?: string;
+  /** That node has yet to join the new cluster, so the restore cannot end without it. */
+  readonly isUnjoined?: boolean;
+}
+
 /** What a restore brings back. It has no secret. */
 export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> {
   readonly id: string;
@@ -135,6 +160,7 @@ export interface Recovery extends Pick<Loss, "isNewCluster" | "at" | "volumes"> 
   /** Where a database and its files are of different times, and how later rows are restored. */
   readonly databaseNotes?: readonly string[];
   readonly savedExports?: readonly SavedExport[];
+  readonly undecidedDisks?: readonly UndecidedDisk[];
   /** The paths of the claims that have opted in to backups. `keepOptIns` marks them again after the last deployment. */
   readonly optedIn?: readonly string[];
 }
@@ -147,6 +173,7 @@ export const steps = {
   claims: "claims",
   flux: "flux",
   differing: `${seen}differing`,
+  held: `${seen}held`,
   end: endStep,
 } as const;
 export const storeStep = (name: string): string => `store.${name}`;
@@ -215,8 +242,15 @@ export class RestoreRecord {
     return this.textOf(steps.differing).split("\n").filter(Boolean);
   }
 
+  /** The `names` and the `claims` of the holds of the last run. */
+  public get held(): readonly string[] {
+    return this.textOf(steps.held).split("\n").filter(Boolean);
+  }
+
   public get isDataBack(): boolean {
-    return this.stores.length + this.waiting.length + this.differing.length === 0;
+    return [this.stores, this.waiting, this.differing, this.held].every(
+      ({ length }) => length === 0,
+    );
   }
 
   public get notes(): readonly string[] {

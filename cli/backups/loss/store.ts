@@ -40,6 +40,8 @@ export interface Store {
   readonly isDedicated?: boolean;
   /** No object of the program but those of its user follows it, so it is restored beside all other data. */
   readonly isIndependent?: boolean;
+  /** It returns and runs while a minority of its members has no node. */
+  readonly needsOnlyMajority?: true;
   /** Whether the program must not create an object yet. @param hasFailed its restore has, in this run */
   readonly defers?: (object: ProgramObject, hasFailed: boolean) => boolean;
   /** Can be repeated. */

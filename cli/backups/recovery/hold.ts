@@ -7,7 +7,14 @@ import { parseQuantity } from "../../../config/base/quantity";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, patch } from "../loss/manifest";
-import { type LostClaim, type Recovery, RestoreRecord, steps, type Waiting } from "../loss/record";
+import {
+  type Hold,
+  type LostClaim,
+  type Recovery,
+  RestoreRecord,
+  steps,
+  type Waiting,
+} from "../loss/record";
 import { Application } from "../../stack/cluster/application";
 import {
   attachedVolumeOf,
@@ -19,10 +26,10 @@ import {
   qualifiedName,
   requestedSize,
 } from "../../stack/cluster/objects";
-import { waitUntil } from "../../stack/cluster/waits";
+import { waitUntil, waitUntilGone } from "../../stack/cluster/waits";
 import { endEarlierJobs } from "../../stack/cluster/writingJobs";
 import { claimSettings } from "./claimSettings";
-import { fitted, offerDisk } from "./offeredDisks";
+import { fitted, hasSameDisk, offerDisk } from "./offeredDisks";
 import { enforce, waitsAsWhole } from "./policy";
 import { isSharedClaim } from "./sharedExport";
 
@@ -94,19 +101,38 @@ export async function createClaim(
   await createIfMissing(context, { ...claim, object: objectAt(mergeJson(sized, changes)) });
 }
 
-async function replaceClaims(context: DataContext, recovery: Recovery, log: Log): Promise<void> {
-  for (const { name } of recovery.waiting.filter(waitsAsWhole))
+/** Gives a claim the disk that the owner has chosen. Its PersistentVolume keeps its name, and cannot change its disk. */
+async function replaceVolume(context: DataContext, chosen: JsonObject): Promise<void> {
+  const path = `/api/v1/persistentvolumes/${nameOf(chosen)}`;
+  if (!hasSameDisk(objectAt(await context.cluster.find(path)), chosen)) {
+    await forgetVolume(context, nameOf(chosen));
+    await waitUntilGone(context, path, "it has finalizers");
+  }
+  await offerDisk(context, chosen);
+}
+
+/** @param isDue of a namespace, a claim or a database, by all the names under which it can be on hold */
+async function replaceClaims(
+  context: DataContext,
+  recovery: Recovery,
+  isDue: (...names: readonly string[]) => boolean,
+  log: Log,
+): Promise<void> {
+  const claims = recovery.claims.filter(({ object }) =>
+    isDue(namespaceOf(object), qualifiedName(object), clusterOf(object)),
+  );
+  for (const { name } of recovery.waiting.filter((one) => waitsAsWhole(one) && isDue(one.name)))
     await deletePods(
       context,
       name,
       (pod) => controllerOf(pod) !== undefined && clusterOf(pod) === "",
     );
   // The owner can be wrong about a loss, so no driver may delete a disk.
-  for (const { volume } of recovery.claims)
+  for (const { volume } of claims)
     await patch(context, `/api/v1/persistentvolumes/${volume}`, {
       spec: { persistentVolumeReclaimPolicy: "Retain" },
     });
-  for (const claim of recovery.claims) {
+  for (const claim of claims) {
     const [namespace, name] = [namespaceOf(claim.object), nameOf(claim.object)];
     log(`replacing the claim ${namespace}/${name} …`);
     await deleteFormer(context, claim, () =>
@@ -114,15 +140,19 @@ async function replaceClaims(context: DataContext, recovery: Recovery, log: Log)
         gracePeriodSeconds: 0,
       }),
     );
-    await forgetVolume(context, claim.volume);
+    const chosen = recovery.volumes.find((volume) => nameOf(volume) === claim.volume);
+    await (chosen ? replaceVolume(context, chosen) : forgetVolume(context, claim.volume));
     const parts = recovery.waiting.find((one) => one.name === namespace)?.parts ?? [];
     // One with a backup of its own returns with that, when its node does.
-    if (!claim.isReplica && !parts.some((part) => part.name === name))
-      await createClaim(context, claim, false);
+    if (claim.isReplica || parts.some((part) => part.name === name)) continue;
+    // After a new cluster, Flux may not have created its namespace yet.
+    if (await context.cluster.find(`/api/v1/namespaces/${namespace}`))
+      await createClaim(context, { ...claim, ...fitted(claim, recovery.volumes) }, false);
   }
   // After their claims. Crossplane creates a cluster again at once, and one that meets a former claim never starts.
   for (const database of recovery.databases) {
     const { object } = database;
+    if (!isDue(namespaceOf(object), nameOf(object))) continue;
     // The new cluster takes the password that its clients have.
     const secret = `/api/v1/namespaces/${namespaceOf(object)}/secrets/${nameOf(object)}${databaseSecretSuffix}`;
     await patch(context, secret, { metadata: { ownerReferences: null } });
@@ -148,8 +178,15 @@ async function offerDisks(
 /**
  * Keeps the users of lost data from starting, and gives each claim its surviving disk or a new one. It can be repeated.
  * It precedes the new nodes of a cluster that has survived, and the objects of a new one.
+ *
+ * @param holds replace those of the last run. Their claims and pods stay as they are
  */
-export async function holdBack(context: DataContext, recovery: Recovery, log: Log): Promise<void> {
+export async function holdBack(
+  context: DataContext,
+  recovery: Recovery,
+  log: Log,
+  holds: readonly Hold[] = [],
+): Promise<void> {
   const found = await RestoreRecord.read(context.cluster);
   if (
     found?.isDataBack === false &&
@@ -163,12 +200,25 @@ export async function holdBack(context: DataContext, recovery: Recovery, log: Lo
     found?.recovery.id === recovery.id
       ? await found.withChoices(recovery)
       : await RestoreRecord.create(context.cluster, recovery);
+  const held = [...new Set(holds.flatMap(({ names, claims }) => [...names, ...claims]))];
+  const released = (found?.held ?? []).filter((name) => !held.includes(name));
+  // What is released stays on hold until its claims are replaced.
+  if (held.length + released.length > 0) await record.finish(steps.held, [...held, ...released]);
   await enforce(context, record);
-  if (record.has(steps.claims)) return;
-  await (recovery.isNewCluster
-    ? offerDisks(context, recovery)
-    : replaceClaims(context, recovery, log));
-  await record.finish(steps.claims);
+  const isFirst = !record.has(steps.claims);
+  const isDue = (...names: readonly string[]): boolean =>
+    names.every((name) => !held.includes(name)) &&
+    (isFirst || names.some((name) => released.includes(name)));
+  if (!recovery.isNewCluster) await replaceClaims(context, recovery, isDue, log);
+  if (isFirst) {
+    await offerDisks(context, recovery);
+    await record.finish(steps.claims);
+  }
+  if (released.length === 0) return;
+  await record.finish(steps.held, held);
+  await enforce(context, record);
+  for (const namespace of new Set(released.map((name) => name.replace(/\/.*/, ""))))
+    await wakeControllers(context, namespace);
 }
 
 /** A controller whose pods were refused waits for up to 17 minutes, unless its object changes. */

@@ -14,6 +14,7 @@ import {
   claimsOfCluster,
   clusterOf,
   isLost,
+  isMoved,
   isRebound,
   type Loss,
 } from "../loss/loss";
@@ -115,7 +116,7 @@ export async function planRecovery(
     .filter((name) => isNewCluster && !names.has(name));
   const waiting = plans.flatMap((plan) => plan.waiting ?? []);
   const adopted = storage.claims.filter(
-    (claim) => isNewCluster && clusterOf(claim) !== "" && isRebound(loss, claim),
+    (claim) => clusterOf(claim) !== "" && isRebound(loss, claim) && !isMoved(loss, claim),
   );
   const used = [...waiting.map(({ name }) => name), ...adopted.map(namespaceOf)];
   const ofClaim = (claim: JsonObject): Manifest => manifestOf(claim, "persistentvolumeclaims");
@@ -134,20 +135,22 @@ export async function planRecovery(
       .filter((one) => used.includes(nameOf(one)))
       .map((one) => manifestOf(one, "namespaces")),
     claims: storage.claims
-      .filter((claim) => isLost(loss, claim))
+      .filter((claim) => isLost(loss, claim) || isMoved(loss, claim))
       .map((claim) => ({
         ...ofClaim(claim),
         volume: textAt(claim, "spec", "volumeName"),
         node: annotationOf(claim, nodeAnnotation),
-        isReplica: isOfStore(claim) || clusterOf(claim) !== "",
+        isReplica: isLost(loss, claim) && (isOfStore(claim) || clusterOf(claim) !== ""),
       })),
     databases: storage.databases.flatMap((one) => {
       const claims = claimsOfCluster(loss, namespaceOf(one), nameOf(one));
       const isComposed = labelOf(one, "crossplane.io/composite") !== "";
-      if (claims.length === 0 || !areLost(loss, claims)) return [];
+      // CloudNativePG takes over only the claims that precede its cluster.
+      const hasMoved = claims.some((claim) => isMoved(loss, claim));
+      if (claims.length === 0 || !(hasMoved || areLost(loss, claims))) return [];
       return {
         ...manifestOf(one, "clusters"),
-        isRecreated: !isComposed && !claims.some(isOfStore),
+        isRecreated: !isComposed && (hasMoved || !claims.some(isOfStore)),
       };
     }),
     adopted: adopted.map(ofClaim),

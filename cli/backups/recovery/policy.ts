@@ -2,6 +2,7 @@ import { accountName } from "../../../components/backup/claims/access";
 import { backupLabel } from "../../../components/backup/names";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import { coreNamespaces } from "../../../config/model/cluster/installedParts";
 import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { backupNamespace } from "../../../config/model/backups/server";
@@ -39,7 +40,7 @@ const refusal = (when: string, what: string): Refusal => ({
 });
 
 function refusalsOf(record: RestoreRecord): readonly Refusal[] {
-  const { waiting, stores, differing } = record;
+  const { waiting, stores, differing, held } = record;
   const isIn = (some: readonly Waiting[]): string =>
     isAmong(
       "variables.ns",
@@ -60,6 +61,10 @@ function refusalsOf(record: RestoreRecord): readonly Refusal[] {
     || variables.kind == 'batch/Job'
       && object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'CronJob' && (${isHeld} || ${isJob("o.name")}))
     || variables.kind == 'postgresql.cnpg.io/Backup' && ${isJob("dyn(object).spec.cluster.name")}`;
+  // In a namespace of the platform, only the pods of a held claim wait.
+  const onHold = held.filter((name) => !["default", ...coreNamespaces].includes(name));
+  const isOnHold = (spec: string): string =>
+    `(${isAmong("variables.ns", onHold)} || ${mounts(onHold, spec)})`;
   const isFlux = `request.userInfo.username.matches('^system:serviceaccount:(flux-system:kustomize-controller|[^:]+:${tenantAccount})$')
     && !(request.kind.kind in ['Lease', 'Event'])`;
   return [
@@ -72,6 +77,11 @@ function refusalsOf(record: RestoreRecord): readonly Refusal[] {
       `variables.kind == '/Pod' && ${mounts(differing)}
         || variables.kind == 'batch/Job' && ${mounts(differing, "spec.template.spec")}`,
       "its claim lacks its surviving disk",
+    ),
+    refusal(
+      `variables.kind == '/Pod' && ${isOnHold("spec")}
+        || variables.kind == 'batch/Job' && ${isOnHold("spec.template.spec")}`,
+      "it waits for a silent node, or for the choice of its disk",
     ),
     refusal(isBackup, "this job waits, because its data is not restored yet"),
     ...(record.has(steps.flux)

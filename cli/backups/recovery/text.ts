@@ -5,7 +5,7 @@ import { claimOfVolume } from "../loss/loss";
 import type { LostPart, Recovery } from "../loss/record";
 import { sizeText } from "../../base/terminal/amounts";
 import { titledTable } from "../../base/terminal/table";
-import { nameOf } from "../../stack/cluster/objects";
+import { diskTitle } from "./offeredDisks";
 import { isWritten } from "./sharedExport";
 
 const nouns: Readonly<Record<LostPart["kind"], string>> = {
@@ -153,7 +153,7 @@ export function recoveryText(recovery: Recovery): string {
     ...choicesText(recovery),
     ...titledTable(
       "Has survived, and is bound again as it is",
-      volumes.map((one) => [claimOfVolume(one), nameOf(one)]),
+      volumes.map((one) => [claimOfVolume(one), diskTitle(one)]),
     ),
     exportsText(recovery, true),
     notRestoredText(recovery),

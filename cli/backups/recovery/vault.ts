@@ -9,6 +9,7 @@ import { snapshotSpec } from "../../../components/vault/snapshots";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
 import { placementOf } from "../../../config/model/nodes/placement";
+import { unjoinedNodes } from "../../../config/base/pulumi/restoreRun";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import type { Backup, Log } from "../data/holder";
@@ -125,7 +126,8 @@ const serversOf = async (context: DataContext): Promise<readonly JsonObject[]> =
   (await context.cluster.findAll(pods)).filter((pod) => labelOf(pod, "component") === "server");
 
 async function awaitServers(context: DataContext, log: Log): Promise<void> {
-  const count = topologyOf(context.settings).quorum.length;
+  const { quorum } = topologyOf(context.settings);
+  const count = quorum.filter(({ name }) => !unjoinedNodes().includes(name)).length;
   const areReady = async (): Promise<boolean> =>
     (await serversOf(context)).filter((pod) => isActive(pod) && isReady(pod)).length === count;
   log("waiting for its pods …");
@@ -162,6 +164,7 @@ export const vaultStore: Store = {
   name: "vault",
   title: "Vault",
   users: [],
+  needsOnlyMajority: true,
   job: `${vaultNamespace}/vault-snapshot`,
   owns: (claim) => namespaceOf(claim) === vaultNamespace,
   list: (context) => timedFiles(context, context.settings.vault.snapshots, ".snap"),

@@ -1,124 +1,35 @@
-import { type Json, type JsonObject, textAt, valueAt } from "../../../config/base/json";
-import { homeRegion } from "../../../config/model/nodes/labels";
-import {
-  machineProvisioner,
-  machineStorageClass,
-  machineVolumesDirectory,
-  siteOfClass,
-} from "../../../config/model/storage/volumeClasses";
-import type { Loss } from "../../backups/loss/loss";
+import { type Json, type JsonObject, textAt } from "../../../config/base/json";
+import { machineStorageClass, siteOfClass } from "../../../config/model/storage/volumeClasses";
+import type { Settings } from "../../../config/sections/settings";
+import { claimOfVolume, clusterOf, type Loss } from "../../backups/loss/loss";
+import { hasSameDisk } from "../../backups/recovery/offeredDisks";
 import { localVolumes } from "../../deploy/nodes/volumes";
 import {
   annotationOf,
+  findNamed,
   nameOf,
   namespaceOf,
   qualifiedName,
-  requestedSize,
 } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { directoryOf, doubtOf, hasVolume, machineOfClaim } from "./ownMachines";
+import { isHandleOf } from "../../stack/vendors/diskIdentity";
+import { classOf, isProvisioned, type Namesake, namesakesOf, volumeNameOf } from "./namesakes";
+import { doubtOf, hasVolume, type MachineView } from "./ownMachines";
 import type { Views } from "./vendors";
 
-/* Which claims have lost their disks. The CSI drivers name a disk after its PersistentVolume. */
+/* Which claims have lost their disks. A disk is known by its handle. Only a claim without one is judged by names. */
 
-const regionKey = "topology.kubernetes.io/region";
-
-interface FoundDisk {
-  readonly storage: string;
-  readonly provisioner: string;
-  /** The key `csi` or `local` of a PersistentVolume. */
-  readonly source: JsonObject;
-  readonly topology: Readonly<Record<string, readonly string[]>>;
-}
-
-const volumeNameOf = (claim: Json): string => textAt(claim, "spec", "volumeName");
-const classOf = (claim: Json): string => textAt(claim, "spec", "storageClassName");
-
-/** Any other name was chosen by a person, and may be that of a foreign disk. */
-const isProvisioned = (claim: Json): boolean => /^pvc-[\da-f-]{36}$/.test(volumeNameOf(claim));
-
-const ofDriver = (csi: JsonObject): Pick<FoundDisk, "provisioner" | "source"> => ({
-  provisioner: textAt(csi, "driver"),
-  source: { csi: { ...csi, fsType: "ext4" } },
-});
-
-function onMachine({ machines = [] }: Views, claim: Json): FoundDisk | undefined {
-  const view = machineOfClaim(machines, claim);
-  if (view === undefined || !isProvisioned(claim) || !hasVolume(view, claim)) return undefined;
-  return {
-    storage: requestedSize(claim),
-    provisioner: machineProvisioner,
-    source: { local: { path: `${machineVolumesDirectory}/${directoryOf(claim)}` } },
-    topology: { "kubernetes.io/hostname": [view.node.name] },
-  };
-}
-
-function atHetzner({ vps }: Views, claim: Json, handle = ""): FoundDisk | undefined {
-  const volume = vps?.volumes.find(
-    ({ id, name }) => `${id}` === handle || (isProvisioned(claim) && name === volumeNameOf(claim)),
-  );
-  return (
-    volume && {
-      storage: `${volume.size}Gi`,
-      ...ofDriver({ driver: csiDrivers.vps, volumeHandle: `${volume.id}` }),
-      // The driver's own label has the same value, but a node gets it only when the driver starts.
-      topology: { [regionKey]: [volume.location.name] },
-    }
-  );
-}
-
-function atHome({ home }: Views, claim: Json, handle = ""): FoundDisk | undefined {
-  const copies = (home?.disks ?? []).filter(
-    ({ volid }) =>
-      handle.endsWith(`/${volid.replace(":", "/")}`) ||
-      (isProvisioned(claim) && volid.includes(`-${volumeNameOf(claim)}`)),
-  );
-  const [disk] = copies;
-  if (disk === undefined) return undefined;
-  const { volid, size, isShared, host } = disk;
-  return {
-    storage: `${Math.ceil(size / 2 ** 20)}Mi`,
-    ...ofDriver({
-      driver: csiDrivers.home,
-      volumeHandle: [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/"),
-      volumeAttributes: { storage: volid.slice(0, volid.indexOf(":")), cache: "none", ssd: "true" },
-    }),
-    topology: {
-      [regionKey]: [homeRegion],
-      ...(!isShared && { "topology.kubernetes.io/zone": [host] }),
-    },
-  };
-}
-
-function persistentVolume(
-  claim: Json,
-  { storage, provisioner, source, topology }: FoundDisk,
-): JsonObject {
-  const matchExpressions = Object.entries(topology).map(([key, values]) => ({
-    key,
-    operator: "In",
-    values,
-  }));
-  // Without it, the driver ignores the request of `hybrid app purge` to delete the disk.
-  const annotations = { "pv.kubernetes.io/provisioned-by": provisioner };
-  return {
-    apiVersion: "v1",
-    kind: "PersistentVolume",
-    metadata: { name: volumeNameOf(claim), annotations },
-    spec: {
-      capacity: { storage },
-      accessModes: valueAt(claim, "spec", "accessModes") ?? ["ReadWriteOnce"],
-      volumeMode: textAt(claim, "spec", "volumeMode") || "Filesystem",
-      persistentVolumeReclaimPolicy: "Retain",
-      storageClassName: classOf(claim),
-      claimRef: { namespace: namespaceOf(claim), name: nameOf(claim) },
-      ...source,
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-    },
-  };
+/** A claim whose disk only the owner can tell. */
+export interface DiskChoice {
+  readonly claim: JsonObject;
+  /** The PersistentVolume whose disk is gone, if the claim has one. */
+  readonly former?: JsonObject | undefined;
+  readonly namesakes: readonly Namesake[];
 }
 
 export interface DiskFates extends Pick<Loss, "lostClaims" | "volumes"> {
+  /** These claims are neither lost nor bound. */
+  readonly choices: readonly DiskChoice[];
   /** Why some disks may exist although no vendor lists them. */
   readonly doubts: readonly string[];
   /** The same about machines without claims, which hold up no other restore. */
@@ -135,51 +46,115 @@ function doubtsAbout({ home }: Views, missing: readonly Json[]): readonly string
   ];
 }
 
-/** A new cluster binds the disks that the vendors have. A volume that was declared, such as one of NFS, is declared again. */
-export function disksOfNewCluster(claims: readonly JsonObject[], views: Views): DiskFates {
-  const found = claims.map((claim) => ({
-    claim,
-    disk: onMachine(views, claim) ?? atHetzner(views, claim) ?? atHome(views, claim),
-  }));
-  const missing = found
-    .filter(({ claim, disk }) => !disk && (isProvisioned(claim) || siteOfClass(classOf(claim))))
-    .map(({ claim }) => claim);
+/** What is known of the disk of a claim. */
+interface Look extends DiskChoice {
+  /** The PersistentVolume that binds the disk again. */
+  readonly found?: JsonObject | undefined;
+  readonly isMissing: boolean;
+}
+
+/** For a claim without a PersistentVolume. A volume that was declared, such as one of NFS, is declared again. */
+function lookByName(
+  claim: JsonObject,
+  namesakes: readonly Namesake[],
+  former: JsonObject | undefined,
+): Look {
+  const [match, ...rivals] = namesakes.filter(({ volume, isWhereClassPoints }) =>
+    former ? hasSameDisk(former, volume) : isWhereClassPoints,
+  );
+  const found = rivals.length === 0 ? match?.volume : undefined;
+  const hasDisk = isProvisioned(claim) || siteOfClass(classOf(claim)) !== undefined;
+  return { claim, former, namesakes, found, isMissing: hasDisk && found === undefined };
+}
+
+function fatesOf(looks: readonly Look[], views: Views): DiskFates {
+  const missing = looks.filter(({ isMissing }) => isMissing);
+  // CloudNativePG copies the data from that instance, which is newer than any copy of the disk.
+  const hasLivingPeer = ({ claim }: Look): boolean =>
+    clusterOf(claim) !== "" &&
+    looks.some(
+      ({ claim: peer, isMissing }) =>
+        !isMissing &&
+        namespaceOf(peer) === namespaceOf(claim) &&
+        clusterOf(peer) === clusterOf(claim),
+    );
+  const choices = missing.filter((look) => look.namesakes.length > 0 && !hasLivingPeer(look));
   return {
-    lostClaims: missing.map(qualifiedName),
-    volumes: found.flatMap(({ claim, disk }) => (disk ? [persistentVolume(claim, disk)] : [])),
-    doubts: doubtsAbout(views, missing),
+    lostClaims: missing
+      .filter((look) => !choices.includes(look))
+      .map(({ claim }) => qualifiedName(claim)),
+    volumes: looks.flatMap(({ found }) => (found ? [found] : [])),
+    choices: choices.map(({ claim, former, namesakes }) => ({ claim, former, namesakes })),
+    doubts: doubtsAbout(
+      views,
+      missing.map(({ claim }) => claim),
+    ),
   };
 }
 
-/** @param volumes the PersistentVolumes of the cluster */
+/**
+ * A new cluster binds the only disk with the name of a claim's volume that is where its class points.
+ *
+ * @param bound the PersistentVolumes of an unfinished restore, which have handles
+ */
+export function disksOfNewCluster(
+  claims: readonly JsonObject[],
+  views: Views,
+  settings: Settings,
+  bound: readonly JsonObject[] = [],
+): DiskFates {
+  const looks = claims.map((claim) => {
+    const former = bound.find((volume) => claimOfVolume(volume) === qualifiedName(claim));
+    return lookByName(claim, namesakesOf(claim, views, settings), former);
+  });
+  return fatesOf(looks, views);
+}
+
+/** False also if its vendor has not answered, and for a volume of no vendor. */
+function isGoneAtVendor(volume: JsonObject, { vps, home }: Views): boolean {
+  const driver =
+    textAt(volume, "spec", "csi", "driver") ||
+    annotationOf(volume, "pv.kubernetes.io/provisioned-by");
+  const handle = textAt(volume, "spec", "csi", "volumeHandle");
+  const disks = { [csiDrivers.vps]: vps?.volumes, [csiDrivers.home]: home?.disks }[driver];
+  return disks?.every((disk) => !isHandleOf(handle, disk)) ?? false;
+}
+
+/**
+ * @param volumes the PersistentVolumes of the cluster
+ * @param undecided the claims that an unfinished restore has left without a disk
+ */
 export function disksOfLiveCluster(
   claims: readonly JsonObject[],
   volumes: readonly JsonObject[],
   views: Views,
-  lostNodes: readonly string[],
+  settings: Settings,
+  lostNodes: readonly string[] = [],
+  undecided: readonly string[] = [],
 ): DiskFates {
   const onLostNodes = lostNodes
     .flatMap((node) => localVolumes(node, volumes, []))
     .map(({ name }) => name);
   const { machines = [] } = views;
-  const machineOf = (claim: Json) =>
+  const machineOf = (claim: Json): MachineView | undefined =>
     machines.find(
       ({ node }) =>
         classOf(claim) === machineStorageClass &&
         localVolumes(node.name, volumes, []).some(({ name }) => name === volumeNameOf(claim)),
     );
-  const missing = claims.filter((claim) => {
+  const isGone = (claim: JsonObject, volume: JsonObject): boolean => {
     const machine = machineOf(claim);
     if (machine !== undefined) return isProvisioned(claim) && !hasVolume(machine, claim);
-    if (onLostNodes.includes(volumeNameOf(claim))) return true;
-    const volume = volumes.find((candidate) => nameOf(candidate) === volumeNameOf(claim));
-    const driver =
-      textAt(volume, "spec", "csi", "driver") ||
-      annotationOf(volume, "pv.kubernetes.io/provisioned-by");
-    const handle = textAt(volume, "spec", "csi", "volumeHandle");
-    if (driver === csiDrivers.vps)
-      return views.vps !== undefined && !atHetzner(views, claim, handle);
-    return driver === csiDrivers.home && views.home !== undefined && !atHome(views, claim, handle);
+    return onLostNodes.includes(nameOf(volume)) || isGoneAtVendor(volume, views);
+  };
+  const isFree = ({ volume }: Namesake): boolean =>
+    !volumes.some((other) => hasSameDisk(other, volume));
+  const looks = claims.map((claim): Look => {
+    const former = findNamed(volumes, volumeNameOf(claim));
+    const namesakes = namesakesOf(claim, views, settings).filter(isFree);
+    if (former === undefined && undecided.includes(qualifiedName(claim)))
+      return lookByName(claim, namesakes, undefined);
+    return { claim, former, namesakes, isMissing: former !== undefined && isGone(claim, former) };
   });
   const doubtsOf = (hasClaims: boolean): readonly string[] =>
     machines.flatMap((view) => {
@@ -187,15 +162,15 @@ export function disksOfLiveCluster(
       const isDue = own.length > 0 === hasClaims && !lostNodes.includes(view.node.name);
       return isDue ? doubtOf(view, own) : [];
     });
+  const fates = fatesOf(looks, views);
   return {
-    lostClaims: missing.map(qualifiedName),
-    volumes: [],
+    ...fates,
     harmless: doubtsOf(false),
     doubts: [
       ...Object.entries(views.silence).map(
         ([site, cause]) => `${site}: its disks are unknown: ${cause}. Fix: run the command again`,
       ),
-      ...doubtsAbout(views, missing),
+      ...fates.doubts,
       ...doubtsOf(true),
     ],
   };

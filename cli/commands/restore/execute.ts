@@ -1,35 +1,46 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
-import { restoreVariable } from "../../../config/base/pulumi/restoreRun";
+import {
+  restoreVariable,
+  unjoinedNodes,
+  unjoinedVariable,
+} from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { LeaseError, RestoreLease } from "../../backups/loss/lease";
 import type { DataContext } from "../../backups/loss/loss";
-import { RestoreRecord } from "../../backups/loss/record";
+import { type Hold, RestoreRecord } from "../../backups/loss/record";
 import { exitCodes } from "../../base/command/exitCodes";
+import type { Plan } from "../../deploy/guard/plan";
+import type { NodeContext } from "../../deploy/nodes/context";
 import { indented } from "../../deploy/up/context";
 import { finish } from "../../deploy/up/finish";
 import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
 import { writeCredentials } from "../../stack/cluster/credentials";
+import type { DeployedNode } from "../../stack/cluster/fromState";
 import { extended } from "../../stack/context";
 import { unlock } from "../../stack/state/lock";
 import { bucketContextOf } from "../../backups/recovery/context";
 import { momentOptionsOf, nodesOf, type RestoreRun } from "./context";
+import { blockedBy } from "./data/blocked";
 import { engineDeployer } from "./data/deployer";
 import { holdBack } from "../../backups/recovery/hold";
 import { type DataResult, restoreData } from "./data/run";
 import { notRestoredText } from "../../backups/recovery/text";
 import { removeLostEntries } from "./discovery";
+import { diskHolds, holdText } from "./holds";
 import { forgetLost } from "./lostResources";
 import { checkedPlan, createMachines, forgetUnknownReleases, importOrphans } from "./machines";
 import { takeOverDns } from "./move/dns";
 import { carryOver } from "./move/move";
 import { recordDataDisks, untilMounted } from "./newDataDisks";
-import { releaseDisks, removeLostNodes, restartSurvivors } from "./nodes";
+import { releaseDisks, removeLostNodes } from "./nodes";
 import { recordReboundClaims } from "./reboundClaims";
+import { describeSilent, indispensableNodes, type SilentNode, unreachableOf } from "./silentNodes";
 import { saveProgress } from "./state";
 import { withAccess } from "./survey";
+import { awaitAnswers, holdsOfSilent, restartSurvivors, survivorsOf } from "./survivors";
 
 /* The steps after the question. Each of them can be repeated. */
 
@@ -47,14 +58,19 @@ async function leaseEarly(run: RestoreRun, tenure: Tenure): Promise<void> {
   if (cluster) tenure.lease = await RestoreLease.ofCluster(extended(run, { cluster }), run.stack);
 }
 
-/** Its requests outlast a broken connection, also the first one with the credentials of a new state. */
-async function dataContextOf(run: RestoreRun, tenure: Tenure): Promise<DataContext> {
-  const { cluster, resources } = await run.administrator();
+async function awaitApi(run: RestoreRun): Promise<void> {
+  const { cluster } = await run.administrator();
   await run.wait.until(() => cluster.announce(), {
     what: "the Kubernetes API",
     seconds: 300,
     pollSeconds: 2,
   });
+}
+
+/** Its requests outlast a broken connection, also the first one with the credentials of a new state. */
+async function dataContextOf(run: RestoreRun, tenure: Tenure): Promise<DataContext> {
+  await awaitApi(run);
+  const { cluster, resources } = await run.administrator();
   const lease = (tenure.lease ??= await RestoreLease.ofCluster(
     extended(run, { cluster }),
     run.stack,
@@ -79,56 +95,120 @@ async function prepareState(
   if (isContinued) await importOrphans(run, unfinished);
 }
 
+const namesOf = (nodes: readonly DeployedNode[]): readonly string[] =>
+  nodes.map(({ name }) => name);
+
+interface Rejoined {
+  readonly silent: readonly SilentNode[];
+  readonly hasNewMachines: boolean;
+}
+
+/**
+ * Brings the survivors into the cluster, once it has its control planes.
+ *
+ * @param unreachable those that the plan was deployed without
+ * @throws Error if no application can start without the silent ones
+ */
+async function rejoin(
+  run: RestoreRun,
+  nodes: NodeContext,
+  plan: Plan,
+  survivors: readonly DeployedNode[],
+  unreachable: readonly DeployedNode[],
+): Promise<Rejoined> {
+  if (survivors.length === 0) return { silent: [], hasNewMachines: false };
+  await awaitApi(run);
+  const left = await awaitAnswers(nodes, unreachable);
+  const hasNewMachines =
+    left.length < unreachable.length && (await createMachines(run, plan, namesOf(left)));
+  const responding = survivors.filter((node) => !left.includes(node));
+  const missing = await restartSurvivors(nodes, responding);
+  const silent = [
+    ...(await describeSilent(nodes, left, true)),
+    ...(await describeSilent(nodes, missing, true)).map((one) => ({ ...one, wasRestarted: true })),
+  ];
+  const unjoined = silent.filter(({ hasJoined }) => !hasJoined);
+  const problems = indispensableNodes(run, unjoined);
+  if (problems.length > 0) throw new Error(problems.join("\n"));
+  process.env[unjoinedVariable] = unjoined.map(({ node }) => node.name).join();
+  return { silent, hasNewMachines };
+}
+
+interface Outcome extends DataResult {
+  readonly holds: readonly Hold[];
+}
+
+const hasEnded = ({ failures, holds }: Outcome): boolean => failures.length + holds.length === 0;
+
 async function bringBack(
   run: RestoreRun,
   journal: RestoreJournal,
   tenure: Tenure,
-): Promise<DataResult> {
+): Promise<Outcome> {
   const { progress } = run;
   const { recovery, isNewCluster, lostNodes, movedFrom } = journal;
-  const hold = async (): Promise<void> => {
+  const hold = async (nodes: NodeContext, silent: readonly SilentNode[]) => {
     const context = await dataContextOf(run, tenure);
     refuseOutdated(journal, (await RestoreRecord.read(context.cluster))?.recovery.id, run.stack);
+    const holds = [
+      ...diskHolds(run, recovery.undecidedDisks),
+      ...(await holdsOfSilent(nodes, recovery, silent, true)),
+    ];
     await progress.phase("holding back what lacks its data", () =>
-      holdBack(context, recovery, run.progress.say),
+      holdBack(context, recovery, run.progress.say, holds),
     );
+    return holds;
   };
   const earlier = tenure.lease && (await RestoreRecord.read((await run.administrator()).cluster));
   // The program then creates the claims again that the owner has deleted.
   if (earlier?.differing.length) await recordReboundClaims(run, recovery.volumes);
   const first = await checkedPlan(run, movedFrom === undefined);
-  const hasNewMachines = await untilMounted(run, recovery.newDataDisks ?? [], async () => {
+  const survivors = await survivorsOf(run, journal);
+  const unreachable = survivors ? await unreachableOf(survivors.context, survivors.nodes) : [];
+  let holds: readonly Hold[] = [];
+  const hasCreated = await untilMounted(run, recovery.newDataDisks ?? [], async () => {
     if (!isNewCluster) {
-      const nodes = await nodesOf(run);
+      const nodes = survivors?.context ?? (await nodesOf(run));
       await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));
-      await hold();
+      holds = await hold(nodes, await describeSilent(nodes, unreachable, true));
     }
     await removeLostEntries(run, lostNodes);
-    return createMachines(run, first);
+    return createMachines(run, first, namesOf(unreachable));
   });
-  if (hasNewMachines) await saveProgress(run);
+  if (hasCreated) await saveProgress(run);
   await writeCredentials(run);
   const nodes = await nodesOf(run);
-  if (isNewCluster) await hold();
-  if (isNewCluster && lostNodes.length > 0) await restartSurvivors(nodes, lostNodes);
-  if (isNewCluster) await releaseDisks(nodes, recovery.volumes);
-  const plan = hasNewMachines ? await checkedPlan(run, false) : first;
+  const { silent, hasNewMachines } = await rejoin(
+    run,
+    nodes,
+    first,
+    survivors?.nodes ?? [],
+    unreachable,
+  );
+  if (isNewCluster || unreachable.length + silent.length > 0) holds = await hold(nodes, silent);
+  await releaseDisks(nodes, recovery.volumes, holds);
+  const isOutdated = hasCreated || hasNewMachines || unjoinedNodes().length > 0;
+  const plan = isOutdated ? await checkedPlan(run, false) : first;
   const context = await dataContextOf(run, tenure);
   if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
-  const deployer = engineDeployer(run, plan);
-  const result = await restoreData(context, deployer, { progress, ...momentOptionsOf(run) });
-  if (result.failures.length === 0) await recordReboundClaims(run, recovery.volumes);
-  return result;
+  const blocked = blockedBy(holds, plan, run.settings);
+  const options = { progress, holds: blocked.holds, ...momentOptionsOf(run) };
+  const result = await restoreData(context, engineDeployer(run, plan, blocked.urns), options);
+  const outcome = { ...result, holds: blocked.holds };
+  if (hasEnded(outcome)) await recordReboundClaims(run, recovery.volumes);
+  return outcome;
 }
 
-function failureText(again: string, { failures }: DataResult): string {
+function failureText(again: string, { failures, holds }: Outcome): string {
   const skippable = failures.map(({ name }) => name).filter(Boolean);
+  const fix = `Fix: correct the cause, and run '${again}'${skippable.length > 0 ? `. To start one without the data that it lacks, add --skip ${skippable.length > 1 ? "<name>" : skippable.join()}` : ""}`;
   return [
     "The restore has not ended. An application stays stopped until its data is back.",
+    ...holds.map((hold) => indented(holdText(hold))),
     ...failures.map(({ name, cause }) =>
       indented(`${name || "the deployment"}:\n${indented(cause)}`),
     ),
-    `Fix: correct the cause, and run '${again}'${skippable.length > 0 ? `. To start one without the data that it lacks, add --skip ${skippable.length > 1 ? "<name>" : skippable.join()}` : ""}`,
+    ...(failures.length > 0 ? [fix] : []),
   ].join("\n");
 }
 
@@ -152,7 +232,7 @@ export async function carryOut(
   const { movedFrom, recovery } = journal;
   const again = `hybrid restore --stack ${stack}`;
   let run = opened;
-  let outcome: DataResult;
+  let outcome: Outcome;
   const tenure: Tenure = {};
   // The program refuses every other deployment meanwhile.
   process.env[restoreVariable] = "true";
@@ -162,7 +242,7 @@ export async function carryOut(
     if (isContinued || !journal.isNewCluster) await leaseEarly(run, tenure);
     await prepareState(run, journal, isContinued);
     outcome = await bringBack(run, journal, tenure);
-    if (movedFrom !== undefined && outcome.failures.length === 0) await takeOverDns(run, movedFrom);
+    if (movedFrom !== undefined && hasEnded(outcome)) await takeOverDns(run, movedFrom);
   } catch (error) {
     if (error instanceof LeaseError) throw error;
     // A locked state has no backup. The next run takes it.
@@ -175,9 +255,10 @@ export async function carryOut(
     });
   } finally {
     Reflect.deleteProperty(process.env, restoreVariable);
+    Reflect.deleteProperty(process.env, unjoinedVariable);
     await tenure.lease?.release();
   }
-  const isComplete = outcome.failures.length === 0;
+  const isComplete = hasEnded(outcome);
   if (isComplete) removeJournal(run);
   // The lost nodes have not responded, and the firewall is not the cause.
   takeFailedConnections();

@@ -46,14 +46,22 @@ export async function guardRestore(run: RestoreRun, plan: Plan): Promise<void> {
   await run.terminal.requireConsent(`${question} this to the stack ${run.stack}?`, run.consent);
 }
 
-const isDue = (resource: PlannedResource): boolean =>
-  isOfMachines(resource) && resource.action !== "delete";
+type IsDue = (resource: PlannedResource) => boolean;
+
+/** @param silent the nodes that cannot take their machine configs */
+const dueWithout =
+  (silent: readonly string[]): IsDue =>
+  (resource) => {
+    const { type, name, action } = resource;
+    const isUnreachable = type === resourceType.configurationApply && silent.includes(name);
+    return isOfMachines(resource) && action !== "delete" && !isUnreachable;
+  };
 
 /**
  * The options that limit a deployment to the machines. With `--target`, the engine fails at each pending deletion that
  * depends on a target. A deletion can need the Kubernetes API, so `--exclude` leaves it to a later deployment.
  */
-function machineScope({ resources }: Plan): readonly string[] {
+function machineScope({ resources }: Plan, isDue: IsDue): readonly string[] {
   const others = resources.filter((resource) => !isDue(resource));
   if (!others.some(isReplacedOrDeleted))
     return resources.filter(isDue).flatMap(({ urn }) => ["--target", urn]);
@@ -63,12 +71,22 @@ function machineScope({ resources }: Plan): readonly string[] {
   return [...patterns, ...urns].flatMap((urn) => ["--exclude", urn]);
 }
 
-/** Creates the missing machines, and lets them join. @returns whether there was anything to do */
-export async function createMachines(run: RestoreRun, plan: Plan): Promise<boolean> {
+/**
+ * Creates the missing machines, and lets them join.
+ *
+ * @param silent the surviving nodes that do not respond
+ * @returns whether there was anything to do
+ */
+export async function createMachines(
+  run: RestoreRun,
+  plan: Plan,
+  silent: readonly string[] = [],
+): Promise<boolean> {
   const { progress, interruption } = run;
+  const isDue = dueWithout(silent);
   if (plan.resources.filter(isDue).every(({ action }) => action === "same")) return false;
   interruption.throwIfAborted();
-  const args = ["up", "--yes", "--skip-preview", ...machineScope(plan)];
+  const args = ["up", "--yes", "--skip-preview", ...machineScope(plan, isDue)];
   const result = await progress.phase("creating the machines", () => runEngine(run, args));
   if (result.code !== 0) throw new Error(engineFailure("up", result, run));
   return true;

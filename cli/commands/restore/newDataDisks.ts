@@ -3,10 +3,11 @@ import { machineKeysOf } from "../../../config/deployed/state/nodes";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { isOwnMachineUrn } from "../../../config/base/pulumi/resourceTypes";
 import { NotYet } from "../../base/wait";
+import { cordonNodes, uncordonNodes } from "../../deploy/nodes/cordons";
 import { inputsOf, outputsOf, type Resource, resourceNameOf } from "../../stack/state/resources";
 import { withResources } from "../../stack/state/stateEdits";
 import { Machines } from "../../stack/vendors/machines";
-import type { RestoreRun } from "./context";
+import { nodesOf, type RestoreRun } from "./context";
 
 /* A node that runs takes a new `dataDisk` in place of a dead one. Talos partitions it without a reboot. */
 
@@ -45,11 +46,9 @@ export async function untilMounted<Result>(
   configure: () => Promise<Result>,
 ): Promise<Result> {
   if (names.length === 0) return configure();
-  const { cluster, resources } = await run.administrator();
-  const cordon = (name: string, unschedulable: boolean): Promise<unknown> =>
-    cluster.patch(`/api/v1/nodes/${name}`, { spec: { unschedulable } });
-  for (const name of names) await cordon(name, true);
-  const [result, machines] = [await configure(), new Machines(run, resources)];
+  const nodes = await nodesOf(run);
+  await cordonNodes(nodes, names, "new-disk");
+  const [result, machines] = [await configure(), new Machines(run, nodes.resources)];
   for (const node of machinesNamed(run, names)) {
     const look = async (): Promise<NotYet | undefined> => {
       const answer = await machines.read(node.address);
@@ -58,7 +57,7 @@ export async function untilMounted<Result>(
     };
     const [what, fix] = [`the new disk of ${node.name}`, "restart the machine"];
     await run.wait.until(look, { what, fix, seconds: 600, pollSeconds: 2 });
-    await cordon(node.name, false);
+    await uncordonNodes(nodes, [node.name], "new-disk");
   }
   return result;
 }

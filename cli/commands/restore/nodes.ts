@@ -1,12 +1,17 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
 import type { JsonObject } from "../../../config/base/json";
+import type { Hold } from "../../backups/loss/record";
 import { forgetAttachment, settleAttachments } from "../../deploy/nodes/attachments";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { waitForNodes } from "../../deploy/nodes/health";
 import { runsTalos } from "../../deploy/nodes/liveness";
 import { machineOf } from "../../deploy/nodes/machine";
 import { talosctl } from "../../deploy/nodes/programs";
-import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
+import {
+  compareAttachments,
+  type Difference,
+  sitesWithDisks,
+} from "../../health/doctor/attachments";
 import { attachmentsPath, nameOf, namespaceOf, nodeNameOf } from "../../stack/cluster/objects";
 
 async function removeMember(context: NodeContext, name: string): Promise<void> {
@@ -55,27 +60,28 @@ export async function removeLostNodes(
   }
 }
 
-/** A kubelet registers only at its start, and a surviving worker still runs the pods of the former cluster. */
-export async function restartSurvivors(
-  context: NodeContext,
-  lostNodes: readonly string[],
-): Promise<void> {
-  const registered = (await context.cluster.list("/api/v1/nodes")).map(nameOf);
-  for (const node of context.nodes) {
-    if (node.role === "controlplane" || [...lostNodes, ...registered].includes(node.name)) continue;
-    context.progress.say(`restarting ${node.name}, which joins the new cluster`);
-    await talosctl(context, node, ["reboot", "--wait=false"]);
-  }
-}
-
-/** A new cluster has no record through which a driver would take a disk from a survivor. @param volumes those of the plan */
+/**
+ * A new cluster has no record through which a driver would take a disk from a survivor.
+ *
+ * @param volumes those of the plan
+ * @param holds the disks of their claims and nodes stay attached
+ */
 export async function releaseDisks(
   context: NodeContext,
   volumes: readonly JsonObject[],
+  holds: readonly Hold[],
 ): Promise<void> {
   if (volumes.length === 0) return;
+  const isHeld = ({ claim, holder }: Difference): boolean =>
+    holds.some(
+      ({ node, claims }) => claims.includes(claim) || (node && node === holder?.node?.name),
+    );
   for (const site of sitesWithDisks(context.settings)) {
     const differences = await compareAttachments(context, context.cluster, site, volumes);
-    await settleAttachments(context, site, differences);
+    await settleAttachments(
+      context,
+      site,
+      differences.filter((difference) => !isHeld(difference)),
+    );
   }
 }

@@ -139,7 +139,7 @@ export const erasureNotes = (
 export function assumptionNotes(
   views: readonly MachineView[] = [],
   claims: readonly Json[],
-  existing: readonly string[],
+  lostClaims: readonly string[],
 ): readonly string[] {
   const unplaced = claims
     .filter(
@@ -147,7 +147,8 @@ export function assumptionNotes(
         textAt(claim, "spec", "storageClassName") === machineStorageClass &&
         !machineOfClaim(views, claim),
     )
-    .map(qualifiedName);
+    .map(qualifiedName)
+    .filter((name) => lostClaims.includes(name));
   const keepers = views.filter(({ volumes }) => volumes.length > 0).map(({ node }) => node.name);
   return [
     ...(unplaced.length > 0 && keepers.length > 0
@@ -162,12 +163,6 @@ export function assumptionNotes(
           view,
           claims.filter((claim) => machineOfClaim(views, claim) === view),
         ),
-      ),
-    ...views
-      .filter(({ node, answer }) => "cause" in answer && existing.includes(node.name))
-      .map(
-        ({ node: { name } }) =>
-          `${name} does not answer, as a worker without a control plane. If it will never return, answer no, and add --lost ${name}.`,
       ),
   ];
 }

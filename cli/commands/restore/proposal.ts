@@ -12,6 +12,8 @@ import { indented } from "../../deploy/up/context";
 import { needsSnapshot } from "../../deploy/up/snapshot";
 import type { RestoreRun } from "./context";
 import { recoveryText } from "../../backups/recovery/text";
+import type { Outlook } from "./outlook";
+import { stateOf } from "./silentNodes";
 import { editLines, type StackEdits } from "./stackEdits";
 
 /** What the owner confirms. */
@@ -50,9 +52,12 @@ function costLine(settings: Settings, created: readonly string[]): string {
 export function proposalText(
   { stack, settings }: Pick<RestoreRun, "stack" | "settings">,
   { journal, edits, created, notes, pending }: Proposal,
+  outlook: Outlook = { silent: [], paragraphs: [] },
 ): string {
   const { nodes, sites } = settings;
   const rows = nodes.map((node) => {
+    const silent = outlook.silent.find((survivor) => survivor.node.name === node.name);
+    if (silent) return [node.name, "stays", stateOf(silent)];
     if (!created.includes(node.name))
       return [
         node.name,
@@ -73,6 +78,7 @@ export function proposalText(
   return [
     `\nMachines\n${table(rows)}`,
     recoveryText(journal.recovery).trim(),
+    ...outlook.paragraphs,
     ...titledTable(
       `The restore also deploys Pulumi.${stack}.yaml, whose applications differ from the deployed ones`,
       pending.map((line) => [line]),

@@ -1,7 +1,8 @@
 import path from "node:path";
 import { messageOf } from "../../../config/base/messageOf";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
-import { readJournal, writeJournal } from "../../backups/loss/journal";
+import { readJournal, type RestoreJournal, writeJournal } from "../../backups/loss/journal";
+import { RestoreRecord, steps } from "../../backups/loss/record";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
 import { findProject } from "../../deploy/interview/project";
 import { printStatus } from "../../health/status/printStatus";
@@ -12,6 +13,7 @@ import { undeployedFaults } from "../../stack/settings";
 import { wantedOf } from "../../stack/wantedSettings";
 import {
   invocationAt,
+  nodesOf,
   openStack,
   refuseRestore,
   type RestoreInvocation,
@@ -23,6 +25,7 @@ import { decide } from "./decisions";
 import { carryOut } from "./execute";
 import { askAboutExport, refuseIdleExport } from "./lostExport";
 import { proposeMove } from "./move/move";
+import { outlookOf } from "./outlook";
 import { continueInProject, ensureProject } from "./project";
 import { proposalText } from "./proposal";
 import { checkSkipped } from "./skipped";
@@ -89,6 +92,18 @@ async function reportNoLoss(context: RestoreRun, { doubts }: NoLoss): Promise<nu
   return doubts.length === 0 ? code : exitCodes.incomplete;
 }
 
+/** The choice of a disk changes the plan. A new plan builds on the record, so that must exist. */
+async function awaitsDisks(
+  target: RestoreInvocation,
+  { recovery: { id, undecidedDisks = [] } }: RestoreJournal,
+): Promise<boolean> {
+  if (undecidedDisks.length === 0) return false;
+  const record = await nodesOf(await openStack(target))
+    .then(({ cluster }) => RestoreRecord.read(cluster))
+    .catch(() => undefined);
+  return record?.recovery.id === id && record.has(steps.flux);
+}
+
 export async function run(typed: RestoreInvocation): Promise<number> {
   refuseIdleOptions(typed);
   requestedTime(typed);
@@ -118,7 +133,7 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   }
 
   const journal = readJournal(target);
-  if (journal !== undefined && !options.planAgain) {
+  if (journal !== undefined && !options.planAgain && !(await awaitsDisks(target, journal))) {
     checkSkipped(journal.recovery, options.skip);
     refuseIdleExport(located, journal);
     const continued = await openStack(target);
@@ -126,6 +141,8 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     terminal.print(
       `An earlier restore has not ended. This command continues its plan${options.at ? ", whatever --at says" : ""}.\nFinished parts are not written again. After a further loss, add --plan-again.\n\n${recoveryText(decided.recovery)}\n`,
     );
+    for (const paragraph of (await outlookOf(continued, decided, true)).paragraphs)
+      terminal.print(`${paragraph}\n`);
     for (const warning of unmetNeeds(continued, journal.recovery)) terminal.print(warning);
     refuseRestore(unfitClaims(continued.settings, journal.recovery.volumes));
     await terminal.requireConsent(
@@ -155,7 +172,8 @@ export async function run(typed: RestoreInvocation): Promise<number> {
     ]),
   ];
   proposed = await decide(opened, planned, proposed, proposed.recovery.id === proposed.follows);
-  planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }));
+  const outlook = await outlookOf(planned, proposed, false);
+  planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }, outlook));
   await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,
     planned.consent,

@@ -2,15 +2,15 @@ import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
 import { withDeployedDatabases } from "../../../config/deployed/state/databases";
 import type { Change } from "../../../config/problems/fix";
 import { type JsonObject, textAt } from "../../../config/base/json";
-import { isOwnMachine, topologyOf } from "../../../config/model/nodes/topology";
+import { isOwnMachine, majorityOf, topologyOf } from "../../../config/model/nodes/topology";
 import { formatValue } from "../../../config/problems/problem";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readParsedStack } from "../../../config/file/stackFile";
 import { features } from "../../../features";
 import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
-import type { Loss } from "../../backups/loss/loss";
-import { RestoreRecord, steps } from "../../backups/loss/record";
+import { claimOfVolume, type Loss } from "../../backups/loss/loss";
+import { type Recovery, RestoreRecord, steps } from "../../backups/loss/record";
 import { UsageError } from "../../base/command/exitCodes";
 import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
 import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
@@ -18,13 +18,23 @@ import { runsTalos } from "../../deploy/nodes/liveness";
 import { refuseDuringDestruction } from "../../stack/state/destruction";
 import { without } from "../../deploy/removal/stateEdits";
 import { canAsk } from "../../deploy/up/context";
+import { nameOf, qualifiedName } from "../../stack/cluster/objects";
 import { outputsOf, type Resource } from "../../stack/state/resources";
 import { bucketContextOf } from "../../backups/recovery/context";
-import { nodesOf, openStack, refuseRestore, type RestoreRun, timeLimitOf } from "./context";
+import {
+  momentOptionsOf,
+  nodesOf,
+  openStack,
+  refuseRestore,
+  type RestoreRun,
+  timeLimitOf,
+} from "./context";
 import { planRecovery } from "../../backups/recovery/plan";
 import { disksAfter, unboundNote, withUnfinished } from "./data/secondLoss";
 import { formerStorage, liveStorage } from "../../backups/recovery/storage";
+import { chooseDisks, withUndecided } from "./diskChoice";
 import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
+import { diskHolds, holdText } from "./holds";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
 import { withDataDisks } from "./newDataDisks";
@@ -39,6 +49,7 @@ import {
   type Evidence,
   isListed,
   isMachine,
+  type JudgedNode,
   lossRunbook,
   lostNodesOf,
   type Verdict,
@@ -80,11 +91,12 @@ async function adminAddressChange(
   return [{ path: `network.adminCidrs[${adminCidrs.length}]`, value: `${address}/32` }];
 }
 
-/** The settings that the lost resources have implied, or that name one of them. */
+/** The settings that the lost resources have implied, or that name a lost or silent node. */
 function impliedChanges(
   { directory, stack, settings }: RestoreRun,
   resources: readonly Resource[],
   verdict: Verdict,
+  silent: readonly string[],
 ): readonly Change[] {
   if (verdict.isNewCluster) {
     const { sections } = readParsedStack(directory, stack, features);
@@ -95,9 +107,10 @@ function impliedChanges(
       ...withKeptVersions(settings.apps, readState).kept,
     ];
   }
-  const [lost, names] = [lostNodesOf(verdict), topologyOf(settings).api.map(({ name }) => name)];
-  const value = names.find((name) => !lost.includes(name));
-  return value && lost.includes(settings.cluster.apiThrough ?? names[0] ?? "")
+  const absent = [...lostNodesOf(verdict), ...silent];
+  const names = topologyOf(settings).api.map(({ name }) => name);
+  const value = names.find((name) => !absent.includes(name));
+  return value && absent.includes(settings.cluster.apiThrough ?? names[0] ?? "")
     ? [{ path: "cluster.apiThrough", value }]
     : [];
 }
@@ -126,36 +139,67 @@ function notesOf(
 interface DataSurvey extends DiskFates, Pick<Loss, "storage">, Pick<RestoreJournal, "follows"> {
   /** Of a restore that has not ended. */
   readonly unfinished?: RestoreRecord | undefined;
+  /** The names of the PersistentVolumes of a cluster that runs. */
+  readonly liveVolumes: readonly string[];
 }
 
-async function surveyData(
+async function surveyNewCluster(
   run: RestoreRun,
   { resources, views }: Evidence,
-  verdict: Verdict,
 ): Promise<DataSurvey> {
-  if (verdict.isNewCluster) {
-    const storage = await formerStorage(
-      bucketContextOf(run, resources),
-      resources,
-      timeLimitOf(run),
-    );
-    const fatesOf = (claims: readonly JsonObject[]): DiskFates => disksOfNewCluster(claims, views);
-    return { storage, ...disksAfter(readJournal(run)?.recovery, storage.claims, fatesOf) };
-  }
+  const earlier = readJournal(run)?.recovery;
+  const former = await formerStorage(bucketContextOf(run, resources), resources, timeLimitOf(run));
+  const storage = withUndecided(former, earlier?.undecidedDisks ?? [], true);
+  const fatesOf = (claims: readonly JsonObject[]): DiskFates =>
+    disksOfNewCluster(claims, views, run.settings, earlier?.volumes);
+  return { storage, liveVolumes: [], ...disksAfter(earlier, storage.claims, fatesOf) };
+}
+
+/** @param silent the nodes that do not respond. Their volumes stay as they are */
+async function surveyLiveCluster(
+  run: RestoreRun,
+  { resources }: Evidence,
+  verdict: Verdict,
+  silent: readonly string[],
+): Promise<DataSurvey> {
   const { cluster } = await nodesOf(run);
-  const storage = await liveStorage(cluster);
+  const record = await RestoreRecord.read(cluster);
+  const unfinished = record?.has(steps.end) ? undefined : record;
+  const undecided = unfinished?.recovery.undecidedDisks ?? [];
+  const storage = withUndecided(await liveStorage(cluster), undecided, false);
   const volumes = await cluster.list("/api/v1/persistentvolumes");
   // After the claims: the disk of a new claim would be missing in an earlier list.
+  const views = await askVendors(run, resources);
+  const machines = (views.machines ?? []).filter(({ node }) => !silent.includes(node.name));
   const disks = disksOfLiveCluster(
     storage.claims,
     volumes,
-    await askVendors(run, resources),
+    { ...views, machines },
+    run.settings,
     lostNodesOf(verdict),
+    undecided.map(({ claim }) => qualifiedName(claim)),
   );
-  const record = await RestoreRecord.read(cluster);
-  const unfinished = record?.has(steps.end) ? undefined : record;
-  return { storage, ...disks, follows: record?.recovery.id, unfinished };
+  const liveVolumes = volumes.map(nameOf);
+  return { storage, ...disks, liveVolumes, follows: record?.recovery.id, unfinished };
 }
+
+function silenceDoubt({ name, isOwnMachine: isOwn }: JudgedNode): string {
+  const otherwise = isOwn
+    ? `If it will never return, add --lost ${name}`
+    : `Otherwise: ${lossRunbook}#a-machine-is-broken`;
+  return `${name}: ${isOwn ? "" : "exists, but "}does not respond, which is no loss. Fix: start it, and check that this machine reaches it. ${otherwise}`;
+}
+
+/** A restore goes on without silent nodes, unless etcd needs them: for its quorum, or to change its members. */
+function isEtcdAtStake({ nodes }: Verdict, silent: readonly JudgedNode[]): boolean {
+  const members = nodes.filter(({ role }) => role === "controlplane");
+  const silentMembers = members.filter((node) => silent.includes(node)).length;
+  const hasQuorum = members.length - silentMembers >= majorityOf(members);
+  return silentMembers > 0 && (!hasQuorum || members.some(({ fate }) => fate === "lost"));
+}
+
+const claimsOf = ({ undecidedDisks = [] }: Pick<Recovery, "undecidedDisks">): string =>
+  undecidedDisks.map(({ claim }) => qualifiedName(claim)).join();
 
 async function propose(
   run: RestoreRun,
@@ -167,25 +211,22 @@ async function propose(
   const { isNewCluster, nodes } = verdict;
   const lostNodes = lostNodesOf(verdict);
   const existing = nodes.filter(({ fate }) => fate === "exists").map(({ name }) => name);
-  // Without a control plane, the certificate of a worker's Talos API expires within a day.
-  const silent = existing
-    .filter((name) => !isNewCluster && !responding.includes(name))
-    .map(
-      (name) =>
-        `${name}: exists, but does not respond. Fix: start it, and check that this machine reaches it. Otherwise: ${lossRunbook}#a-machine-is-broken`,
-    );
-  const doubts = [...verdict.doubts, ...silent];
+  const silent = nodes.filter(({ name }) => existing.includes(name) && !responding.includes(name));
+  const ofSilent = silent.map(silenceDoubt);
   const hasLoss = lostNodes.length > 0 || isNewCluster;
+  const mustWait = verdict.doubts.length > 0 || isEtcdAtStake(verdict, silent);
+  // Without a control plane, the certificate of a worker's Talos API expires within a day.
+  const doubts = mustWait ? [...verdict.doubts, ...(isNewCluster ? [] : ofSilent)] : [];
   refuseRestore([...verdict.refusals, ...(hasLoss ? doubts : [])]);
-  if (doubts.length > 0) return { doubts };
+  if (mustWait) return { doubts };
 
-  const {
-    unfinished,
-    follows,
-    doubts: ofDisks,
-    harmless = [],
-    ...ofClaims
-  } = await surveyData(run, evidence, verdict);
+  const silentNames = silent.map(({ name }) => name);
+  const survey = await run.progress.phase("looking for disks", () =>
+    isNewCluster
+      ? surveyNewCluster(run, evidence)
+      : surveyLiveCluster(run, evidence, verdict, silentNames),
+  );
+  const { unfinished, follows, doubts: ofDisks, harmless = [], storage } = survey;
   // The state of an unfinished restore can lack applications, and have shares that are half filled.
   const earlier = unfinished?.recovery ?? readJournal(run)?.recovery;
   const isSettled = earlier === undefined;
@@ -197,18 +238,27 @@ async function propose(
   const newDataDisks = (views.machines ?? []).flatMap((one) =>
     one.hasNewDisk ? one.node.name : [],
   );
-  const [data, blocking] = [{ ...ofClaims, shares }, [...ofDisks, ...refusals]];
+  const blocking = [...ofDisks, ...refusals];
+  const confirm = blocking.length === 0 ? momentOptionsOf(run).confirm : undefined;
+  const disks = await chooseDisks(survey, storage, confirm);
+  const { lostClaims, volumes, undecided: undecidedDisks } = disks;
+  const data = { storage, lostClaims, volumes, shares };
   const hasLostData =
-    data.lostClaims.length + newDataDisks.length > 0 || Object.values(shares).includes("lost");
-  if (!hasLoss && !unfinished && (blocking.length > 0 || !hasLostData))
-    return { doubts: [...blocking, ...harmless, ...ofShares] };
+    lostClaims.length + volumes.length + newDataDisks.length > 0 ||
+    Object.values(shares).includes("lost");
+  if (!hasLoss && !unfinished && (blocking.length > 0 || !hasLostData)) {
+    const ofChoices = diskHolds(run, undecidedDisks).map(holdText);
+    return { doubts: [...ofSilent, ...blocking, ...ofChoices, ...harmless, ...ofShares] };
+  }
   const lost = lostResourcesOf(resources, verdict, views);
   const created = run.settings.nodes
     .map(({ name }) => name)
     .filter((name) => !existing.includes(name));
   refuseRestore([
     ...blocking,
-    ...(await unmetRequirements(run, created, views)),
+    ...(await run.progress.phase("checking the requirements", () =>
+      unmetRequirements(run, created, views),
+    )),
     ...refusedEdits(
       run,
       withDataDisks(
@@ -221,20 +271,32 @@ async function propose(
   const changes = [
     ...edits.changes,
     ...endedPrices(run.settings, created),
-    ...impliedChanges(run, resources, verdict),
+    ...impliedChanges(run, resources, verdict, silentNames),
+    ...disks.changes,
     ...(await adminAddressChange(run, lost)),
   ];
-  const planned = await planRecovery(
-    bucketContextOf(run, resources),
-    { ...data, isNewCluster, at: timeLimitOf(run) },
-    {
+  const loss: Loss = {
+    ...data,
+    isNewCluster,
+    movedClaims: volumes
+      .filter((volume) => survey.liveVolumes.includes(nameOf(volume)))
+      .map(claimOfVolume),
+    undecidedClaims: undecidedDisks.map(({ claim }) => qualifiedName(claim)),
+    // The choice of a disk continues the plan that has left it open.
+    at: timeLimitOf(run) ?? (earlier?.undecidedDisks?.length ? earlier.at : undefined),
+  };
+  const found = await run.progress.phase("looking for backups", () =>
+    planRecovery(bucketContextOf(run, resources), loss, {
       resources,
       skipped: run.options.skip,
       deployedApps: isSettled ? deployedAppsIn(resources) : undefined,
-    },
+    }),
   );
+  const planned = { ...found, undecidedDisks };
+  const hasNews = hasLostData || claimsOf(planned) !== claimsOf(unfinished?.recovery ?? {});
   const continued =
-    unfinished && (hasLostData ? withUnfinished(planned, unfinished) : unfinished.recovery);
+    unfinished &&
+    (hasNews ? withUnfinished(planned, unfinished) : { ...unfinished.recovery, undecidedDisks });
   const recovery = {
     ...(continued ?? planned),
     firstId: earlier?.firstId ?? earlier?.id,
@@ -260,7 +322,7 @@ async function propose(
           `${name} formats its new dataDisk. Never connect the former one again: Talos would use it.`,
       ),
       ...erasureNotes(views.machines, created),
-      ...(isNewCluster ? assumptionNotes(views.machines, data.storage.claims, existing) : []),
+      ...(isNewCluster ? assumptionNotes(views.machines, storage.claims, lostClaims) : []),
       ...(isNewCluster && !isSettled ? [unboundNote] : []),
     ],
     pending: pendingEditsOf(run.settings, resources, recovery),
@@ -296,7 +358,5 @@ export async function surveyLoss(opened: RestoreRun): Promise<Proposal | NoLoss>
   refuseRestore(verdictOf(evidence).refusals);
   const { run, edits } = await askNewAccounts(admitted, former);
   const views = Object.keys(edits.secrets).length > 0 ? await askVendors(run, resources) : former;
-  return progress.phase("looking for disks and backups", () =>
-    propose(run, { ...evidence, views }, edits),
-  );
+  return propose(run, { ...evidence, views }, edits);
 }

@@ -142,9 +142,9 @@ export function verdictOf(evidence: Evidence): Verdict {
   const { views, named } = evidence;
   const judged = judgedNodes(evidence);
   const isNewCluster = judged.every(({ role, fate }) => role !== "controlplane" || fate === "lost");
-  // Without a control plane, the Talos API of a worker stops within a day.
+  // A silent worker holds back only its own applications.
   const nodes = judged.map((node): JudgedNode =>
-    isNewCluster &&
+    node.role === "worker" &&
     node.isOwnMachine &&
     node.fate === "unknown" &&
     !views.machines?.some((one) => one.node.name === node.name && "links" in one.answer)

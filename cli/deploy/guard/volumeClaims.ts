@@ -5,20 +5,23 @@ import { programVolumes, volumeCosts } from "../../../policies/read/volumes/prog
 import { storedResource } from "../../../policies/read/volumes/storedResource";
 import { isRetained, type Plan } from "./plan";
 
-/** The Hetzner volumes that a plan requests from Kubernetes, as the policy pack counts them. */
-export function requestedVolumes(
-  { resources, statedVolumes = [] }: Plan,
+/** The resources of a plan for the readers of the policy pack. */
+export function readableResources(
+  { resources }: Plan,
   moment: "before" | "after",
-): readonly CostItems[] {
+): readonly ReturnType<typeof storedResource>[] {
   const enabled = Object.entries(features).filter(([key]) =>
     resources.some(({ type }) => type === `hybrid:feature:${key}`),
   );
   setEnabledFeatures(
     new Map(enabled.map(([key, { charts }]) => [key, { charts, own: undefined }])),
   );
-  const stored = resources.flatMap((resource) => {
+  return resources.flatMap((resource) => {
     const state = isRetained(resource) ? resource.before : resource[moment];
     return state ? storedResource(resource.urn, state) : [];
   });
-  return volumeCosts(programVolumes(stored, statedVolumes));
 }
+
+/** The Hetzner volumes that a plan requests from Kubernetes, as the policy pack counts them. */
+export const requestedVolumes = (plan: Plan, moment: "before" | "after"): readonly CostItems[] =>
+  volumeCosts(programVolumes(readableResources(plan, moment), plan.statedVolumes ?? []));

@@ -9,16 +9,29 @@ export const restoreVariable = "HYBRID_RESTORE";
 
 export const isRestore = (): boolean => process.env[restoreVariable] === "true";
 
+/** Environment variable in which it lists the surviving nodes that have not joined the new cluster, with commas. */
+export const unjoinedVariable = "HYBRID_RESTORE_UNJOINED";
+
+/** No resource may wait for these nodes. The restore leaves their machine configs out. */
+export const unjoinedNodes = (): readonly string[] =>
+  isRestore() ? (process.env[unjoinedVariable] ?? "").split(",").filter(Boolean) : [];
+
 /** The file with the confirmed plan, in the project. */
 export const journalName = (stack: string): string => `restore.${path.basename(stack)}.json`;
 
-/** For the program: `images` of the plan that it deploys. Empty outside a restore. */
-export function restoredImages(stack: string): JsonObject {
+/** Empty outside a restore. */
+function journalOf(stack: string): JsonObject {
   const file = journalName(stack);
-  return isRestore() && existsSync(file)
-    ? objectAt(tryParseJson(readFileSync(file, "utf8")), "recovery", "images")
-    : {};
+  return isRestore() && existsSync(file) ? objectAt(tryParseJson(readFileSync(file, "utf8"))) : {};
 }
+
+/** For the program: `images` of the plan that it deploys. */
+export const restoredImages = (stack: string): JsonObject =>
+  objectAt(journalOf(stack), "recovery", "images");
+
+/** For the program: whether a restore creates the cluster again. */
+export const restoresNewCluster = (stack: string): boolean =>
+  journalOf(stack)["isNewCluster"] === true;
 
 export const recordName = "hybrid-restore";
 export const recordNamespace = "kube-system";

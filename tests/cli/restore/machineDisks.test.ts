@@ -44,10 +44,14 @@ const claim = {
   metadata: { namespace: "wiki", name: "data" },
   spec: { storageClassName: "machine-volumes", volumeName },
 };
-const { volumes } = disksOfNewCluster([claim], {
-  machines: [{ node, answer: hardware(), volumes: "all" }],
-  silence: {},
-});
+const { volumes } = disksOfNewCluster(
+  [claim],
+  {
+    machines: [{ node, answer: hardware(), volumes: "all" }],
+    silence: {},
+  },
+  settings,
+);
 
 /** A text field of Talos's `FileInfo`: 7 is `error`, and 9 is `relative_name`. */
 const field = (number: number, text: string): Buffer =>
@@ -111,22 +115,22 @@ it.each<[string, MachineAnswer, object, string]>([
   ["no Talos answers", { cause: "no Talos answers", fix: "start it" }, listed, "unknown"],
 ])("reports '%s' as a doubt, and overwrites nothing", async (cause, answer, listing, outcome) => {
   const { views, findings } = await look(answer, listing);
-  expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({
+  expect(disksOfLiveCluster([claim], volumes, views, settings)).toMatchObject({
     lostClaims: [],
     doubts: [expect.stringContaining(`${cause}. These volumes may be lost: wiki/data. Fix: `)],
   });
-  expect(disksOfLiveCluster([claim], volumes, views, [node.name]).doubts).toEqual([]);
-  expect(disksOfNewCluster([claim], views).lostClaims).toEqual([]);
-  expect(assumptionNotes(views.machines, [claim], [node.name])).toEqual([
-    expect.stringContaining("cause" in answer ? "does not answer" : cause),
-  ]);
+  expect(disksOfLiveCluster([claim], volumes, views, settings, [node.name]).doubts).toEqual([]);
+  expect(disksOfNewCluster([claim], views, settings).lostClaims).toEqual([]);
+  expect(assumptionNotes(views.machines, [claim], [])).toEqual(
+    "cause" in answer ? [] : [expect.stringContaining(cause)],
+  );
   expect(findings).toMatchObject([{ outcome, seen: expect.stringContaining(cause) as string }]);
   expect(findings.some(stopsDeployment)).toBe(false);
 });
 
 it("names a missing disk that has no claim", async () => {
   const { views } = await look(running(system), listed);
-  expect(disksOfLiveCluster([], [], views, [])).toMatchObject({
+  expect(disksOfLiveCluster([], [], views, settings)).toMatchObject({
     doubts: [],
     harmless: [expect.stringContaining("is missing. Fix: check the cables")],
   });
@@ -137,7 +141,10 @@ it.each([
   [{ messages: [field(9, ".")] }, ["wiki/data"]],
 ])("has no doubt about a disk that lists its volumes (%#)", async (listing, lostClaims) => {
   const { views, findings } = await look(running(system, data), listing);
-  expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({ lostClaims, doubts: [] });
+  expect(disksOfLiveCluster([claim], volumes, views, settings)).toMatchObject({
+    lostClaims,
+    doubts: [],
+  });
   expect(findings).toMatchObject([{ outcome: "ok" }]);
 });
 
@@ -198,7 +205,7 @@ describe("a new dataDisk", () => {
     async (listing) => {
       const { views, findings } = await look(running(system, blank), listing, erased);
       expect(views.machines).toMatchObject([{ hasNewDisk: true }]);
-      expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({
+      expect(disksOfLiveCluster([claim], volumes, views, settings)).toMatchObject({
         lostClaims: ["wiki/data"],
         doubts: [],
       });
@@ -219,7 +226,7 @@ describe("a new dataDisk", () => {
   ])("confirms no loss %s", async (_, answer, listing, own) => {
     const { views } = await look(answer, listing, own);
     expect(views.machines[0]?.hasNewDisk).toBeUndefined();
-    expect(disksOfLiveCluster([claim], volumes, views, [])).toMatchObject({
+    expect(disksOfLiveCluster([claim], volumes, views, settings)).toMatchObject({
       lostClaims: [],
       doubts: [expect.any(String)],
     });
@@ -250,7 +257,9 @@ describe("encrypted volumes of a machine in maintenance mode", () => {
   it("are neither lost nor bound again with another mainboard, and stop the restore", async () => {
     const { views } = await look(otherBoard, listed, encrypted(mainboardOf(formerBoard)));
     expect(views.machines).toMatchObject([{ volumes: "unknown" }]);
-    expect(disksOfLiveCluster([claim], volumes, views, [node.name]).lostClaims).toEqual([]);
+    expect(disksOfLiveCluster([claim], volumes, views, settings, [node.name]).lostClaims).toEqual(
+      [],
+    );
     expect(findingsOfNew(views.machines, [node.name])).toMatchObject([
       { outcome: "problem", seen: expect.stringContaining("locked") as string },
     ]);

@@ -9,9 +9,12 @@ import { verdictOf } from "../../../cli/commands/restore/verdict";
 import { fatesOf, type Resource } from "../../../cli/stack/state/resources";
 import { type Json, mergeJson } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
+import { parseSettings } from "../../../config/stackSettings";
+import { exampleText } from "../../support/examples";
 import { hardware, machineNode } from "../../support/hardware";
 
 const node = machineNode();
+const settings = { ...parseSettings(exampleText("machine"), "machine"), nodes: [node] };
 const viewsOf = (answer: MachineView["answer"], volumes: MachineView["volumes"] = "unknown") => ({
   machines: [{ node, answer, volumes }],
   silence: {},
@@ -60,11 +63,11 @@ describe("a claim on a machine", () => {
   };
 
   it("is bound to its directory if the partition has survived", () => {
-    expect(disksOfNewCluster([claim], viewsOf(hardware(), "all"))).toMatchObject({
+    expect(disksOfNewCluster([claim], viewsOf(hardware(), "all"), settings)).toMatchObject({
       lostClaims: [],
       volumes: [{ spec: { local: { path: `/var/mnt/volumes/${directory}` } } }],
     });
-    expect(disksOfNewCluster([claim], viewsOf(hardware(), []))).toMatchObject({
+    expect(disksOfNewCluster([claim], viewsOf(hardware(), []), settings)).toMatchObject({
       lostClaims: ["wiki/data"],
       volumes: [],
     });
@@ -72,7 +75,7 @@ describe("a claim on a machine", () => {
 
   it("gets the name of its machine, so that the next restore finds it among several", async () => {
     const patch = jest.fn((_path: string, _body: Json) => Promise.resolve());
-    const { volumes } = disksOfNewCluster([claim], viewsOf(hardware(), "all"));
+    const { volumes } = disksOfNewCluster([claim], viewsOf(hardware(), "all"), settings);
     await nameMachines({ cluster: { patch } } as unknown as DataContext, volumes);
     const [[path, body] = []] = patch.mock.calls;
     const views = ["other", node.name].map((name): MachineView => ({
@@ -89,9 +92,9 @@ describe("a claim on a machine", () => {
     const lostWith = (volumes: MachineView["volumes"]) =>
       disksOfLiveCluster(
         [claim],
-        disksOfNewCluster([claim], viewsOf(hardware(), "all")).volumes,
+        disksOfNewCluster([claim], viewsOf(hardware(), "all"), settings).volumes,
         viewsOf(hardware({ isNode: true }), volumes),
-        [],
+        settings,
       ).lostClaims;
     expect([lostWith([directory]), lostWith("unknown"), lostWith(["other"])]).toEqual([
       [],

@@ -273,9 +273,10 @@ describe("the volume of a share", () => {
   it("is neither deleted by 'replace-node' nor lost with its node", () => {
     const own = { metadata: claimRef, spec: { storageClassName: "shared", volumeName: "static" } };
     expect(localVolumes(node.name, [volume], [])).toEqual([]);
-    expect(disksOfLiveCluster([own], [volume], { silence: {} }, [node.name]).lostClaims).toEqual(
-      [],
-    );
+    expect(
+      disksOfLiveCluster([own], [volume], { silence: {} }, stackWith(onDisk(former)), [node.name])
+        .lostClaims,
+    ).toEqual([]);
   });
 
   it("is not deleted by 'app purge', and keeps its files without its claim", async () => {

@@ -28,24 +28,34 @@ export function programObject(urn: string, type: string, inputs: Json): ProgramO
 
 const inputsOf = ({ after }: PlannedResource): Json => (after?.inputs ?? {}) as Json;
 
-/** @param plan of the whole program. The policy pack has accepted it, and cannot judge a part of it */
-export function engineDeployer(context: UpContext, { resources }: Plan): Deployer {
+/** The Kubernetes resources that a plan creates or changes. */
+export const changedObjects = ({ resources }: Plan): readonly ProgramObject[] =>
+  resources
+    .filter(({ type }) => type.startsWith("kubernetes:"))
+    .filter(({ action }) => !["same", "delete"].includes(action))
+    .map((resource) => programObject(resource.urn, resource.type, inputsOf(resource)));
+
+/**
+ * @param plan of the whole program. The policy pack has accepted it, and cannot judge a part of it
+ * @param blocked the URNs that every deployment leaves out
+ */
+export function engineDeployer(
+  context: UpContext,
+  plan: Plan,
+  blocked: readonly string[] = [],
+): Deployer {
   const { progress, interruption } = context;
   return {
-    objects: resources
-      .filter(
-        ({ type, action }) =>
-          type.startsWith("kubernetes:") && !["same", "delete"].includes(action),
-      )
-      .map((one) => programObject(one.urn, one.type, inputsOf(one))),
-    apps: resources
+    objects: changedObjects(plan),
+    apps: plan.resources
       .filter(({ type }) => type === resourceType.app)
       .map((one) => textAt(inputsOf(one), "app")),
     deploy: async (title, deferred) => {
+      const excluded = [...new Set([...blocked, ...deferred.map(({ urn }) => urn)])];
       const scope =
-        deferred.length === 0
+        excluded.length === 0
           ? policyPack
-          : ["--exclude-dependents", ...deferred.flatMap(({ urn }) => ["--exclude", urn])];
+          : ["--exclude-dependents", ...excluded.flatMap((urn) => ["--exclude", urn])];
       const args = ["up", "--yes", "--skip-preview", "--continue-on-error", ...scope];
       interruption.throwIfAborted();
       const result = await progress.phase(title, () => runEngine(context, args));

@@ -6,6 +6,7 @@ import { RestoreLease } from "../../../backups/loss/lease";
 import type { DataContext } from "../../../backups/loss/loss";
 import {
   dataStep,
+  type Hold,
   type LostStore,
   type LostPart,
   RestoreRecord,
@@ -35,6 +36,8 @@ export interface DataOptions extends Pick<MomentOptions, "confirm"> {
   readonly progress: Progress;
   /** The stores and namespaces that start without the data that they still lack. */
   readonly skipped: readonly string[];
+  /** `holdBack` has had them, and the deployer leaves their objects out. */
+  readonly holds?: readonly Hold[];
 }
 
 export interface DataResult {
@@ -80,7 +83,8 @@ class DataRestore {
     await this.#start();
     // A chart or a StatefulSet creates its claims together with its pods.
     await this.#compare();
-    if (record.isDataBack && [...this.#failures.keys()].every((name) => name === "")) {
+    const hasHolds = (this.options.holds ?? []).length > 0;
+    if (record.isDataBack && !hasHolds && [...this.#failures.keys()].every((name) => name === "")) {
       await keepOptIns(context, record.recovery);
       await nameMachines(context, record.recovery.volumes);
       await record.finish(steps.end);
@@ -113,7 +117,7 @@ class DataRestore {
     // `hybrid app restore` finds only the claims that have opted in.
     await keepOptIns(this.context, record.recovery);
     // The start after the last data is that of `run`.
-    const hasWork = (): boolean => record.waiting.some(({ name }) => !this.#failures.has(name));
+    const hasWork = (): boolean => record.waiting.some(({ name }) => !this.#isStopped(name));
     const start = (): Promise<unknown> =>
       this.#starts(async () => hasWork() && this.#start()).catch(() => undefined);
     void start();
@@ -136,7 +140,7 @@ class DataRestore {
     const { context, record, options } = this;
     // All questions precede the first status line.
     const due = new Map<LostStore, CurrentBackup>();
-    for (const lost of record.stores) {
+    for (const lost of record.stores.filter(({ name }) => !this.#isStopped(name))) {
       await this.#attempt(lost.name, async () => {
         due.set(lost, await currentBackup(context, record, lost, options));
       });
@@ -166,7 +170,7 @@ class DataRestore {
     // A killed run may not have woken the controllers of these namespaces.
     for (const { name } of back.filter((one) => !this.#woken.has(one.name))) await this.#wake(name);
     await this.#attempt("", () => this.#deploy("starting the applications", "pods", held));
-    for (const waiting of back.filter(({ name }) => !this.#failures.has(name)))
+    for (const waiting of back.filter(({ name }) => !this.#isStopped(name)))
       await this.#attempt(waiting.name, () => this.#publishTenant(waiting));
     await this.#attempt("", () => this.#deploy("publishing the applications", "routes", held));
     context.interruption.throwIfAborted();
@@ -175,6 +179,12 @@ class DataRestore {
   async #wake(name: string): Promise<void> {
     await wakeControllers(this.context, name);
     this.#woken.add(name);
+  }
+
+  /** Whether this run does nothing more for a namespace or a store. */
+  #isStopped(name: string): boolean {
+    const { holds = [] } = this.options;
+    return this.#failures.has(name) || holds.some(({ names }) => names.includes(name));
   }
 
   get #held(): readonly string[] {
@@ -277,7 +287,7 @@ class DataRestore {
     });
     const awaited = (waiting.exportsOf ?? []).filter((one) => this.#held.includes(one));
     if (!isSkipped && awaited.length > 0) {
-      const failed = awaited.find((one) => this.#failures.has(one));
+      const failed = awaited.find((one) => this.#isStopped(one));
       if (failed === undefined) return void this.#parked.add(waiting);
       throw new Error(
         `${name}: needs the shared directories. Fix: restore or skip ${failed} first`,
@@ -300,7 +310,7 @@ class DataRestore {
   /** The smallest first. */
   async #namespaces(isDue: (waiting: Waiting) => boolean, afterEach?: () => void): Promise<void> {
     const due = this.record.waiting
-      .filter((one) => isDue(one) && !this.#failures.has(one.name))
+      .filter((one) => isDue(one) && !this.#isStopped(one.name))
       .toSorted((one, other) => bytesOf(one) - bytesOf(other));
     if (due.length === 0) return;
     const title = `restoring ${due.length > width ? `${due.length} applications` : due.map(({ name }) => name).join(", ")}`;

@@ -52,6 +52,8 @@ export function withUnfinished(
   { recovery: earlier, stores, waiting }: Pick<RestoreRecord, "recovery" | "stores" | "waiting">,
 ): Recovery {
   const all = [...waiting, ...next.waiting];
+  const wasUndecided = (earlier.undecidedDisks ?? []).map(({ claim }) => namespaceOf(claim));
+  const pendingStores = [...stores, ...next.stores].map(({ name }) => name);
   const joined = unique(all, ({ name }) => name).map((one) => {
     const both = all.filter(({ name }) => name === one.name);
     const listed = both.flatMap((each) => each.parts);
@@ -66,7 +68,10 @@ export function withUnfinished(
       ...both[0],
       ...one,
       parts: parts.toSorted((a, b) => rank(a) - rank(b)),
-      stores: both.flatMap((each) => each.stores),
+      // Its files get their time only now, so a database that is back counts as one that has survived.
+      stores: both
+        .flatMap((each) => each.stores)
+        .filter((name) => !wasUndecided.includes(one.name) || pendingStores.includes(name)),
     };
   });
   const withWaiting = <One extends Manifest>(
@@ -82,14 +87,19 @@ export function withUnfinished(
       ],
       ({ path }) => path,
     );
+  const judgedAgain = [
+    ...next.claims.map(({ object }) => object),
+    ...(next.undecidedDisks ?? []).map(({ claim }) => claim),
+  ].map(qualifiedName);
   return {
     ...next,
     continues: earlier.id,
     objects: earlier.objects,
     // The end of the restore records their names.
-    volumes: earlier.volumes.filter((volume) =>
-      next.claims.every(({ object }) => qualifiedName(object) !== claimOfVolume(volume)),
-    ),
+    volumes: [
+      ...earlier.volumes.filter((volume) => !judgedAgain.includes(claimOfVolume(volume))),
+      ...next.volumes,
+    ],
     stores: unique([...stores, ...next.stores], ({ name }) => name),
     waiting: joined,
     // A disk that the first restore has created is no survivor.

@@ -129,7 +129,7 @@ export async function proposeMove(old: RestoreRun, stack: string): Promise<Propo
   const recovery = await progress.phase("looking for backups", async () => {
     const [bucket, at] = [bucketContextOf(old, resources), timeLimitOf(old)];
     const storage = await formerStorage(bucket, resources, at);
-    const { lostClaims } = disksOfNewCluster(storage.claims, { silence: {} });
+    const { lostClaims } = disksOfNewCluster(storage.claims, { silence: {} }, settings);
     return planRecovery(
       bucket,
       { isNewCluster: true, storage, lostClaims, volumes: [], shares, at },

@@ -1,0 +1,189 @@
+import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
+import { type Json, type JsonObject, textAt, valueAt } from "../../../config/base/json";
+import { appsIn } from "../../../config/model/apps/resolved";
+import { homeRegion, locationOf } from "../../../config/model/nodes/labels";
+import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
+import {
+  machineProvisioner,
+  machineStorageClass,
+  machineVolumesDirectory,
+  siteOfClass,
+} from "../../../config/model/storage/volumeClasses";
+import type { Change } from "../../../config/problems/fix";
+import type { Settings } from "../../../config/sections/settings";
+import { groupBy } from "../../base/groupBy";
+import { nameOf, namespaceOf, requestedSize } from "../../stack/cluster/objects";
+import { csiDrivers } from "../../stack/vendors/attachedDisks";
+import { isGeneratedName, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import { directoryOf, hasVolume, machineOfClaim, type MachineView } from "./ownMachines";
+import type { HomeDisk, Views } from "./vendors";
+
+/* The disks that are named after the volume of a claim. Each of them can be its disk, or an old copy. */
+
+export interface Namesake {
+  /** Gives it to the claim. */
+  readonly volume: JsonObject;
+  /** Whether the class of the claim creates its disks at this place. */
+  readonly isWhereClassPoints: boolean;
+  /** Why no pod of the claim can mount it, with the fix. */
+  readonly obstacle?: string | undefined;
+  /** The edit of the stack file without which the driver may not attach it. */
+  readonly change?: Change | undefined;
+}
+
+interface DiskSource {
+  readonly storage: string;
+  readonly provisioner: string;
+  /** The key `csi` or `local` of a PersistentVolume. */
+  readonly source: JsonObject;
+  readonly topology: Readonly<Record<string, readonly string[]>>;
+}
+
+const regionKey = "topology.kubernetes.io/region";
+
+export const volumeNameOf = (claim: Json): string => textAt(claim, "spec", "volumeName");
+export const classOf = (claim: Json): string => textAt(claim, "spec", "storageClassName");
+
+/** Any other name was chosen by a person, and may be that of a foreign disk. */
+export const isProvisioned = (claim: Json): boolean => isGeneratedName(volumeNameOf(claim));
+
+const ofDriver = (csi: JsonObject): Pick<DiskSource, "provisioner" | "source"> => ({
+  provisioner: textAt(csi, "driver"),
+  source: { csi: { ...csi, fsType: "ext4" } },
+});
+
+function persistentVolume(
+  claim: Json,
+  { storage, provisioner, source, topology }: DiskSource,
+): JsonObject {
+  const matchExpressions = Object.entries(topology).map(([key, values]) => ({
+    key,
+    operator: "In",
+    values,
+  }));
+  // Without it, the driver ignores the request of `hybrid app purge` to delete the disk.
+  const annotations = { "pv.kubernetes.io/provisioned-by": provisioner };
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: volumeNameOf(claim), annotations },
+    spec: {
+      capacity: { storage },
+      accessModes: valueAt(claim, "spec", "accessModes") ?? ["ReadWriteOnce"],
+      volumeMode: textAt(claim, "spec", "volumeMode") || "Filesystem",
+      persistentVolumeReclaimPolicy: "Retain",
+      storageClassName: classOf(claim),
+      claimRef: { namespace: namespaceOf(claim), name: nameOf(claim) },
+      ...source,
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    },
+  };
+}
+
+function onMachines(claim: Json, { machines = [] }: Views, settings: Settings): Namesake[] {
+  if (classOf(claim) !== machineStorageClass) return [];
+  const own = machineOfClaim(machines, claim);
+  const isListed = ({ volumes }: MachineView): boolean => typeof volumes !== "string";
+  // Without the machine of the claim, one that cannot list its directories may have the real one.
+  const isAnywhere = own === undefined && machines.every(isListed);
+  const { volumesOn } = appsIn(settings).find(({ name }) => name === namespaceOf(claim)) ?? {};
+  return machines
+    .filter((view) => hasVolume(view, claim) && (view === own || isListed(view)))
+    .map(({ node: { name } }) => ({
+      volume: persistentVolume(claim, {
+        storage: requestedSize(claim),
+        provisioner: machineProvisioner,
+        source: { local: { path: `${machineVolumesDirectory}/${directoryOf(claim)}` } },
+        topology: { "kubernetes.io/hostname": [name] },
+      }),
+      isWhereClassPoints: isAnywhere || name === own?.node.name,
+      obstacle:
+        (volumesOn ?? name) === name
+          ? undefined
+          : `${namespaceOf(claim)} runs on ${volumesOn}. Fix: set its 'node' to ${name}`,
+    }));
+}
+
+function atHetzner(claim: Json, { vps }: Views, { nodes, sites }: Settings): Namesake[] {
+  return (vps?.volumes ?? [])
+    .filter((disk) => volumeNameOfDisk(disk) === volumeNameOf(claim))
+    .toSorted((first, second) => first.id - second.id)
+    .map(({ id, size, location: { name: location } }) => {
+      const hasServer = nodes.some(
+        (node) => node.site === "vps" && locationOf(node, sites) === location,
+      );
+      return {
+        volume: persistentVolume(claim, {
+          storage: `${size}Gi`,
+          ...ofDriver({ driver: csiDrivers.vps, volumeHandle: `${id}` }),
+          // The driver's own label has the same value, but a node gets it only when the driver starts.
+          topology: { [regionKey]: [location] },
+        }),
+        isWhereClassPoints: hasServer,
+        obstacle: hasServer
+          ? undefined
+          : `no server is in ${location}. Fix: give a server this 'location'`,
+      };
+    });
+}
+
+const handleOf = ({ volid, isShared, host }: HomeDisk): string =>
+  [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/");
+
+/** The token of the driver has access only to the datastores of the stack file. */
+function accessTo(datastore: string, { sites }: Settings): Change | undefined {
+  const { proxmox } = sites.home;
+  if (Object.values(datastoresByClass(proxmox)).includes(datastore)) return undefined;
+  let key = datastore.toLowerCase().replaceAll(/[^a-z\d]+/g, "-");
+  while (key in proxmox.moreVolumeDatastores) key += "-2";
+  return { path: `sites.home.proxmox.moreVolumeDatastores.${key}`, value: datastore };
+}
+
+function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[] {
+  const { disks = [], guests = [] } = home ?? {};
+  // A VM may have moved to another host.
+  const hosts = [
+    ...proxmoxHosts(settings),
+    ...guests
+      .filter(({ name }) => settings.nodes.some((node) => node.name === name))
+      .map(({ node }) => node),
+  ];
+  const named = disks.filter((disk) => volumeNameOfDisk(disk) === volumeNameOf(claim));
+  // Each host lists the disks of a shared datastore.
+  return [...groupBy(named, handleOf)]
+    .toSorted(([first], [second]) => first.localeCompare(second))
+    .map(([volumeHandle, listings]) => {
+      const [{ volid, size, isShared, host }] = listings;
+      const datastore = volid.slice(0, volid.indexOf(":"));
+      const hasVm = listings.some((listing) => hosts.includes(listing.host));
+      const ofClass = datastoresByClass(settings.sites.home.proxmox)[classOf(claim)];
+      const volumeAttributes = { storage: datastore, cache: "none", ssd: "true" };
+      return {
+        volume: persistentVolume(claim, {
+          storage: `${Math.ceil(size / 2 ** 20)}Mi`,
+          ...ofDriver({ driver: csiDrivers.home, volumeHandle, volumeAttributes }),
+          topology: {
+            [regionKey]: [homeRegion],
+            ...(!isShared && { "topology.kubernetes.io/zone": [host] }),
+          },
+        }),
+        isWhereClassPoints: hasVm && datastore === ofClass,
+        obstacle: hasVm
+          ? undefined
+          : `no VM of the stack can attach it. Fix: give a VM its 'host', or copy the disk to ${hosts[0] ?? "the host of a VM"}`,
+        change: accessTo(datastore, settings),
+      };
+    });
+}
+
+/** In an order that does not depend on that of the vendors' lists. */
+export function namesakesOf(claim: Json, views: Views, settings: Settings): readonly Namesake[] {
+  if (!isProvisioned(claim)) return [];
+  // A class of the owner can belong to either driver.
+  const site = siteOfClass(classOf(claim));
+  return [
+    ...onMachines(claim, views, settings),
+    ...(site === "home" ? [] : atHetzner(claim, views, settings)),
+    ...(site === "vps" ? [] : atProxmox(claim, views, settings)),
+  ];
+}

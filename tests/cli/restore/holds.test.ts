@@ -1,0 +1,206 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { manifestOf } from "../../../cli/backups/loss/manifest";
+import type { Hold, LostClaim, Recovery } from "../../../cli/backups/loss/record";
+import { blockedBy } from "../../../cli/commands/restore/data/blocked";
+import { holdText, type NodeFacts, nodeHolds } from "../../../cli/commands/restore/holds";
+import { indispensableNodes, type SilentNode } from "../../../cli/commands/restore/silentNodes";
+import type { Plan } from "../../../cli/deploy/guard/plan";
+import { partsOfUrn, type Resource } from "../../../cli/stack/state/resources";
+import type { JsonObject } from "../../../config/base/json";
+import { parseState } from "../../../config/base/pulumi/state";
+import { root } from "../../../config/base/root";
+import { databaseLabel } from "../../../config/model/cluster/claimBackups";
+import type { Settings } from "../../../config/sections/settings";
+import { parseSettings } from "../../../config/stackSettings";
+import { features } from "../../../features";
+import { exampleInput } from "../../support/examples";
+import { claim, settingsWith } from "../restoreData/fixtures";
+
+const app = (name: string, more: object = {}) => ({
+  name,
+  image: `ghcr.io/me/${name}:1.0.0`,
+  user: 1_000,
+  site: "home",
+  ...more,
+});
+const apps = [
+  app("notes", { volumes: { "/data": 1 } }),
+  app("photos", { volumes: { "/data": 1 }, database: "postgres" }),
+  app("ledger", { database: { site: "home" } }),
+  app("player", { shared: { "/films": "films" } }),
+  app("web"),
+  app("pinned", { node: "home-1" }),
+  app("shop", { site: "vps", database: "postgres" }),
+];
+const hybrid = exampleInput("hybrid");
+const nodes = hybrid["nodes"] as readonly object[];
+const secondWorker = { ...nodes[3], name: "home-2", address: "192.168.1.12", vmId: 2_102 };
+const stackWith = (...more: object[]): Settings =>
+  settingsWith(apps, {
+    ...hybrid,
+    nodes: [...nodes, ...more],
+    sharedStorage: { server: "192.168.1.5", path: "/export" },
+  });
+/** `home-1` has the third member of Vault and PostgreSQL. */
+const [settings, withOneWorker] = [stackWith({ ...secondWorker, localPathGiB: 0 }), stackWith()];
+
+const volume = (id: string): JsonObject => {
+  const [namespace = "", name = ""] = id.split("/");
+  const csi = { volumeHandle: `home/pve/zfs/${namespace}` };
+  return { spec: { claimRef: { namespace, name }, csi } };
+};
+const ofCluster = (cluster: string, number = 1): JsonObject =>
+  claim(`databases/${cluster}-${number}`, { labels: { [databaseLabel]: cluster } });
+const lost = (object: JsonObject, node: string): LostClaim => ({
+  ...manifestOf(object, "persistentvolumeclaims"),
+  volume: "",
+  node,
+  isReplica: false,
+});
+const waiting = (name: string) => ({ name, parts: [], stores: [], isMatched: false, jobs: [] });
+const recovery: Recovery = {
+  id: "1",
+  isNewCluster: true,
+  volumes: ["notes/data", "photos/data", "databases/ledger-db-1"].map(volume),
+  adopted: [manifestOf(ofCluster("ledger-db"), "persistentvolumeclaims")],
+  stores: [],
+  waiting: [],
+  namespaces: [],
+  claims: [],
+  databases: [],
+  withoutBackup: [],
+};
+
+function silentNode(name: string, more: Partial<SilentNode> = {}): SilentNode {
+  const node = settings.nodes.find((candidate) => candidate.name === name);
+  if (node === undefined) throw new Error(`${name}: is no node`);
+  return { node, title: "VM 2102", isOff: true, hasJoined: false, disks: [], pods: [], ...more };
+}
+
+function holdOf(silent: SilentNode, more: Partial<NodeFacts> = {}, own = settings): Hold {
+  const facts = { recovery, pending: recovery, silent: [silent], claims: [], volumes: [], ...more };
+  const [hold] = nodeHolds({ stack: "main", settings: own }, facts);
+  if (hold === undefined) throw new Error("no hold");
+  return hold;
+}
+
+describe("a survivor that has not joined the new cluster", () => {
+  it("holds back the applications whose disks it has, and names the choices", () => {
+    const hold = holdOf(silentNode("home-2", { disks: ["zfs:notes", "zfs:vm-2102-disk-0"] }));
+    expect(hold.claims).toEqual(["notes/data"]);
+    expect(holdText(hold).split("\n")).toEqual([
+      "home-2 (VM 2102): is switched off",
+      "  These wait, and get no backup meanwhile: notes",
+      "  Fix: start it, and run 'hybrid restore --stack main'.",
+      "    If it will never return, delete it, and add --plan-again.",
+      "    See docs/runbooks/disaster.md#a-survivor-is-off",
+    ]);
+  });
+
+  it("holds back the users of a database whose disk it has", () => {
+    expect(holdOf(silentNode("home-2", { disks: ["zfs:databases"] }))).toMatchObject({
+      names: ["ledger", "ledger-db"],
+      claims: ["databases/ledger-db-1"],
+    });
+  });
+
+  it("holds back each application that may write a database or a share from it, unless it is off", () => {
+    expect(holdOf(silentNode("home-2", { isOff: false })).names).toEqual(["ledger", "player"]);
+    expect(holdOf(silentNode("home-2")).names).toEqual([]);
+  });
+
+  it("holds back the shared PostgreSQL of which it has an instance, and not Vault", () => {
+    const claims = [ofCluster("postgres", 3), claim("vault/data-openbao-2")].map((object) =>
+      lost(object, "home-1"),
+    );
+    expect(holdOf(silentNode("home-1"), { recovery: { ...recovery, claims } }).names).toEqual([
+      "photos",
+      "pinned",
+      "postgres",
+      "shop",
+    ]);
+  });
+
+  it("holds back all of a site that has no other node, and nothing of the other site", () => {
+    expect(holdOf(silentNode("home-1"), {}, withOneWorker).names).toEqual(
+      apps.flatMap(({ name, site }) => (site === "home" ? name : [])).toSorted(),
+    );
+  });
+
+  it("stops the restore only if the platform or Vault cannot run without it", () => {
+    const problems = (...names: string[]) =>
+      indispensableNodes(
+        { stack: "main", settings },
+        names.map((name) => silentNode(name)),
+      ).join();
+    expect([problems("home-1"), problems("vps-1", "home-2")]).toEqual(["", ""]);
+    expect(problems("vps-1", "home-1")).toContain("home-1 (VM 2102): is switched off, and Vault");
+    expect(problems("vps-0", "vps-1")).toContain("and the platform");
+  });
+});
+
+describe("a silent node of the running cluster", () => {
+  const podWith = (namespace: string, claimName: string): JsonObject => ({
+    metadata: { namespace },
+    spec: { volumes: [{ persistentVolumeClaim: { claimName } }] },
+  });
+  const pods = [podWith("notes", "data"), podWith("databases", "postgres-3")];
+  const silent = silentNode("home-1", { isOff: false, hasJoined: true, pods });
+  const claims = [1, 2, 3].map((number) => ofCluster("postgres", number));
+  const namesWith = (...names: string[]): readonly string[] =>
+    holdOf(silent, { claims, pending: { waiting: names.map(waiting), stores: [] } }).names;
+
+  it("holds back only those of its applications that have lost data", () => {
+    expect([namesWith(), namesWith("notes", "web")]).toEqual([[], ["notes"]]);
+  });
+
+  it("holds back no user of a database of which it has one of three instances", () => {
+    expect(namesWith("shop")).toEqual([]);
+  });
+});
+
+describe("the deployment of every feature without the only worker at home", () => {
+  const recorded = (file: string): string =>
+    readFileSync(path.join(root, "tests/compatibility/50898b88", file), "utf8");
+  const own = parseSettings(recorded("Pulumi.prod.yaml"), "prod", undefined, undefined, features);
+  const node = "talos-pve-worker-0";
+  /** As the program declares them in that restore. */
+  const isUnawaited = (name: string): boolean => /-vault-(reloader|sealed-secrets)$/.test(name);
+  const planWith = (action: "create" | "same"): Plan => ({
+    stack: "prod",
+    resources: parseState(recorded("state.json")).deployment.resources.map((resource: Resource) => {
+      const { urn, type, parent, dependencies = [] } = resource;
+      const { name } = partsOfUrn(urn);
+      const inputs = { ...resource.inputs, ...(isUnawaited(name) && { skipAwait: true }) };
+      const links = { parent, dependencies, propertyDependencies: {}, hooks: [] };
+      const after = { type, inputs, ...links, isProtected: false, retainOnDelete: false };
+      const own = type.startsWith("kubernetes:") ? action : "same";
+      return { urn, type, name, action: own, isImported: false, changed: [], after };
+    }),
+  });
+  const hold: Hold = { node, cause: "", fix: "", names: [], claims: [] };
+
+  it("leaves out what would wait for it, and names what follows that", () => {
+    const { urns, holds } = blockedBy([hold], planWith("create"), own);
+    const excluded = urns.map((urn) => partsOfUrn(urn).name);
+    expect(excluded).toEqual(
+      expect.arrayContaining([
+        "hybrid-backup-server-home",
+        "hybrid-app-ledger-server",
+        "hybrid-harbor-harbor",
+        "hybrid-dns-galera",
+        "hybrid-postgres-databases/postgres",
+      ]),
+    );
+    expect(excluded.filter((name) => /storage|network|vault|server-vps/.test(name))).toEqual([]);
+    expect(holds[0]?.names).toEqual(expect.arrayContaining(["dns", "postgres", "ledger"]));
+    for (const name of ["vault", "scan", "remote-access", "cnpg-system"])
+      expect(holds[0]?.names).not.toContain(name);
+  });
+
+  it("ends if nothing has to change, unless the node has yet to join", () => {
+    expect(blockedBy([hold], planWith("same"), own)).toEqual({ holds: [], urns: [] });
+    expect(blockedBy([{ ...hold, isUnjoined: true }], planWith("same"), own).holds).toHaveLength(1);
+  });
+});
