@@ -23,6 +23,7 @@ import {
   controllerOf,
   nameOf,
   namespaceOf,
+  nodeNameOf,
   qualifiedName,
   requestedSize,
 } from "../../stack/cluster/objects";
@@ -205,6 +206,9 @@ export async function holdBack(
   // What is released stays on hold until its claims are replaced.
   if (held.length + released.length > 0) await record.finish(steps.held, [...held, ...released]);
   await enforce(context, record);
+  // The policy refuses only new pods. One without a node would start as soon as it gets one.
+  for (const name of holds.flatMap(({ names }) => names))
+    await deletePods(context, name, (pod) => !nodeNameOf(pod) && controllerOf(pod) !== undefined);
   const isFirst = !record.has(steps.claims);
   const isDue = (...names: readonly string[]): boolean =>
     names.every((name) => !held.includes(name)) &&

@@ -1,3 +1,4 @@
+import { textAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { RestoreJournal } from "../../backups/loss/journal";
 import { type Hold, type Recovery, RestoreRecord } from "../../backups/loss/record";
@@ -6,7 +7,7 @@ import { NotYet, WaitTimeoutError } from "../../base/wait";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { rebootNodes } from "../../deploy/nodes/preparation";
 import type { DeployedNode } from "../../stack/cluster/fromState";
-import { resourceNameOf } from "../../stack/state/resources";
+import { outputsOf } from "../../stack/state/resources";
 import { nodesOf, type RestoreRun } from "./context";
 import { nodeHolds } from "./holds";
 import { describeSilent, registeredNodes, type SilentNode, unreachableOf } from "./silentNodes";
@@ -32,7 +33,8 @@ export async function survivorsOf(
   if (names.length === 0 || (isNewCluster && lostNodes.length === 0)) return undefined;
   const { resources } = (await run.pulumi.state()).deployment;
   const deployed = resources.filter(({ type }) => type === resourceType.talosNode);
-  if (!deployed.some((node) => names.includes(resourceNameOf(node)))) return undefined;
+  if (!deployed.some((node) => names.includes(textAt(outputsOf(node), "hostname"))))
+    return undefined;
   const context = await nodesOf(run);
   return { context, nodes: context.nodes.filter(({ name }) => names.includes(name)) };
 }

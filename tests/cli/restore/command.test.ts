@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { writeJournal } from "../../../cli/backups/loss/journal";
 import { type Recovery } from "../../../cli/backups/loss/record";
-import { journalName, recordName } from "../../../config/base/pulumi/restoreRun";
+import { journalName, recordName, unjoinedNodes } from "../../../config/base/pulumi/restoreRun";
 import { objectAt } from "../../../config/base/json";
 import type { FakeProgram } from "../../support/runHybrid";
 import { homeNode } from "../../support/settings";
@@ -34,10 +34,19 @@ const restore = (words = "", input = "") =>
     env: { PULUMI_BACKEND_URL: `file://${fake.directory}` },
   });
 
+const gpu = {
+  pciPath: "0000:01:00",
+  deviceId: "10de:2b85",
+  subsystemId: "1043:8a30",
+  iommuGroup: 14,
+};
+const gpuWorker = homeNode({ name: "gpu", address: "10.2.1.3", vmId: 2_103, localPathGiB: 0, gpu });
+
 beforeEach(async () => {
   const sites = { vps: undefined, home: { proxmox: { endpoint: "https://127.0.0.1:1/" } } };
-  const first = homeNode({ name: "cp", role: "controlplane", address: "10.2.1.1", vmId: 2_101 });
-  fake = await FakeNodes.start({ sites, gateway: undefined }, [first, worker]);
+  const place = { address: "10.2.1.1", vmId: 2_101 };
+  const first = homeNode({ name: "cp", role: "controlplane", ...place });
+  fake = await FakeNodes.start({ sites, gateway: undefined }, [first, worker, gpuWorker]);
 });
 
 afterEach(closeFakeNodes);
@@ -93,6 +102,64 @@ describe("hybrid restore", () => {
 
     it.each(["upgrade --yes", "replace-node worker --yes"])("keeps '%s' away", async (line) => {
       expect((await fake.hybrid(line)).stderr).toContain("its restore has not ended");
+    });
+  });
+
+  describe("with a new cluster that a survivor has not joined", () => {
+    const gpuNode = `/api/v1/nodes/${gpuWorker.name}`;
+    const hasEnded = (): boolean => "end" in objectAt(fake.cluster.objects.get(record), "data");
+
+    beforeEach(() => {
+      const plan = { recovery: { ...recovery, isNewCluster: true }, isNewCluster: true };
+      const journal = { ...plan, lostNodes: ["cp"], lostResources: [] };
+      writeJournal({ directory: fake.directory, stack: "main" }, journal);
+      fake.cluster.objects.delete(gpuNode);
+    });
+
+    it("names the risk of its GPU before the question, and restarts it only after a yes", async () => {
+      const { output } = await restore("", "no\n");
+      expect(output).toMatch(/gpu: its GPU may hang after a reboot.*Continue the restore/s);
+      expect(fake.actions).toEqual([]);
+      expect((await restore("--yes")).output).toContain("main: restored");
+      expect([fake.actions, hasEnded()]).toEqual([["reboot", "deploy"], true]);
+    });
+
+    it("deploys without one that does not respond, and does not end", async () => {
+      await fake.machine(gpuWorker.name).talosApi?.close();
+      const pulumi = fake.programs["pulumi"] as Exclude<FakeProgram, "real">;
+      const unjoined: (readonly string[])[] = [];
+      fake.programs["pulumi"] = (args, options) => {
+        if (args[0] === "up") unjoined.push(unjoinedNodes());
+        return pulumi(args, options);
+      };
+      const { code, output } = await restore("--yes");
+      expect(output).toMatch(/has not ended.*gpu: does not respond\n +Fix: restart it/s);
+      expect([code, fake.actions, unjoined]).toEqual([1, ["deploy"], [["gpu"]]]);
+      expect([hasEnded(), isUnfinished()]).toEqual([false, true]);
+    });
+
+    it("goes on if it hangs in its restart, and ends in a later run", async () => {
+      const talosctl = fake.programs["talosctl"] as Exclude<FakeProgram, "real">;
+      fake.programs["talosctl"] = async (args, options) => {
+        const result = await talosctl(args, options);
+        fake.cluster.objects.delete(gpuNode);
+        return result;
+      };
+      const { code, output } = await restore("--yes");
+      expect(output).toContain("gpu: has not joined the cluster after its restart");
+      expect([code, fake.actions, hasEnded()]).toEqual([1, ["reboot", "deploy"], false]);
+      fake.report(gpuWorker.name);
+      expect((await restore("--yes")).output).toContain("main: restored");
+    });
+
+    it("deploys nothing without the only node of the operators", async () => {
+      fake.cluster.objects.delete(`/api/v1/nodes/${worker.name}`);
+      await fake.machine(worker.name).talosApi?.close();
+      const { stderr } = await restore("--yes");
+      expect(stderr).toContain(
+        "worker: does not respond, and the platform, which all applications",
+      );
+      expect(fake.actions).not.toContain("deploy");
     });
   });
 });
