@@ -18,7 +18,7 @@ export default [
   programDrill({
     name: "restore-seeded",
     description:
-      "rounds of a loss, an edit of the stack file and a fault of the last backup, with real files and rows: ROUNDS=<number> SEED=<number>",
+      "rounds of a loss, an edit of the stack file and a fault of a backup, a copy of a disk or a silent node, with real files and rows: ROUNDS=<number> SEED=<number> FAULTS=<pattern>",
     dueAfter: "cli/commands/restore or cli/backups",
     tools: [...backupTools, "postgres-server"],
     programs: ["drills/backups/restoreWhole/seeded/main.ts"],

@@ -77,6 +77,10 @@ function shareOn(world: Store, node: string, link: string): string {
   return directory;
 }
 
+/** The files of a vendor's disk. A copy of that disk has another handle. */
+export const directoryOfDisk = (handle: string): string =>
+  `${disks}/${handle.replaceAll("/", "_")}`;
+
 /** The directory of a claim's PersistentVolume. A new disk is as ext4 leaves it. */
 async function diskOf(
   world: Store,
@@ -97,11 +101,11 @@ async function diskOf(
   if (link.startsWith(shareLinks))
     return shareOn(world, templateText(hostsOf(object ?? {})[0]), link);
   if (own) return directoryOn(world, own.node, own.name);
-  mkdirSync(`${disks}/${volume}`, { recursive: true, mode: 0o755 });
-  if (textAt(claim, "spec", "storageClassName") === sharedStorageClass)
-    chmodSync(`${disks}/${volume}`, 0o777);
-  else mkdirSync(`${disks}/${volume}/lost+found`, { recursive: true, mode: 0o700 });
-  return `${disks}/${volume}`;
+  const directory = directoryOfDisk(textAt(object, "spec", "csi", "volumeHandle") || volume);
+  mkdirSync(directory, { recursive: true, mode: 0o755 });
+  if (textAt(claim, "spec", "storageClassName") === sharedStorageClass) chmodSync(directory, 0o777);
+  else mkdirSync(`${directory}/lost+found`, { recursive: true, mode: 0o700 });
+  return directory;
 }
 
 /** Gives a volume to the `fsGroup` of a pod, as a kubelet does. */

@@ -14,7 +14,7 @@ import { Notes } from "./notes";
 import { rounds } from "./rounds";
 
 /*
- * `[ROUNDS=<n>] [SEED=<n>] node start.js drills/backups/restoreWhole/seeded/main.ts [--logs <directory>]`.
+ * `[ROUNDS=<n>] [SEED=<n>] [FAULTS=<pattern>] node start.js drills/backups/restoreWhole/seeded/main.ts [--logs <directory>]`.
  * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
@@ -29,8 +29,9 @@ runInside(
     let code = 1;
     await withEstate(context, async (estate) => {
       const notes = new Notes(estate, node, operator);
-      await context.step("'hybrid up' on one VM", () => notes.deploy());
-      code = await runDrills(stage, rounds(notes, Number(process.env["ROUNDS"] ?? 20), seed));
+      await context.step("'hybrid up' on two VMs", () => notes.deploy());
+      const { ROUNDS = 20, FAULTS = "" } = process.env;
+      code = await runDrills(stage, rounds(notes, Number(ROUNDS), seed, new RegExp(FAULTS)));
       keepLogs("/run");
     });
     return context.problems.length === 0 ? code : 1;

@@ -4,7 +4,10 @@ import type { Drill, DrillContext } from "../../../harness/drill";
 import { requireEnd } from "../../../harness/hybrid";
 import { randomNumbers } from "../../../harness/randomNumbers";
 import { differences } from "../files";
-import { name, type Notes, type Saved } from "./notes";
+import { chosenCopy, declinedCopies } from "./copies";
+import { name, type Notes } from "./notes";
+import type { Course, Fault, Round } from "./round";
+import { survivorHangs, survivorIsOff } from "./survivors";
 
 /** The namespaces whose disks are lost. The cluster stays, because a new one costs several rounds. */
 const losses: Readonly<Record<string, readonly string[]>> = {
@@ -30,30 +33,45 @@ interface Obstacle {
   readonly repair?: () => Promise<unknown>;
 }
 
-/** Follows the backup that the plan must take. */
-type Fault = (context: DrillContext, notes: Notes, saved: Saved) => Promise<Obstacle | undefined>;
+const stoppedBy = ({ context, notes, lost, restore }: Round, obstacle: Obstacle): Course => ({
+  restore: async () => {
+    const end = await restore("--yes");
+    await obstacle.repair?.();
+    if (!lost.includes(name)) return end;
+    requireEnd(context, end, 1, obstacle.text);
+    context.check("pods and starts", [(await notes.pods()).length, notes.starts.length], [0, 0]);
+    return restore(`--yes ${obstacle.options ?? ""}`);
+  },
+});
 
 const faults: Readonly<Record<string, Fault>> = {
   "an intact backup": () => Promise.resolve(undefined),
-  "an incomplete backup": (context, notes) => notes.backUp(context, true).then(() => undefined),
-  "two incomplete backups": async (context, notes, { id }) => {
-    for (let count = 0; count < 2; count += 1) await notes.backUp(context, true);
-    return { text: "its newest backup is incomplete", options: ` --backup ${id}` };
+  "an incomplete backup": ({ context, notes }) => notes.backUp(context, true).then(() => undefined),
+  "two incomplete backups": async (round) => {
+    for (let count = 0; count < 2; count += 1) await round.notes.backUp(round.context, true);
+    const options = `--backup ${round.saved.id}`;
+    return stoppedBy(round, { text: "its newest backup is incomplete", options });
   },
-  "a deleted snapshot": async (context, notes) => {
+  "a deleted snapshot": async ({ context, notes }) => {
     const key = (await notes.backUp(context)).keys.find((one) => one.includes("/snapshots/"));
     return notes.estate.bucket.request("DELETE", key ?? "none").then(() => undefined);
   },
-  "a damaged pack": async (_, { estate: { bucket } }, { keys }) => {
-    for (const key of keys.filter((one) => one.includes("/data/"))) {
+  "a damaged pack": async (round) => {
+    const { bucket } = round.notes.estate;
+    for (const key of round.saved.keys.filter((one) => one.includes("/data/"))) {
       const pack = await bucket.request("GET", key);
       // The smaller pack has the directories.
       if (pack.length < 2 ** 16) continue;
       await bucket.request("PUT", key, Buffer.from(pack).fill(0, 1_000, 1_032));
-      return { text: "damaged in the backup", repair: () => bucket.request("PUT", key, pack) };
+      const repair = (): Promise<unknown> => bucket.request("PUT", key, pack);
+      return stoppedBy(round, { text: "damaged in the backup", repair });
     }
     throw new Error("the backup has no pack with files");
   },
+  "a copy of each disk, which the owner declines": declinedCopies,
+  "a copy of a disk, which the owner takes": chosenCopy,
+  "a survivor that is off": survivorIsOff,
+  "a survivor that hangs": survivorHangs,
 };
 
 async function play(
@@ -63,43 +81,37 @@ async function play(
   [path, value]: ReturnType<Edit>,
   fault: Fault,
 ): Promise<void> {
-  const restore = async (options = "") => {
-    const end = await notes.hybrid(`restore --yes${options}`);
-    context.measure(
-      `hybrid restore --yes${options}`,
-      `\n${end.output.replaceAll(/^/gm, "    | ")}`,
-    );
+  const restore: Round["restore"] = async (options, conversation) => {
+    const end = await notes.hybrid(`restore ${options}`, conversation);
+    context.measure(`hybrid restore ${options}`, `\n${end.output.replaceAll(/^/gm, "    | ")}`);
     return end;
   };
   const saved = await notes.backUp(context);
-  const obstacle = await fault(context, notes, saved);
+  const course = await fault({ context, notes, saved, lost, restore });
   await notes.write();
-  const [last, areFilesLost] = [await notes.data(), lost.includes(name)];
+  const last = await notes.data();
+  const needsBackup = lost.includes(name) && course?.files === undefined;
   for (const namespace of lost) await notes.lose(namespace);
   notes.starts.length = 0;
   notes.owner.edit((file) => {
     file.setIn(["config", "hybrid:apps", 0, ...path], value);
   });
-  let end = await restore();
-  await obstacle?.repair?.();
-  if (obstacle && areFilesLost) {
-    requireEnd(context, end, 1, obstacle.text);
-    context.check("pods and starts", [(await notes.pods()).length, notes.starts.length], [0, 0]);
-    end = await restore(obstacle.options);
-  }
+  const end = await (course?.restore() ?? restore("--yes"));
   requireEnd(context, end, 0, "main: restored");
   const [, planned] = /^ +notes +volumes .* ago +(\w{8})/m.exec(end.output) ?? [];
-  context.check("the backup in the plan", planned, areFilesLost ? saved.id : undefined);
+  // Beside a copy, a further volume can get its backup.
+  if (course?.files === undefined)
+    context.check("the backup in the plan", planned, needsBackup ? saved.id : undefined);
   await context.eventually("it has started", true, () => notes.starts.length > 0);
   const { files, rows } = await notes.data();
-  const expected = (areFilesLost ? saved : last).files;
+  const expected = course?.files ?? (needsBackup ? saved : last).files;
   context.check(
     "its files, now and at each start",
     [files, ...notes.starts].flatMap((one) => differences(one, expected)),
     [],
   );
-  // A lost database follows lost files.
-  context.check("its rows", rows, (lost.length > 1 ? saved : last).rows);
+  // A lost database follows the files of a backup.
+  context.check("its rows", rows, (needsBackup && lost.includes(databases) ? saved : last).rows);
 }
 
 /** Each entry comes once before any comes again. */
@@ -113,13 +125,25 @@ function* shuffled<Value>(
   }
 }
 
-/** Each round continues with the data that the one before it has restored. */
-export function rounds(notes: Notes, count: number, seed: number): readonly Drill[] {
+/**
+ * Each round continues with the data that the one before it has restored.
+ *
+ * @param wanted matches the names of the faults to draw from
+ */
+export function rounds(
+  notes: Notes,
+  count: number,
+  seed: number,
+  wanted: RegExp,
+): readonly Drill[] {
   const random = randomNumbers(seed);
+  const chosen = Object.entries(faults).filter(([title]) => wanted.test(title));
+  if (chosen.length === 0)
+    throw new Error(`FAULTS: matches no fault. Faults: ${Object.keys(faults).join("; ")}`);
   const decks = [
     shuffled(losses, random),
     shuffled(edits, random),
-    shuffled(faults, random),
+    shuffled(Object.fromEntries(chosen), random),
   ] as const;
   return Array.from({ length: count }, (_, index): Drill => {
     const [loss, edit, fault] = [
