@@ -1,24 +1,18 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
-import {
-  restoreVariable,
-  unjoinedNodes,
-  unjoinedVariable,
-} from "../../../config/base/pulumi/restoreRun";
+import { restoreVariable, unjoinedVariable } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
 import { LeaseError, RestoreLease } from "../../backups/loss/lease";
 import type { DataContext } from "../../backups/loss/loss";
 import { type Hold, RestoreRecord } from "../../backups/loss/record";
 import { exitCodes } from "../../base/command/exitCodes";
-import type { Plan } from "../../deploy/guard/plan";
 import type { NodeContext } from "../../deploy/nodes/context";
 import { indented } from "../../deploy/up/context";
 import { finish } from "../../deploy/up/finish";
 import { ensureSnapshot, needsSnapshot } from "../../deploy/up/snapshot";
 import { writeCredentials } from "../../stack/cluster/credentials";
-import type { DeployedNode } from "../../stack/cluster/fromState";
 import { extended } from "../../stack/context";
 import { unlock } from "../../stack/state/lock";
 import { bucketContextOf } from "../../backups/recovery/context";
@@ -37,10 +31,10 @@ import { carryOver } from "./move/move";
 import { recordDataDisks, untilMounted } from "./newDataDisks";
 import { releaseDisks, removeLostNodes } from "./nodes";
 import { recordReboundClaims } from "./reboundClaims";
-import { describeSilent, indispensableNodes, type SilentNode, unreachableOf } from "./silentNodes";
+import type { SilentNode } from "./silentNodes";
 import { saveProgress } from "./state";
 import { withAccess } from "./survey";
-import { awaitAnswers, holdsOfSilent, restartSurvivors, survivorsOf } from "./survivors";
+import { holdsOfSilent, Survivors } from "./survivors";
 
 /* The steps after the question. Each of them can be repeated. */
 
@@ -95,45 +89,6 @@ async function prepareState(
   if (isContinued) await importOrphans(run, unfinished);
 }
 
-const namesOf = (nodes: readonly DeployedNode[]): readonly string[] =>
-  nodes.map(({ name }) => name);
-
-interface Rejoined {
-  readonly silent: readonly SilentNode[];
-  readonly hasNewMachines: boolean;
-}
-
-/**
- * Brings the survivors into the cluster, once it has its control planes.
- *
- * @param unreachable those that the plan was deployed without
- * @throws Error if no application can start without the silent ones
- */
-async function rejoin(
-  run: RestoreRun,
-  nodes: NodeContext,
-  plan: Plan,
-  survivors: readonly DeployedNode[],
-  unreachable: readonly DeployedNode[],
-): Promise<Rejoined> {
-  if (survivors.length === 0) return { silent: [], hasNewMachines: false };
-  await awaitApi(run);
-  const left = await awaitAnswers(nodes, unreachable);
-  const hasNewMachines =
-    left.length < unreachable.length && (await createMachines(run, plan, namesOf(left)));
-  const responding = survivors.filter((node) => !left.includes(node));
-  const missing = await restartSurvivors(nodes, responding);
-  const silent = [
-    ...(await describeSilent(nodes, left, true)),
-    ...(await describeSilent(nodes, missing, true)).map((one) => ({ ...one, wasRestarted: true })),
-  ];
-  const unjoined = silent.filter(({ hasJoined }) => !hasJoined);
-  const problems = indispensableNodes(run, unjoined);
-  if (problems.length > 0) throw new Error(problems.join("\n"));
-  process.env[unjoinedVariable] = unjoined.map(({ node }) => node.name).join();
-  return { silent, hasNewMachines };
-}
-
 interface Outcome extends DataResult {
   readonly holds: readonly Hold[];
 }
@@ -163,32 +118,29 @@ async function bringBack(
   // The program then creates the claims again that the owner has deleted.
   if (earlier?.differing.length) await recordReboundClaims(run, recovery.volumes);
   const first = await checkedPlan(run, movedFrom === undefined);
-  const survivors = await survivorsOf(run, journal);
-  const unreachable = survivors ? await unreachableOf(survivors.context, survivors.nodes) : [];
+  const survivors = await Survivors.find(run, journal);
+  const configure = (): Promise<boolean> => createMachines(run, first, survivors?.unreachable);
   let holds: readonly Hold[] = [];
-  const hasCreated = await untilMounted(run, recovery.newDataDisks ?? [], async () => {
+  const hasNewMachines = await untilMounted(run, recovery.newDataDisks ?? [], async () => {
     if (!isNewCluster) {
       const nodes = survivors?.context ?? (await nodesOf(run));
       await progress.phase("removing the lost nodes", () => removeLostNodes(nodes, lostNodes));
-      holds = await hold(nodes, await describeSilent(nodes, unreachable, true));
+      holds = await hold(nodes, (await survivors?.absent()) ?? []);
     }
     await removeLostEntries(run, lostNodes);
-    return createMachines(run, first, namesOf(unreachable));
+    return configure();
   });
-  if (hasCreated) await saveProgress(run);
+  if (hasNewMachines) await saveProgress(run);
   await writeCredentials(run);
   const nodes = await nodesOf(run);
-  const { silent, hasNewMachines } = await rejoin(
-    run,
-    nodes,
-    first,
-    survivors?.nodes ?? [],
-    unreachable,
-  );
-  if (isNewCluster || unreachable.length + silent.length > 0) holds = await hold(nodes, silent);
+  if (survivors) await awaitApi(run);
+  const silent = (await survivors?.rejoin(nodes, configure)) ?? [];
+  const hasAwaitedNodes = silent.length > 0 || holds.some(({ node }) => node !== undefined);
+  if (isNewCluster || hasAwaitedNodes) holds = await hold(nodes, silent);
   await releaseDisks(nodes, recovery.volumes, holds);
-  const isOutdated = hasCreated || hasNewMachines || unjoinedNodes().length > 0;
-  const plan = isOutdated ? await checkedPlan(run, false) : first;
+  const unjoined = silent.filter(({ hasJoined }) => !hasJoined).map(({ node }) => node.name);
+  process.env[unjoinedVariable] = unjoined.join();
+  const plan = hasNewMachines || unjoined.length > 0 ? await checkedPlan(run, false) : first;
   const context = await dataContextOf(run, tenure);
   if (isNewCluster) await forgetUnknownReleases(context.cluster, plan);
   const blocked = blockedBy(holds, plan, run.settings);

@@ -4,14 +4,8 @@ import { gpuRisksOf, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
 import { refuseRestore, type RestoreRun } from "./context";
 import { diskHolds, holdText } from "./holds";
-import {
-  describeSilent,
-  indispensableNodes,
-  registeredNodes,
-  type SilentNode,
-  unreachableOf,
-} from "./silentNodes";
-import { holdsOfSilent, type Survivors, survivorsOf } from "./survivors";
+import { indispensableNodes, registeredNodes, type SilentNode } from "./silentNodes";
+import { holdsOfSilent, Survivors } from "./survivors";
 
 /** What the owner must know about the surviving nodes and disks before the question. */
 export interface Outlook {
@@ -44,7 +38,7 @@ export async function outlookOf(
   isContinued: boolean,
 ): Promise<Outlook> {
   const ofDisks = diskHolds(run, journal.recovery.undecidedDisks).map(holdText);
-  const survivors = await survivorsOf(run, journal);
+  const survivors = await Survivors.find(run, journal);
   if (survivors === undefined) return { silent: [], paragraphs: ofDisks };
   const { context, nodes } = survivors;
   const registered =
@@ -52,7 +46,7 @@ export async function outlookOf(
       ? await registeredNodes(context).catch(() => undefined)
       : undefined;
   const hasCluster = registered !== undefined;
-  const silent = await describeSilent(context, await unreachableOf(context, nodes), hasCluster);
+  const silent = await survivors.describe(hasCluster);
   const off = silent.filter(({ isOff }) => isOff);
   if (journal.isNewCluster) refuseRestore(indispensableNodes(run, off));
 

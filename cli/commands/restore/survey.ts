@@ -8,9 +8,9 @@ import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { readParsedStack } from "../../../config/file/stackFile";
 import { features } from "../../../features";
-import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
+import { readJournal } from "../../backups/loss/journal";
 import { claimOfVolume, type Loss } from "../../backups/loss/loss";
-import { type Recovery, RestoreRecord, steps } from "../../backups/loss/record";
+import type { Recovery } from "../../backups/loss/record";
 import { UsageError } from "../../base/command/exitCodes";
 import { addressTowards, isAdmitted, refusalText } from "../../deploy/adminAddress/diagnosis";
 import { recoverAccess, silentServers } from "../../deploy/adminAddress/recover";
@@ -30,10 +30,9 @@ import {
   timeLimitOf,
 } from "./context";
 import { planRecovery } from "../../backups/recovery/plan";
-import { disksAfter, unboundNote, withUnfinished } from "./data/secondLoss";
-import { formerStorage, liveStorage } from "../../backups/recovery/storage";
-import { chooseDisks, withUndecided } from "./diskChoice";
-import { type DiskFates, disksOfLiveCluster, disksOfNewCluster } from "./disks";
+import { unboundNote, withUnfinished } from "./data/secondLoss";
+import { chooseDisks } from "./diskChoice";
+import { surveyLiveCluster, surveyNewCluster } from "./diskSurvey";
 import { diskHolds, holdText } from "./holds";
 import { fingerprintOf, lostResourcesOf } from "./lostResources";
 import { askNewAccounts } from "./newAccounts";
@@ -134,53 +133,6 @@ function notesOf(
           `The address ${textAt(outputsOf(address), "ipAddress")} is lost. Change the DNS records that have it.`,
       ),
   ];
-}
-
-interface DataSurvey extends DiskFates, Pick<Loss, "storage">, Pick<RestoreJournal, "follows"> {
-  /** Of a restore that has not ended. */
-  readonly unfinished?: RestoreRecord | undefined;
-  /** The names of the PersistentVolumes of a cluster that runs. */
-  readonly liveVolumes: readonly string[];
-}
-
-async function surveyNewCluster(
-  run: RestoreRun,
-  { resources, views }: Evidence,
-): Promise<DataSurvey> {
-  const earlier = readJournal(run)?.recovery;
-  const former = await formerStorage(bucketContextOf(run, resources), resources, timeLimitOf(run));
-  const storage = withUndecided(former, earlier?.undecidedDisks ?? [], true);
-  const fatesOf = (claims: readonly JsonObject[]): DiskFates =>
-    disksOfNewCluster(claims, views, run.settings, earlier?.volumes);
-  return { storage, liveVolumes: [], ...disksAfter(earlier, storage.claims, fatesOf) };
-}
-
-/** @param silent the nodes that do not respond. Their volumes stay as they are */
-async function surveyLiveCluster(
-  run: RestoreRun,
-  { resources }: Evidence,
-  verdict: Verdict,
-  silent: readonly string[],
-): Promise<DataSurvey> {
-  const { cluster } = await nodesOf(run);
-  const record = await RestoreRecord.read(cluster);
-  const unfinished = record?.has(steps.end) ? undefined : record;
-  const undecided = unfinished?.recovery.undecidedDisks ?? [];
-  const storage = withUndecided(await liveStorage(cluster), undecided, false);
-  const volumes = await cluster.list("/api/v1/persistentvolumes");
-  // After the claims: the disk of a new claim would be missing in an earlier list.
-  const views = await askVendors(run, resources);
-  const machines = (views.machines ?? []).filter(({ node }) => !silent.includes(node.name));
-  const disks = disksOfLiveCluster(
-    storage.claims,
-    volumes,
-    { ...views, machines },
-    run.settings,
-    lostNodesOf(verdict),
-    undecided.map(({ claim }) => qualifiedName(claim)),
-  );
-  const liveVolumes = volumes.map(nameOf);
-  return { storage, ...disks, liveVolumes, follows: record?.recovery.id, unfinished };
 }
 
 function silenceDoubt({ name, isOwnMachine: isOwn }: JudgedNode): string {
