@@ -10,8 +10,15 @@ import { claimOfVolume, clusterOf } from "../../backups/loss/loss";
 import type { Hold, Recovery, UndecidedDisk } from "../../backups/loss/record";
 import { bucketsOf, storesOf } from "../../backups/recovery/stores";
 import { hostsOf } from "../../deploy/nodes/volumes";
-import { claimNamesOf, namespaceOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
+import {
+  claimNamesOf,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+  uidOf,
+} from "../../stack/cluster/objects";
 import { diskOfHandle } from "../../stack/vendors/attachedDisks";
+import { volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { classOf } from "./namesakes";
 import { choicesFor, silenceOf, type SilentNode } from "./silentNodes";
 
@@ -87,8 +94,11 @@ class NodeUse {
   #claims(): readonly JsonObject[] {
     const { node, disks, pods } = this.silent;
     const { recovery, claims } = this.facts;
+    // The owner may have chosen a copy of the disk with which the node still runs the application.
+    const namesakes = disks.flatMap((volid) => volumeNameOfDisk({ volid }) ?? []);
     const isOnNode = (volume: JsonObject): boolean =>
       hostsOf(volume).includes(node.name) ||
+      namesakes.includes(nameOf(volume)) ||
       disks.includes(diskOfHandle(textAt(volume, "spec", "csi", "volumeHandle")));
     const lost = recovery.claims.filter(
       (claim) => claim.node === node.name || this.#isOnlyNodeAt(siteOfClass(classOf(claim.object))),

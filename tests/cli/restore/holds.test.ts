@@ -98,6 +98,13 @@ describe("a survivor that has not joined the new cluster", () => {
     ]);
   });
 
+  it("holds back an application whose disk it has, also if the owner has chosen a copy", () => {
+    const name = "pvc-11111111-2222-4333-8444-555555555555";
+    const volumes = [{ ...volume("notes/data"), metadata: { name } }];
+    const silent = silentNode("home-2", { disks: [`other:vm-9999-${name}`] });
+    expect(holdOf(silent, { recovery: { ...recovery, volumes } }).names).toEqual(["notes"]);
+  });
+
   it("holds back the users of a database whose disk it has", () => {
     expect(holdOf(silentNode("home-2", { disks: ["zfs:databases"] }))).toMatchObject({
       names: ["ledger", "ledger-db"],
