@@ -1,92 +1,27 @@
 import { uncordon } from "../../../cli/deploy/nodes/cordons";
 import { drain } from "../../../cli/deploy/nodes/drain";
-import type { NodeContext } from "../../../cli/deploy/nodes/context";
-import { extended } from "../../../cli/stack/context";
 import { type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { seconds } from "../../../drills/grounds/daemons/command";
-import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import type { Drill } from "../../../drills/harness/drill";
-import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
-import { nodesDirectory } from "../../../drills/grounds/realNode/node";
+import type { Context } from "../../../drills/grounds/realNode/pods/podDrill";
 import type { RealNodeStage } from "../../../drills/grounds/realNode/stage";
 import { cloudNativePg } from "../chart";
 import { namespace } from "../databases";
-import {
-  becomesHealthy,
-  sectionsWith,
-  sqlOf,
-} from "../../../drills/grounds/realNode/postgres/deployment";
-import { settingsOf } from "../../../drills/grounds/program";
-
-/** Commits 20 rows a second, and reconnects. psql prints the key of a row after its commit has returned. */
-const writer = `export PGCONNECT_TIMEOUT=5
-while [ ! -e /tmp/stop ]; do
-  while [ ! -e /tmp/stop ] && echo 'INSERT INTO writes DEFAULT VALUES RETURNING id;'; do sleep 0.05; done |
-    psql -qAt -v ON_ERROR_STOP=1 -d 'tcp_user_timeout=10000 keepalives_idle=5 keepalives_interval=2'
-  sleep 1
-done`;
-
-const inWiki = (context: Context) => shellOf(context, "wiki", "deployment/wiki");
-
-const acknowledged = async (context: Context): Promise<readonly string[]> =>
-  (await inWiki(context)("cat /tmp/acknowledged")).match(/^[\da-f-]{36}$/gm) ?? [];
-
-async function writesContinue(context: Context): Promise<void> {
-  const { length } = await acknowledged(context);
-  const hasMore = async () => (await acknowledged(context)).length > length + 40;
-  await context.eventually("writes continue", true, hasMore, 600);
-}
-
-async function nothingIsLost(context: Context): Promise<void> {
-  const ids = await acknowledged(context);
-  const stored = new Set((await sqlOf(context, "wiki")("SELECT id FROM writes")).split("\n"));
-  context.check(
-    `lost of ${ids.length} acknowledged writes`,
-    ids.filter((id) => !stored.has(id)).length,
-    0,
-  );
-  const pause =
-    "SELECT max(gap)::interval(0) FROM (SELECT at - lag(at) OVER (ORDER BY at) AS gap FROM writes)";
-  context.measure("longest pause so far", await sqlOf(context, "wiki")(pause));
-}
-
-/** The pods of the shared cluster with a role, and their nodes. */
-async function withRole({ stage }: Context, role: "primary" | "replica") {
-  const pods = await stage.pods(namespace, `cnpg.io/cluster=postgres,cnpg.io/instanceRole=${role}`);
-  return pods.map((pod) => ({ pod: pod.metadata.name, node: textAt(pod, "spec", "nodeName") }));
-}
-
-const primaryNode = async (context: Context): Promise<string> =>
-  (await withRole(context, "primary")).map(({ node }) => node).join();
-
-/** The parts of a stack that a drain uses. */
-function stackOf({ stage }: Context): NodeContext {
-  const context = contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal });
-  return extended(context, {
-    settings: settingsOf(sectionsWith()),
-    cluster: context.cluster.impatient,
-    credentialFiles: { KUBECONFIG: stage.kubeconfigFile, TALOSCONFIG: "", HOME: nodesDirectory },
-    command: "hybrid upgrade",
-  }) as unknown as NodeContext;
-}
+import { becomesHealthy } from "../../../drills/grounds/realNode/postgres/deployment";
+import { primaryNode, stackOf, stallStandby, withRole } from "./instances";
+import { nothingIsLost, startWriter, stopWriter, writesContinue } from "./writer";
 
 /** The target of the switchover is behind when the drain begins: the other standby has confirmed the last commits. */
 async function drainPrimary(context: Context): Promise<void> {
   const node = await primaryNode(context);
   const target = (await withRole(context, "replica")).find((one) => one.node.startsWith("vps"));
-  const inTarget = shellOf(context, namespace, target?.pod ?? "", "postgres");
-  const receiver = await inTarget("psql -qAtc 'SELECT pid FROM pg_stat_wal_receiver'");
-  context.check(
-    "stops the WAL receiver of a standby",
-    await inTarget(`kill -STOP ${receiver}`),
-    "",
-  );
+  const resume = await stallStandby(context, target?.pod ?? "");
   await writesContinue(context);
   const stack = stackOf(context);
   const resumes = async (): Promise<void> => {
     await seconds(15);
     context.check("primary while the standby is behind", await primaryNode(context), node);
-    await inTarget(`kill -CONT ${receiver}`);
+    await resume();
   };
   await Promise.all([drain(stack, node), resumes()]);
   context.check("primary after the drain", await primaryNode(context), target?.node);
@@ -152,17 +87,12 @@ export const failures: Drill<RealNodeStage> = {
   name: "failures",
   description: "no acknowledged write is lost when the primary's node is drained or fails",
   run: async (context) => {
-    const table = "CREATE TABLE writes (id uuid DEFAULT uuidv4(), at timestamptz DEFAULT now())";
-    context.check("table", await sqlOf(context, "wiki")(table), "");
-    await inWiki(context)(`cat >/tmp/writer <<'END'\n${writer}\nEND`);
-    // A subshell would keep the output of kubectl open.
-    await inWiki(context)("sh /tmp/writer </dev/null >/tmp/acknowledged 2>/tmp/errors &");
-    await writesContinue(context);
+    await startWriter(context);
     await measureMemory(context);
     await context.step("drain", () => drainPrimary(context));
     await context.step("power failure", () => killPrimary(context));
     await context.step("the pod of the primary is deleted", () => deletePrimary(context));
     await context.step("a standby loses its volume", () => deleteStandby(context));
-    await inWiki(context)("touch /tmp/stop");
+    await stopWriter(context);
   },
 };

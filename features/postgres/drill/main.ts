@@ -1,5 +1,6 @@
 import { options as runOptions, runDrills } from "../../../drills/grounds/daemons/run";
 import { runOnRealNode } from "../../../drills/grounds/realNode/run";
+import { cordon } from "./cordon";
 import { databases } from "./databases";
 import { options } from "../../../drills/grounds/realNode/postgres/deployment";
 import { failures } from "./failures";
@@ -9,7 +10,8 @@ import { upgrade } from "./upgrade";
 
 /*
  * `node start.js features/postgres/drill/main.ts [--logs <directory>] [--record <directory>]`. Each part needs those
- * before it, except for `--only recorded`. Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
+ * before it, except for `--only cordon` and `--only recorded`.
+ * Exit code 0: passed; 1: failed; 3: a prerequisite is missing.
  */
 
 // kubectl would leave its cache in the home directory.
@@ -17,6 +19,8 @@ process.env["KUBECACHEDIR"] = "/run/kubectl";
 
 const { record } = runOptions;
 const drills =
-  record === undefined ? [databases, upgrade, failures, restores, recorded] : [recordTo(record)];
+  record === undefined
+    ? [databases, upgrade, failures, cordon, restores, recorded]
+    : [recordTo(record)];
 
 runOnRealNode(__filename, options, (stage) => runDrills(stage, drills));

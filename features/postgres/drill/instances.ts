@@ -1,0 +1,41 @@
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
+import { extended } from "../../../cli/stack/context";
+import { textAt } from "../../../config/base/json";
+import { settingsOf } from "../../../drills/grounds/program";
+import { nodesDirectory } from "../../../drills/grounds/realNode/node";
+import { type Context, shellOf } from "../../../drills/grounds/realNode/pods/podDrill";
+import { sectionsWith } from "../../../drills/grounds/realNode/postgres/deployment";
+import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
+import { namespace } from "../databases";
+
+/** The pods of the shared cluster with a role, and their nodes. */
+export async function withRole({ stage }: Context, role: "primary" | "replica") {
+  const pods = await stage.pods(namespace, `cnpg.io/cluster=postgres,cnpg.io/instanceRole=${role}`);
+  return pods.map((pod) => ({ pod: pod.metadata.name, node: textAt(pod, "spec", "nodeName") }));
+}
+
+export const primaryNode = async (context: Context): Promise<string> =>
+  (await withRole(context, "primary")).map(({ node }) => node).join();
+
+/** The parts of a stack that the commands for nodes use. */
+export function stackOf({ stage }: Context): NodeContext {
+  const context = contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal });
+  return extended(context, {
+    settings: settingsOf(sectionsWith()),
+    cluster: context.cluster.impatient,
+    credentialFiles: { KUBECONFIG: stage.kubeconfigFile, TALOSCONFIG: "", HOME: nodesDirectory },
+    command: "hybrid upgrade",
+  }) as unknown as NodeContext;
+}
+
+/** The standby stays ready, and receives nothing, as behind a line that hangs. @returns what ends that */
+export async function stallStandby(context: Context, pod: string): Promise<() => Promise<unknown>> {
+  const inStandby = shellOf(context, namespace, pod, "postgres");
+  const receiver = await inStandby("psql -qAtc 'SELECT pid FROM pg_stat_wal_receiver'");
+  context.check(
+    "stops the WAL receiver of a standby",
+    await inStandby(`kill -STOP ${receiver}`),
+    "",
+  );
+  return () => inStandby(`kill -CONT ${receiver}`);
+}
