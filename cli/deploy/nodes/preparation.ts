@@ -45,6 +45,13 @@ export const gpuRisksOf = ({ nodes }: Settings, rebooted: readonly string[]): re
 const runsOn = (pod: Json | undefined, nodeNames: readonly string[]): pod is Json =>
   pod !== undefined && nodeNames.includes(nodeNameOf(pod));
 
+/** What follows if a primary stays on a node that stops. @param otherNodes those of its standbys that do not stop */
+function impactOfStaying(isRebooted: boolean, otherNodes: readonly string[]): string {
+  if (isRebooted) return "writes stop until a standby has taken over, or the node is back";
+  if (otherNodes.length === 0) return "the cordon does not restart it";
+  return `${otherNodes.join(", ")} is cordoned too, so that no acknowledged write is lost`;
+}
+
 async function risksOfDatabase(
   context: Pick<NodeContext, "cluster" | "settings">,
   { name, primary, standbys }: Instances,
@@ -53,20 +60,17 @@ async function risksOfDatabase(
   const stopping = [...cordoned, ...rebooted];
   if (!runsOn(primary, stopping) || standbys.length === 0) return [];
   const successor = await successorOf(context, primary, standbys, stopping);
-  const others = standbys.map(nodeNameOf).filter((node) => ![...stopping, ""].includes(node));
-  const ifItStays = runsOn(primary, rebooted)
-    ? "writes stop until a standby has taken over, or the node is back"
-    : others.length > 0 &&
-      `${others.join(", ")} takes no new pods meanwhile, so that the standby there cannot take over`;
+  const otherNodes = standbys.map(nodeNameOf).filter((node) => ![...stopping, ""].includes(node));
+  const impact = impactOfStaying(runsOn(primary, rebooted), otherNodes);
   const [subject, node] = [`PostgreSQL ${name}`, nodeNameOf(primary)];
   if ("obstacle" in successor)
     return [
       `${subject}: its primary stays on ${node}, because ${successor.obstacle}.`,
-      ...(ifItStays ? [`  So ${ifItStays}.`] : []),
+      `  So ${impact}.`,
     ];
   return [
     `${subject}: its primary moves from ${node} to ${nodeNameOf(successor.standby)}, and writes pause.`,
-    `  If the move fails, ${ifItStays}.`,
+    `  If the move fails, ${impact}.`,
   ];
 }
 

@@ -216,7 +216,7 @@ describe("the lines before the question", () => {
   it("name the move, and change nothing", async () => {
     expect(await risksOf(stack, context.cluster, { cordoned: bothVps })).toEqual([
       `PostgreSQL databases/postgres: its primary moves from ${vps0} to ${home}, and writes pause.`,
-      `  If the move fails, ${home} takes no new pods meanwhile, so that the standby there cannot take over.`,
+      `  If the move fails, ${home} is cordoned too, so that no acknowledged write is lost.`,
     ]);
     expect(api.changes).toEqual([]);
   });
