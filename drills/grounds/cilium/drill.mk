@@ -1,11 +1,13 @@
 # The tools of the drill `cilium`. They have a module of their own, because Cilium needs newer libraries than tools/controllers.
 
 CILIUM_MODULE := $(wildcard tools/cilium/*.*)
-CILIUM_PROGRAMS := $(addprefix $(BIN)/,cilium-agent cilium-operator cilium-cni cilium-dbg cert-manager envoy-stand-in peer)
+CILIUM_PROGRAMS := $(addprefix $(BIN)/,cilium-agent cilium-operator cilium-cni cilium-dbg hubble hubble-relay cert-manager envoy-stand-in peer)
 PACKAGE_cilium-agent := github.com/cilium/cilium/daemon
 PACKAGE_cilium-operator := -tags osusergo,grpcnotrace,ipam_provider_operator github.com/cilium/cilium/operator
 PACKAGE_cilium-cni := github.com/cilium/cilium/plugins/cilium-cni
 PACKAGE_cilium-dbg := github.com/cilium/cilium/cilium-dbg
+PACKAGE_hubble := github.com/cilium/cilium/hubble
+PACKAGE_hubble-relay := github.com/cilium/cilium/hubble-relay
 $(foreach name,cert-manager envoy-stand-in peer,$(eval $(BIN)/$(name): $(wildcard tools/cilium/$(name)/*.go)))
 
 $(CILIUM_PROGRAMS): $(CILIUM_MODULE) | go

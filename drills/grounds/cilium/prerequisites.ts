@@ -14,13 +14,15 @@ export const ciliumNeeds = {
     ipset: "ipset",
     bpftool: "bpftool",
     socat: "socat",
+    curl: "curl",
+    openssl: "openssl",
     dnsmasq: "dnsmasq-base",
     pdns_server: "pdns-server",
   },
   files: { [sqliteSchema]: "pdns-backend-sqlite3" },
   programs: [
     ...programNames,
-    ..."talos-config cilium-agent cilium-operator cilium-cni cilium-dbg cert-manager envoy-stand-in peer pebble helm kubectl wireguard-go".split(
+    ..."talos-config cilium-agent cilium-operator cilium-cni cilium-dbg hubble hubble-relay cert-manager envoy-stand-in peer pebble helm kubectl wireguard-go".split(
       " ",
     ),
   ],
