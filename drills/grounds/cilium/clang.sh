@@ -3,7 +3,7 @@
 # when the CNI plugin has waited for 90 seconds; on a busy machine, it must still finish.
 set -eu -o pipefail
 [[ " $* " == *" -c "*" -o - "* ]] || exec clang-19 "$@"
-objects=$(dirname "$(realpath "$0")")/../../.tools/cilium/objects
+objects=$(dirname "$(realpath "$0")")/../../../.tools/cilium/objects
 mkdir -p "$objects"
 key=$({
   clang-19 --version
