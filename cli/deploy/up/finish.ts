@@ -16,6 +16,7 @@ import { repeatRequests, resolvingNames } from "./certificateRequests";
 import type { UpContext } from "./context";
 import { completeRecords } from "./dnsRecords";
 import { takeFirstBaseBackups } from "./firstBaseBackups";
+import { removeGatekeeperPolicies } from "./gatekeeperPolicies";
 import type { Prepared } from "./prepare";
 import { resultScreen, vaultSetupFile } from "./result";
 
@@ -73,6 +74,7 @@ export async function finish(
       return (await context.state.outputs()) as Json;
     });
     await markFolder(context);
+    await removeGatekeeperPolicies(context, plan);
     writeVaultSetup(context, textAt(outputs, "vaultSetup"));
     const hasRecords = await completeRecords(context, plan);
     const hasBaseBackups = await takeFirstBaseBackups(context, plan);
