@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
+import { newClusterMark } from "../config/deployed/state/clusterAge";
 import type { KeyNumbers } from "../config/sections/keyNumbers";
 import { guarded } from "../config/problems/refusal";
 import { linkToSeed } from "./backup/key";
@@ -56,7 +57,13 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const { talosVersion, sealingCertificate, sealingPrivateKey, unsealKeyCount } = args;
-    super("hybrid:secrets:PersistentAuth", name, { talosVersion }, guarded(opts));
+    super(
+      "hybrid:secrets:PersistentAuth",
+      name,
+      { talosVersion, ...newClusterMark },
+      // The engine keeps the deployed input, so only a new cluster gets the mark.
+      guarded(pulumi.mergeOptions(opts, { ignoreChanges: Object.keys(newClusterMark) })),
+    );
     const persistent = { parent: this, protect: true };
 
     const secrets = new talos.machine.Secrets(

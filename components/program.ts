@@ -23,7 +23,7 @@ import { claimBackups } from "./backup/claims/claimBackups";
 import { objectBackups } from "./backup/objects";
 import { type CustomContext, runCustom } from "./run/custom";
 import { EtcdSnapshots } from "./etcdSnapshots";
-import { createFeatures } from "./features/createFeatures";
+import { createFeatures, createFirstFeatures, prerequisitesOf } from "./features/createFeatures";
 import { GaleraDns } from "./galeraDns";
 import { guardChanges } from "./gate/changeGuard";
 import { GpuInference } from "./gpuInference";
@@ -83,12 +83,23 @@ function createResources(features: Features): StackOutputs {
   markCluster(`${cluster.name}-mark`, { ...inCluster, parent: hybrid, dependsOn: [...platform] });
   const backupKeys = secrets.backup;
 
+  const featureArgs = { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys };
+  const firstFeatures = createFirstFeatures(featureArgs, { ...inCluster, dependsOn: platform });
+  // Admission checks what an operator creates, until its policies skip the operator's namespaces.
+  const beforeOperators = [...platform, ...prerequisitesOf(firstFeatures)];
+
   const dns =
     settings.dns.zones.length === 0
       ? undefined
       : new GaleraDns(
           `${cluster.name}-dns`,
-          { settings, backupKeys, credentials: auth, nodes: hybrid.nodes, dependsOn: platform },
+          {
+            settings,
+            backupKeys,
+            credentials: auth,
+            nodes: hybrid.nodes,
+            dependsOn: beforeOperators,
+          },
           inCluster,
         );
   const providerDns =
@@ -127,8 +138,9 @@ function createResources(features: Features): StackOutputs {
   }
 
   const enabled = createFeatures(
-    { settings, secrets, seed: auth.unsealKeys[0], keys: auth.keys, namespaceOwners: { dns } },
+    { ...featureArgs, namespaceOwners: { dns } },
     { ...inCluster, dependsOn: [...platform, vault] },
+    firstFeatures,
   );
   const featureSecrets = enabled.components.flatMap(({ sharedSecrets }) => sharedSecrets);
   createLoginJob(`${cluster.name}-vault-login`, settings, featureSecrets, {
@@ -142,7 +154,7 @@ function createResources(features: Features): StackOutputs {
       ? undefined
       : new GpuInference(
           `${cluster.name}-inference`,
-          { settings, hostname, featureSecrets, dependsOn: [...platform, ...vault.ready] },
+          { settings, hostname, featureSecrets, dependsOn: [...beforeOperators, ...vault.ready] },
           inCluster,
         );
 

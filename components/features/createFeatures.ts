@@ -3,7 +3,10 @@ import { createHmac } from "node:crypto";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
+import { exportedResources } from "../../config/base/pulumi/stackState";
+import { clusterAge } from "../../config/deployed/state/clusterAge";
 import { featureFile } from "../../config/model/features/featureFile";
+import type { PlannedFeature } from "../../config/model/features/plan";
 import type { Settings } from "../../config/sections/settings";
 import type { FeatureComponent, FeatureContext } from "./context";
 import { FeatureResources } from "./featureResources";
@@ -26,38 +29,75 @@ export interface EnabledFeatures {
   readonly outputs: Readonly<Record<string, pulumi.Inputs>>;
 }
 
-/** Creates the component of each enabled feature, after those of the features that it needs. */
-export function createFeatures(
+interface FeaturesOptions {
+  readonly provider: pulumi.ProviderResource;
+  readonly dependsOn: readonly pulumi.Resource[];
+}
+
+/** Components of features, by their keys. */
+type Created = ReadonlyMap<string, FeatureResources>;
+
+/** Reads the state only for a plan that depends on it. */
+function withPlanOfCluster(feature: PlannedFeature): PlannedFeature {
+  const { plan } = feature;
+  if (plan.inOlderCluster === undefined || clusterAge(exportedResources()) === "new")
+    return feature;
+  return { ...feature, plan: { ...plan, ...plan.inOlderCluster } };
+}
+
+/** @param needed the components of the features that it follows */
+function createFeature(
+  planned: PlannedFeature,
+  needed: readonly FeatureResources[],
   { settings, secrets, seed: root, keys, directory, namespaceOwners = {} }: FeaturesArgs,
-  opts: {
-    readonly provider: pulumi.ProviderResource;
-    readonly dependsOn: readonly pulumi.Resource[];
-  },
-): EnabledFeatures {
+  opts: FeaturesOptions,
+): FeatureResources {
+  const feature = withPlanOfCluster(planned);
+  const { key, plan } = feature;
   const sources = directory && existsSync(path.join(directory, "features")) ? directory : undefined;
+  const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
+  const seed = root?.apply((text) => createHmac("sha256", text).update(key).digest("hex"));
+  const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
+  const owners = new Set(
+    plan.objects?.flatMap(({ metadata }) => namespaceOwners[metadata.namespace ?? ""] ?? []),
+  );
+  return new FeatureResources(
+    `${settings.cluster.name}-${key}`,
+    { feature, component, settings, secrets: secrets.features ?? {}, seed, keys, offered },
+    {
+      ...opts,
+      dependsOn: [...opts.dependsOn, ...needed.flatMap((other) => other.neededBy()), ...owners],
+    },
+  );
+}
+
+/** Creates the features with `precedesServices`. */
+export const createFirstFeatures = (args: FeaturesArgs, opts: FeaturesOptions): Created =>
+  new Map(
+    (args.settings.features ?? [])
+      .filter(({ plan }) => plan.precedesServices)
+      .map((feature) => [feature.key, createFeature(feature, [], args, opts)]),
+  );
+
+export const prerequisitesOf = (features: Created): readonly pulumi.Resource[] =>
+  [...features.values()].flatMap(({ prerequisites }) => prerequisites);
+
+/**
+ * Creates the component of each enabled feature, after those of the features that it needs.
+ *
+ * @param first the result of `createFirstFeatures`, for a program whose own components wait for them too
+ */
+export function createFeatures(
+  args: FeaturesArgs,
+  opts: FeaturesOptions,
+  first: Created = createFirstFeatures(args, opts),
+): EnabledFeatures {
+  const afterFirst = { ...opts, dependsOn: [...opts.dependsOn, ...prerequisitesOf(first)] };
   const created = new Map<string, FeatureResources>();
-  for (const feature of settings.features ?? []) {
+  for (const feature of args.settings.features ?? []) {
     const { key, needs = [] } = feature;
-    const component = featureFile(key, "component", sources) as FeatureComponent | undefined;
     const needed = needs.flatMap((other) => created.get(other) ?? []);
-    const seed = root?.apply((text) => createHmac("sha256", text).update(key).digest("hex"));
-    const offered = needed.flatMap(({ sharedSecrets }) => sharedSecrets);
-    const owners = new Set(
-      feature.plan.objects?.flatMap(
-        ({ metadata }) => namespaceOwners[metadata.namespace ?? ""] ?? [],
-      ),
-    );
-    created.set(
-      key,
-      new FeatureResources(
-        `${settings.cluster.name}-${key}`,
-        { feature, component, settings, secrets: secrets.features ?? {}, seed, keys, offered },
-        {
-          ...opts,
-          dependsOn: [...opts.dependsOn, ...needed.flatMap((one) => one.neededBy()), ...owners],
-        },
-      ),
-    );
+    created.set(key, first.get(key) ?? createFeature(feature, needed, args, afterFirst));
   }
   const outputs = [...created]
     .map(([key, component]) => [key, component.outputs] as const)

@@ -70,6 +70,8 @@ export class FeatureResources extends pulumi.ComponentResource {
   public readonly sharedSecrets: readonly SharedSecret[];
   /** What an application that uses the feature waits for. Without a name: what all of them do. */
   public readonly neededBy: (app?: string) => readonly pulumi.Resource[];
+  /** What depends on these is created after the `prerequisites` of the plan. */
+  public readonly prerequisites: readonly pulumi.Resource[];
 
   public constructor(
     name: string,
@@ -126,6 +128,7 @@ export class FeatureResources extends pulumi.ComponentResource {
     // A resource of `component.ts` need not depend on the namespaces.
     append(...dependsOn, ...dependencies, ...created);
     createInOrder(plan.prerequisites);
+    this.prerequisites = dependsOn;
     for (const { chart, values, sharedWith } of plan.releases ?? []) {
       const release = installChart(`${name}-${chart.release}`, chart, values, {
         ...child(),

@@ -5,6 +5,7 @@ import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { gatekeeper } from "./chart";
 import { cel, namedExpressions } from "./policy";
 import { hasClusterRights, hasController, isNotFromProgram } from "./rule";
+import { nameLabel, type Scope } from "./scope";
 import {
   changesPods,
   isNotFromKubernetes,
@@ -60,8 +61,7 @@ export const expansions: readonly PlannedObject[] = [
   expansion("hybrid-cronjobs", "spec.jobTemplate.spec.template", { batch: ["CronJob"] }),
 ];
 
-/** @param platform the namespaces that no constraint may block */
-export function planGatekeeper(core: CoreSettings, platform: readonly string[]): Plan {
+export function planGatekeeper(core: CoreSettings, { platform, warned }: Scope): Plan {
   // The chart's priority would evict other pods, and nothing depends on Gatekeeper.
   const pods = { nodeSelector: onSite(placementOf(core).bulkSite), priorityClassName: "" };
   const values = {
@@ -73,13 +73,17 @@ export function planGatekeeper(core: CoreSettings, platform: readonly string[]):
     validatingWebhookFailurePolicy: "Ignore",
     // With the default, no namespace can be created or changed while Gatekeeper is down.
     validatingWebhookCheckIgnoreFailurePolicy: "Ignore",
-    validatingWebhookExemptNamespacesLabels: { "kubernetes.io/metadata.name": platform },
+    // The webhook cannot turn a refusal into a warning for one namespace. The audit reports the objects there.
+    validatingWebhookExemptNamespacesLabels: { [nameLabel]: [...platform, ...warned].sort() },
     validatingWebhookMatchConditions: namedExpressions({
       ...webhookConditions,
       ...knativeConditions(platform),
     }),
     // The default includes scaling and eviction.
     validatingWebhookSubResources: ["pods/ephemeralcontainers"],
+    // An admission policy that Gatekeeper generates from CEL would outlive it. With these, it deletes its earlier ones.
+    defaultCreateVAPForTemplates: false,
+    defaultCreateVAPBindingForConstraints: false,
     disableMutation: true,
     enableExternalData: false,
     // The program labels the namespace and updates the CRDs, so no hook has to run.

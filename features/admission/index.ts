@@ -18,6 +18,7 @@ export const admission: Feature<Admission> = {
       kind: "in place",
       note: "Without it, nothing enforces your constraints.",
     },
+    "admission.reservedNamespaces": { kind: "in place", note: "Existing workloads keep running." },
   },
   plan: lazy(() => planAdmission),
 };

@@ -1,25 +1,12 @@
 import type { EnabledSection } from "../../config/model/features/feature";
 import type { Plan } from "../../config/model/features/plan";
-import { coreNamespaces } from "../../config/model/cluster/installedParts";
 import type { CoreSettings } from "../../config/sections/settings";
-import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
-import { gatekeeper } from "./chart";
 import { planGatekeeper } from "./gatekeeper";
 import { requiredLabels } from "./requiredLabels";
 import { policyOf } from "./rule";
 import { mirroredRules } from "./mirrored";
 import type { Admission } from "./schema";
-
-/** The namespaces of Kubernetes, of the core and of the enabled features, without those of tenants. */
-function platformNamespaces(enabled: readonly EnabledSection[]): readonly string[] {
-  const ofFeatures = enabled.flatMap(({ plan: { namespaces = [], namespaceLabels } = {} }) =>
-    namespaces.filter((name) => namespaceLabels?.[name]?.[tenantLabel] === undefined),
-  );
-  const ofKubernetes = ["kube-system", "kube-public", "kube-node-lease"];
-  return [
-    ...new Set([...ofKubernetes, ...coreNamespaces, gatekeeper.namespace, ...ofFeatures]),
-  ].sort();
-}
+import { platformNamespaces, type Scope, unusedNamespaces } from "./scope";
 
 export function planAdmission(
   own: Admission,
@@ -27,16 +14,23 @@ export function planAdmission(
   _requests: unknown,
   enabled: readonly EnabledSection[] = [],
 ): Plan {
-  const platform = platformNamespaces(enabled);
-  const { requiredLabels: labels } = own;
+  const { requiredLabels: labels, reservedNamespaces } = own;
   const hasTenants = enabled.some(({ key }) => key === "tenants");
   const rules = [
     ...mirroredRules(core),
     ...(labels.length > 0 ? [requiredLabels(labels, hasTenants)] : []),
   ];
+  const planFor = (scope: Scope): Plan => ({
+    prerequisites: rules.flatMap((rule) => policyOf(rule, scope)),
+    ...(own.gatekeeper && planGatekeeper(core, scope)),
+  });
+  const platform = platformNamespaces(own, core, enabled);
+  const enforcing = { platform, warned: [] };
+  const warning = { platform, warned: unusedNamespaces(platform) };
   return {
     precedesApps: true,
-    prerequisites: rules.flatMap((rule) => policyOf(rule, platform)),
-    ...(own.gatekeeper && planGatekeeper(core, platform)),
+    precedesServices: true,
+    ...planFor(reservedNamespaces === "warn" ? warning : enforcing),
+    ...(reservedNamespaces === undefined && { inOlderCluster: planFor(warning) }),
   };
 }

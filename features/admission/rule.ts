@@ -2,6 +2,7 @@ import type { PlannedObject } from "../../config/model/features/plan";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
 import { tenantLabel } from "../../config/base/kubernetes/tenantLabel";
 import { admissionPolicy, cel, type Resources } from "./policy";
+import { nameLabel, optIn, type Scope, warningIn } from "./scope";
 import { containersOf, isNotFromKubernetes, knativeConditions, podTemplateOf } from "./workloads";
 
 /** The annotation `exempt.hybrid.cluster/<rule>` exempts an object, or a namespace. Its value is the reason. */
@@ -76,8 +77,11 @@ function partsOf(source: string, prefix: string): readonly [Parts, Record<string
   ];
 }
 
-/** The policy of a rule. It refuses only what a request adds, so an older object can still be changed. */
-export function policyOf(rule: Rule, platform: readonly string[]): readonly PlannedObject[] {
+/**
+ * The policy of a rule. It refuses only what a request adds, so an older object can still be changed. A warning names
+ * the older violations too: they would stop the object's recreation.
+ */
+export function policyOf(rule: Rule, { platform, warned }: Scope): readonly PlannedObject[] {
   const key = `${exemptionPrefix}${rule.name}`;
   const reasonOf = (object: string): string =>
     `(${object} == null ? '' : ${object}.metadata.?annotations[?${cel(key)}].orValue(''))`;
@@ -86,13 +90,14 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
   const [after, variablesAfter] = partsOf("object", "new");
   const [before, variablesBefore] = partsOf("oldObject", "old");
   const exempt = ` To accept it, give the object or its namespace the annotation ${key} with a reason of at least ${shortestReason} characters.`;
-  return admissionPolicy({
+  const isWarned = `request.?namespace.orValue('') in ${cel(warned)}`;
+  const ifWarned = (expression: string): string => (warned.length > 0 ? expression : "");
+  const notEnforced = ` This namespace only warns, until the stack file has ${optIn}.`;
+  const objects = admissionPolicy({
     name: `hybrid-${rule.name}`,
     resources: rule.resources,
     namespaceSelector: {
-      matchExpressions: [
-        { key: "kubernetes.io/metadata.name", operator: "NotIn", values: platform },
-      ],
+      matchExpressions: [{ key: nameLabel, operator: "NotIn", values: platform }],
     },
     ...(rule.failsOpen && { failsOpen: true }),
     conditions: {
@@ -107,7 +112,7 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
       isExempt: `${hasReason("namespaceObject")}
         || (${hasReason("object")} || ${hasController}) && !variables.isTenant`,
       found: rule.findings(after).join(" + "),
-      known: `oldObject == null ? [] : ${rule.findings(before).join(" + ")}`,
+      known: `oldObject == null${ifWarned(` || ${isWarned}`)} ? [] : ${rule.findings(before).join(" + ")}`,
       added: "variables.found.filter(one, !(one in variables.known))",
       text: "variables.added.join(', ')",
     },
@@ -122,8 +127,9 @@ export function policyOf(rule: Rule, platform: readonly string[]): readonly Plan
         when: "variables.added.size() > 0 && !variables.isExempt",
         // The API server drops a message of more than 5 KiB, and has no `authorizer` here.
         message: `(variables.text.size() > 900 ? variables.text.substring(0, 900) : variables.text) + ${cel(`. Fix: ${rule.fix}`)}
-          + (${inTenantNamespace} ? '' : ${cel(exempt)})`,
+          + (${inTenantNamespace} ? '' : ${cel(exempt)})${ifWarned(` + (${isWarned} ? ${cel(notEnforced)} : '')`)}`,
       },
     ],
   });
+  return warned.length > 0 ? warningIn(warned, objects) : objects;
 }

@@ -15,6 +15,12 @@ export const admissionSchema = z
       .boolean()
       .default(false)
       .describe("Installs Gatekeeper, for your own rules in Rego."),
+    reservedNamespaces: z
+      .enum(["enforce", "warn"])
+      .optional()
+      .describe(
+        "For `default`, and the other reserved namespaces that the platform does not use. Default: `enforce`, and `warn` in a cluster that began with release 0.7.0 or earlier.",
+      ),
   })
   .describe(
     "The API server applies rules of the policy pack to kubectl, Helm and Flux (docs/admission.md).",

@@ -32,6 +32,8 @@ interface InstalledPart {
   readonly section?: string;
   /** In addition to those of the releases. */
   readonly namespaces: readonly string[];
+  /** Namespaces that no application can have, although the part puts nothing into them. */
+  readonly reserved?: readonly string[];
   readonly releases: readonly InstalledRelease[];
   readonly pods: readonly PlannedPods[];
   /** The site of its pods, if that does not depend on the topology. */
@@ -47,15 +49,15 @@ const configured = (memoryMiB = 0): PlannedPods["size"] => ({
   limitMiB: memoryMiB,
 });
 
+const etcdBackupNamespace = "etcd-backup";
+
 const cluster: InstalledPart = {
-  // Talos lets the pods of `etcd-backup` read etcd, also in a stack without snapshots.
-  namespaces: [
+  namespaces: ["kube-node-lease", "gateway", charts.vault.namespace],
+  reserved: [
     "default",
     "kube-public",
-    "kube-node-lease",
-    "gateway",
-    "etcd-backup",
-    charts.vault.namespace,
+    // Talos lets its pods read etcd, also in a stack without snapshots.
+    etcdBackupNamespace,
     // A cluster can get the other site later.
     charts.hcloudCsi.namespace,
     charts.proxmoxCsi.namespace,
@@ -187,9 +189,20 @@ export function installedParts(settings: InstallationSettings): readonly Install
   ];
 }
 
-const namespacesOf = ({ namespaces, releases }: InstalledPart): readonly string[] => [
+const usedBy = ({ namespaces, releases }: InstalledPart): readonly string[] => [
   ...namespaces,
   ...releases.map(({ chart }) => chart.namespace),
+];
+
+const namespacesOf = (part: InstalledPart): readonly string[] => [
+  ...(part.reserved ?? []),
+  ...usedBy(part),
+];
+
+/** The namespaces in which Kubernetes and the core of this stack have objects. */
+export const usedCoreNamespaces = (core: CoreSettings): readonly string[] => [
+  ...installedParts({ ...core, features: [] }).flatMap(usedBy),
+  ...(core.cluster.etcd.snapshots === undefined ? [] : [etcdBackupNamespace]),
 ];
 
 /** The namespaces of a stack, each with the section that switches it on; undefined if every cluster has it. */

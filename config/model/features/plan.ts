@@ -169,6 +169,13 @@ export interface Plan {
   }[];
   /** Its webhooks or admission policies see the objects of all applications, so each is deployed after it. */
   readonly precedesApps?: true;
+  /**
+   * Its `prerequisites` skip the platform's namespaces, so DNS, inference and the other features wait for them. It
+   * needs no other feature, and is created without waiting for Vault.
+   */
+  readonly precedesServices?: true;
+  /** What a cluster that began with release 0.7.0 or earlier gets instead. */
+  readonly inOlderCluster?: Pick<Plan, "prerequisites" | "releases">;
   /** Keys of features that it is created after if they are on. It needs none of them. */
   readonly follows?: readonly string[];
   readonly fixedSettings?: readonly PlannedFixedSetting[];

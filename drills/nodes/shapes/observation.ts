@@ -17,7 +17,8 @@ import type { ClusterView } from "../../../lab/summary/clusterView";
 /* What the lab shows of a failure. It reads neither the stack file nor the planning of the program. */
 
 const probeName = "drill-probe";
-const probeLabels = { app: probeName };
+// The complete example requires the label `owner`.
+const probeLabels = { app: probeName, owner: "drill" };
 
 /** Has no tolerations, so it has a pod on each node that can run an application. */
 export const probe: ApiObject = {

@@ -40,7 +40,9 @@ it("has a refused and an accepted case for each mirrored rule", () => {
 it("knows the class of existing machines only in a cluster that has one", () => {
   const knowing = (nodes: typeof core.nodes): readonly string[] =>
     storageRules({ ...core, nodes })
-      .filter((rule) => JSON.stringify(policyOf(rule, [])).includes("machine-volumes"))
+      .filter((rule) =>
+        JSON.stringify(policyOf(rule, { platform: [], warned: [] })).includes("machine-volumes"),
+      )
       .map(({ name }) => name);
   expect([knowing(core.nodes), knowing([machineNode()])]).toEqual([
     [],

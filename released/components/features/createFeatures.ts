@@ -1,1 +1,5 @@
-export * from "../../../components/features/createFeatures";
+export {
+  type EnabledFeatures,
+  type FeaturesArgs,
+  createFeatures,
+} from "../../../components/features/createFeatures";

@@ -1,1 +1,7 @@
-export * from "../../../config/model/cluster/installedParts";
+export {
+  type InstallationSettings,
+  type InstalledRelease,
+  coreNamespaces,
+  installedParts,
+  namespaceOwners,
+} from "../../../config/model/cluster/installedParts";
