@@ -13,6 +13,7 @@ import {
   unusableNetworks,
 } from "../../config/base/specialNetworks";
 import type { ValidParts } from "../../config/sections/values/validParts";
+import { clashes } from "./clashes";
 import { appLoginsOf, type LoginOfApp } from "./clients";
 import { groupsInJson } from "./groupsInJson";
 import { kubectlProblems } from "./kubernetesCheck";
@@ -184,6 +185,7 @@ function appProblems(one: LoginOfApp, own: Own, core: Core): readonly Problem[] 
 
 export const checkLogin = (own: Own, core: Core): readonly Problem[] => [
   ...sectionProblems(own, core),
+  ...clashes(own, core),
   ...providerProblems(own, core),
   ...rootProblems(own),
   ...kubectlProblems(own, core),

@@ -13,6 +13,7 @@ import type { ValidParts } from "../../config/sections/values/validParts";
 import { textOrEmpty, valueAt } from "../../config/base/values";
 import { minorDistance } from "../../config/base/versions";
 import { accessProblems, branchProblems } from "../gitops/check";
+import { groupClash } from "../login/clashes";
 import { gitlabGroupOf } from "./gitlab";
 import type { Tenants, TenantSettings } from "./schema";
 
@@ -129,6 +130,13 @@ function groupProblems({ path, name, group }: Entry, login: unknown): readonly P
   return [{ ...problem(`${path}.group`, message, edit), isWarning: true }];
 }
 
+/** Authentik gets the group of a tenant for its client `kubectl`. */
+function reservedGroup({ path, name, group = name }: Entry, login: unknown): readonly Problem[] {
+  const hasAuthentik = valueAt(login, "hostname") !== undefined;
+  if (!hasAuthentik || valueAt(login, "kubectl", "enabled") === false) return [];
+  return groupClash(`${path}.group`, group, textOrEmpty(valueAt(login, "adminGroup")).trim());
+}
+
 /** A quota above the memory of all nodes limits nothing. It is often meant as MiB. */
 function memoryProblems({ path, memoryGiB = 0 }: Entry, { nodes = [] }: Core): readonly Problem[] {
   const sizes = nodes.map((node) =>
@@ -171,6 +179,7 @@ export function checkTenants(
       ...gitlabProblems(entry, core),
       ...gitProblems(entry, enabled),
       ...groupProblems(entry, written["login"]),
+      ...reservedGroup(entry, written["login"]),
       ...memoryProblems(entry, core),
     ]),
   ];

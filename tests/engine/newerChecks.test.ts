@@ -31,7 +31,13 @@ const faults = {
   vault: { snapshots: { bucket: "saved", endpoint: "https://saved.fsn1.your-objectstorage.com" } },
   sharedStorage: { server: "10.2.0.9", path: "//nas/photos" },
   shares: { nas: { server: "10.2.0.9", path: "/tank" } },
-  login: { hostname: "id.example.org" },
+  login: {
+    hostname: "id.example.org",
+    people: [
+      { username: "owner", email: "Family@example.org" },
+      { username: "family@example.org", email: "guest@example.org", groups: ["hybrid-deployment"] },
+    ],
+  },
   apps: [
     {
       ...own,
@@ -101,6 +107,8 @@ it("refuses each fault for a new stack and for one without it, and none that is 
     "apps[4].login",
     "dns.target",
     record,
+    "login.people[1].groups[0]",
+    "login.people[1].username",
     "nodes[4].gpu.deviceId",
     "sharedStorage.path",
     "sites.home.extensions[1]",

@@ -18,7 +18,7 @@ export const managedScopes = ["openid", "profile", "offline_access"].map(
 );
 
 /** Authentik gives it to its first administrator. Applications know that account by it. */
-const firstAddress = "root@example.com";
+export const firstAddress = "root@example.com";
 
 const groupModel = "authentik_core.group";
 const userModel = "authentik_core.user";
