@@ -110,6 +110,8 @@ export function appConfiguration(
       Object.values(one?.secrets ?? {}).map((ref) => ref.name),
     ),
   ]);
+  // Each run of a job reads the current values.
+  const isReloaded = reloaded.size > 0 && app.schedule === undefined;
 
   // Without the random text, a short secret could be guessed by its digest. No variable has a hyphen in its name.
   const salt = hasSecrets ? randomText("digest-salt", 32) : pulumi.output("");
@@ -133,7 +135,7 @@ export function appConfiguration(
       ...((readsVault || mountsVault || readsModelKey) && { "pulumi.com/skipAwait": "true" }),
       // The provider would wait for claims that only a pod binds.
       ...(isStopped(app) && { "pulumi.com/skipAwait": "true", [stoppedAnnotation]: "true" }),
-      ...(reloaded.size > 0 && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
+      ...(isReloaded && { "secret.reloader.stakater.com/reload": [...reloaded].join(",") }),
     },
   };
 }

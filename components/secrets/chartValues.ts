@@ -2,12 +2,13 @@ import type * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../catalog";
 import { tags } from "../../catalog/images";
 import { strictContainer } from "../../config/base/kubernetes/containerSecurity";
+import { siteLabelKey } from "../../config/base/kubernetes/siteLabel";
 import {
   type ClusterPlacement,
   hybridPlacement,
   withReplicas,
 } from "../../config/model/nodes/placement";
-import { onWorkloadNodes, spreadAcross } from "../platform/placement";
+import { type AtHome, type OnVps, onWorkloadNodes, spreadAcross } from "../platform/placement";
 import { configHashKey } from "../platform/storageSecrets";
 
 /** Values of the external-secrets chart, which copies secrets from Vault to Kubernetes Secrets. */
@@ -32,9 +33,25 @@ export function externalSecretsValues(placement: ClusterPlacement = hybridPlacem
   });
 }
 
+/** The core site if it has room, or else the site of the applications. */
+function preferablyOnCore(placement: ClusterPlacement): AtHome | OnVps {
+  const { core, bulkSite } = placement;
+  if (core === bulkSite) return onWorkloadNodes(core, placement);
+  const onSites = (...values: readonly string[]) =>
+    ({ matchExpressions: [{ key: siteLabelKey, operator: "In", values }] }) as const;
+  return {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [onSites(core, bulkSite)],
+      },
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference: onSites(core) }],
+    },
+  };
+}
+
 /**
  * Values of the reloader chart, which restarts workloads with its annotation when their Secrets change.
- * It runs at home if it can, because the VPS have little memory.
+ * It misses each change while it is down, so it prefers the site of External Secrets. The memory plan reserves no room there.
  */
 export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) => ({
   fullnameOverride: charts.reloader.release,
@@ -43,8 +60,11 @@ export const reloaderValues = (placement: ClusterPlacement = hybridPlacement) =>
     reloadStrategy: "annotations",
     // Pulumi deletes a changed Secret, and creates it again.
     reloadOnCreate: true,
+    // Reloader would run a CronJob at once, also a suspended one, and repeat a Job.
+    ignoreCronJobs: true,
+    ignoreJobs: true,
     deployment: {
-      affinity: onWorkloadNodes(placement.bulkSite, placement),
+      affinity: preferablyOnCore(placement),
       containerSecurityContext: strictContainer(),
     },
   },

@@ -73,6 +73,17 @@ it("gives an application variables before its own, which override them", async (
   ]);
 });
 
+it.each([false, true])("asks Reloader for no run of a job, with stopped: %s", async (stopped) => {
+  const job = { schedule: "0 3 1 * *", port: undefined, hostname: undefined, stopped };
+  const { one } = await resourcesOf({
+    ...job,
+    stored: true,
+    secrets: { TOKEN: { vault: "token" } },
+  });
+  expect(one("CronJob")["spec"]).toMatchObject({ schedule: job.schedule });
+  expect(JSON.stringify(one("CronJob"))).not.toContain("reloader");
+});
+
 it("creates the objects before the pods, restarts them with their Secrets, and opens the egress", async () => {
   const { of, one } = await resourcesOf({ stored: true, guarded: true, egress: "none" });
   expect(one("ExternalSecret")["metadata"]).toEqual({ name: "store", namespace: "blog" });

@@ -332,10 +332,15 @@ describe("initialization job", () => {
   });
 });
 
-test("Reloader restarts only annotated workloads, by changing an annotation", () => {
+test("Reloader restarts only annotated workloads, by changing an annotation, and runs no job", () => {
   const { values } = releases(recording).get("reloader")?.inputs ?? {};
   expect(values).toMatchObject({
-    reloader: { reloadStrategy: "annotations", reloadOnCreate: true },
+    reloader: {
+      reloadStrategy: "annotations",
+      reloadOnCreate: true,
+      ignoreCronJobs: true,
+      ignoreJobs: true,
+    },
   });
   expect(values).not.toHaveProperty("reloader.autoReloadAll");
 });

@@ -147,6 +147,19 @@ function accessOf(workload: Workload): readonly PlannedObject[] {
   ];
 }
 
+/** A container reads its variables only at its start, so Reloader restarts it after a change of their Secrets. */
+function withReload<Metadata extends { readonly name: string; readonly annotations?: object }>(
+  metadata: Metadata,
+  { containers }: Workload,
+): Metadata {
+  const secrets = containers
+    .flatMap(({ env = [] }) => env)
+    .flatMap(({ valueFrom }) => valueFrom?.secretKeyRef?.name ?? []);
+  if (secrets.length === 0) return metadata;
+  const reload = { "secret.reloader.stakater.com/reload": [...new Set(secrets)].join(",") };
+  return { ...metadata, annotations: { ...metadata.annotations, ...reload } };
+}
+
 /** Pulumi waits only for the Deployments: a node that is down must not stop a run. */
 export function objectsOf(
   workload: Workload,
@@ -165,10 +178,15 @@ export function objectsOf(
     ? kubernetesObject({
         apiVersion: "apps/v1",
         kind: "Deployment",
-        metadata: workload.skipAwait ? unawaited : metadata,
+        metadata: withReload(workload.skipAwait ? unawaited : metadata, workload),
         spec: { replicas: 1, strategy: { type: "Recreate" }, ...spec },
       })
-    : kubernetesObject({ apiVersion: "apps/v1", kind: "DaemonSet", metadata: unawaited, spec });
+    : kubernetesObject({
+        apiVersion: "apps/v1",
+        kind: "DaemonSet",
+        metadata: withReload(unawaited, workload),
+        spec,
+      });
   return [
     ...accessOf(workload),
     ...(files
