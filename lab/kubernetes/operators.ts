@@ -7,6 +7,7 @@ import { definitions } from "./definitions/schema";
 import { featureOperators } from "./featureOperators";
 import { galeraObjects, galeraStep, generationKey } from "./galera";
 import { powerDnsOperator } from "./powerDns";
+import { simulatedReloader } from "./reloader";
 import { ownConditions, writeStatus } from "./statusConditions";
 import { talosCoreDns } from "./talosCoreDns";
 import { attacher } from "./attacher";
@@ -118,6 +119,12 @@ export const simulateOperators = (
 ): Promise<void> =>
   runControllers(
     client,
-    [...talosControllers, ...operators, volumes(world), ...(world ? [attacher(world)] : [])],
+    [
+      ...talosControllers,
+      ...operators,
+      simulatedReloader(),
+      volumes(world),
+      ...(world ? [attacher(world)] : []),
+    ],
     options,
   );

@@ -124,7 +124,7 @@ export class StatusCluster implements ClusterReader {
     }
     if (path.endsWith("/stats/summary"))
       return Promise.resolve(this.summaries.get(path.split("/")[4] ?? "") ?? null);
-    if (!path.endsWith("/secrets"))
+    if (!path.endsWith("/secrets") || this.#objects.has(path))
       return Promise.resolve({ items: [...(this.#objects.get(path)?.values() ?? [])] });
     const data = Object.entries(this.secrets).map(([key, value]) => [key, btoa(value)] as const);
     const all = [...(this.#objects.get(listPaths.namespaces)?.keys() ?? [])];

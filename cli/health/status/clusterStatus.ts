@@ -7,6 +7,7 @@ import { askEnvoys, withEnvoys } from "./envoy";
 import { judge } from "./judge";
 import { withModels } from "./models";
 import { readOperators, withOperators } from "./operators";
+import { withOutdatedPods } from "./outdatedPods";
 import { withQuotes } from "./quotes";
 import type { Report } from "./report";
 import { withRestore } from "./restore";
@@ -29,8 +30,13 @@ export async function statusThrough(api: ClusterReader, wanted: Wanted): Promise
   const { frozenSeconds } = cluster.clocks;
   if (frozenSeconds !== undefined)
     return { cluster, report: await withQuotes(api, frozenReport(judge(context), frozenSeconds)) };
+  const externalSecrets = lists
+    .filter(({ resource }) => resource === "externalsecrets.external-secrets.io")
+    .flatMap(({ objects }) => objects);
   const [own, envoys, running] = await Promise.all([
-    withModels(api, context, judge(context)),
+    withModels(api, context, judge(context)).then((report) =>
+      withOutdatedPods(api, context, report, externalSecrets),
+    ),
     askEnvoys(api, context),
     runningBackups(api, cluster.lists),
   ]);

@@ -131,7 +131,6 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
     ["the name servers", named("pdns", "server"), vps],
     ["Vault", "component=server", [worker, ...vps]],
     ["External Secrets", named("external-secrets"), vps],
-    ["Reloader", named("reloader"), [worker]],
     ["the model server", named("inference"), [gpu]],
   ])("run %s on its nodes", async (_, selector, nodes) => {
     const ready = await until(selector, async () => {
@@ -139,6 +138,30 @@ describeWithKubectl("the Kubernetes resources of the program, on a real API serv
       return found.length >= nodes.length ? found : undefined;
     });
     expect(ready).toEqual(nodes);
+  });
+
+  it("run Reloader on a VPS, beside External Secrets", async () => {
+    const node = await until("Reloader", async () => (await readyNodes(named("reloader")))[0]);
+    expect(vps).toContain(node);
+  });
+
+  it("restart a workload that asks Reloader for it, when its Secret changes", async () => {
+    const { client } = cluster;
+    const metadata = { name: "www", namespace: "www" };
+    const deployment = { apiVersion: "apps/v1", kind: "Deployment", ...metadata };
+    const annotations = { "secret.reloader.stakater.com/reload": "www" };
+    await client.patch(deployment, { metadata: { annotations } });
+    const generation = async () => (await client.get(deployment))?.metadata["generation"];
+    const before = await generation();
+    await until("a restart", async () => {
+      const stringData = { token: String(Date.now()) };
+      const secret = { apiVersion: "v1", kind: "Secret", metadata, stringData };
+      await client.apply(secret, { manager: "owner" });
+      return (await generation()) === before ? undefined : true;
+    });
+    expect(JSON.stringify((await client.get(deployment))?.["spec"])).toContain(
+      "last-reloaded-from",
+    );
   });
 
   it("let every login read the mark of the stack, and nothing else beside it", async () => {
