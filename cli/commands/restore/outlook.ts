@@ -1,4 +1,5 @@
 import type { RestoreJournal } from "../../backups/loss/journal";
+import type { Hold } from "../../backups/loss/record";
 import { nodesAt } from "../../deploy/nodes/attachments";
 import { gpuRisksOf, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
@@ -10,12 +11,16 @@ import { holdsOfSilent, Survivors } from "./survivors";
 /** What the owner must know about the surviving nodes and disks before the question. */
 export interface Outlook {
   readonly silent: readonly SilentNode[];
+  /** The namespaces and stores that wait. */
+  readonly held: readonly string[];
   /** About what waits, and about the risks of each reboot and cordon. */
   readonly paragraphs: readonly string[];
 }
 
 const mayOnlyLackControlPlane =
   "A worker without a control plane can be silent. This applies only if it stays so:";
+
+const namesIn = (holds: readonly Hold[]): readonly string[] => holds.flatMap(({ names }) => names);
 
 async function risksIn(
   { context }: Survivors,
@@ -37,9 +42,10 @@ export async function outlookOf(
   journal: RestoreJournal,
   isContinued: boolean,
 ): Promise<Outlook> {
-  const ofDisks = diskHolds(run, journal.recovery.undecidedDisks).map(holdText);
+  const forDisks = diskHolds(run, journal.recovery.undecidedDisks);
+  const ofDisks = forDisks.map(holdText);
   const survivors = await Survivors.find(run, journal);
-  if (survivors === undefined) return { silent: [], paragraphs: ofDisks };
+  if (survivors === undefined) return { silent: [], held: namesIn(forDisks), paragraphs: ofDisks };
   const { context, nodes } = survivors;
   const registered =
     isContinued || !journal.isNewCluster
@@ -62,5 +68,9 @@ export async function outlookOf(
   const risks = hasCluster
     ? await risksIn(survivors, journal, rebooted)
     : gpuRisksOf(run.settings, rebooted);
-  return { silent, paragraphs: [...ofDisks, ...ofNodes, risks.join("\n")].filter(Boolean) };
+  return {
+    silent,
+    held: namesIn([...forDisks, ...holds]),
+    paragraphs: [...ofDisks, ...ofNodes, risks.join("\n")].filter(Boolean),
+  };
 }

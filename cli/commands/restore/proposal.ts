@@ -52,7 +52,7 @@ function costLine(settings: Settings, created: readonly string[]): string {
 export function proposalText(
   { stack, settings }: Pick<RestoreRun, "stack" | "settings">,
   { journal, edits, created, notes, pending }: Proposal,
-  outlook: Outlook = { silent: [], paragraphs: [] },
+  outlook: Outlook = { silent: [], held: [], paragraphs: [] },
 ): string {
   const { nodes, sites } = settings;
   const rows = nodes.map((node) => {

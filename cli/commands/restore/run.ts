@@ -163,16 +163,16 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   refuseRestore(unfitClaims(planned.settings, found.journal.recovery.volumes));
   let proposed = await askAboutExport(planned, found.journal);
   refuseIdleExport(planned, proposed);
+  const outlook = await outlookOf(planned, proposed, false);
   const notes = [
     ...found.notes,
-    ...checkSkipped(proposed.recovery, options.skip),
+    ...checkSkipped(proposed.recovery, options.skip, outlook.held),
     ...new Set([
       ...undeployedFaults(directory, target.stack, planned.state.resourcesNow),
       ...unmetNeeds(planned, proposed.recovery),
     ]),
   ];
   proposed = await decide(opened, planned, proposed, proposed.recovery.id === proposed.follows);
-  const outlook = await outlookOf(planned, proposed, false);
   planned.progress.say(proposalText(planned, { ...found, journal: proposed, notes }, outlook));
   await terminal.requireConsent(
     `Restore ${into === undefined ? "" : `${stack} into `}the stack ${target.stack}?`,

@@ -231,6 +231,7 @@ async function loseServer(drill: DiskDrill): Promise<void> {
     });
     const end = await drill.restore(["--yes", "--skip", "photos"]);
     requireEnd(context, end, 1, `${vm} (VM ${vmId}): does not respond`, "Fix: restart it");
+    checkEnd(context, end, 1, "--skip: has no effect on photos");
     await drill.checkRunning(ownMarkers(...onServer));
     context.check("the disks of the VM", disks.attachedTo(vmId), attached);
     const pod = "-n photos run other --image ghcr.io/me/other:1.0.0 --dry-run=server";
