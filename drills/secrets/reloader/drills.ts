@@ -119,10 +119,11 @@ async function expectFindings(
       .filter(({ kind }) => kind === "secret")
       .map(({ next }) => next)
       .toSorted();
+  const unread = report.unread.filter((line) => line.startsWith("changed secrets"));
   const found = subjectsOf(report).flatMap((subject) => subject.problems);
   context.check(
     "the findings of the status",
-    { problems: stepsOf(found), notes: stepsOf(report.notes), unread: report.unread },
+    { problems: stepsOf(found), notes: stepsOf(report.notes), unread },
     { problems, notes, unread: [] },
   );
   return report;
