@@ -23,7 +23,7 @@ function choiceText({ claim, former, namesakes }: DiskChoice): string {
   const finding = former ? `its disk is gone: ${diskTitle(former)}` : `has ${byClass}`;
   return [
     `${qualifiedName(claim)}: ${finding}`,
-    "  Each of these can be its disk, or an old copy:",
+    "  Each of these can be its disk, or an old copy. It gets no backup until you choose:",
     ...namesakes.flatMap(({ volume, obstacle }) => [
       `    ${diskTitle(volume)}`,
       ...(obstacle ? [`      cannot be used: ${obstacle}`] : []),

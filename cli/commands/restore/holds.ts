@@ -178,6 +178,6 @@ export const nodeHolds = ({ stack, settings }: Stack, facts: NodeFacts): readonl
 
 /** For the plan and for the result. */
 export function holdText({ cause, names, fix }: Hold): string {
-  const waiting = `  These wait, and get no backup meanwhile: ${names.join(", ")}`;
+  const waiting = `  These wait for a later run: ${names.join(", ")}`;
   return [cause, ...(names.length > 0 ? [waiting] : []), `  Fix: ${fix}`].join("\n");
 }

@@ -8,7 +8,7 @@ import type { ProblemKind, Report, Subject } from "./report";
 /** A restore defers objects, and refuses pods, backups and Flux. */
 const ofRestore: readonly ProblemKind[] = ["missing", "refused", "route", "backup", "flux"];
 
-/** During an unfinished restore, `hybrid up` refuses to run, and only the restore releases what it holds back. */
+/** During an unfinished restore, `hybrid up` and `hybrid replace-node` refuse to run, and only the restore releases what it holds back. */
 export function withRestore(context: StatusContext, report: Report): Report {
   const record = findNamed(context.cluster.lists.restores, recordName);
   const hasEnded = record === undefined || valueAt(record, "data", steps.end) !== undefined;
@@ -20,7 +20,10 @@ export function withRestore(context: StatusContext, report: Report): Report {
       ...problem,
       next: ofRestore.includes(problem.kind)
         ? next
-        : problem.next.replaceAll(recreate(context), next).replaceAll(up(context), next),
+        : problem.next
+            .replaceAll(recreate(context), next)
+            .replaceAll(up(context), next)
+            .replace(/hybrid replace-node .*/, "docs/runbooks/disaster.md#a-survivor-is-off"),
     })),
   });
   const wait = { kind: "restore", state: "pending", cause: "it has not ended", next } as const;

@@ -160,7 +160,7 @@ async function loseDisk(drill: DiskDrill): Promise<void> {
   const { context, owner, disks } = drill;
   disks.lose("music");
   const end = await drill.inBothOrders(["--yes"], "No loss is confirmed");
-  requireEnd(context, end, 3, "music/data: its disk is gone", "get no backup meanwhile: music");
+  requireEnd(context, end, 3, "music/data: its disk is gone", "wait for a later run: music");
   requireEnd(context, await drill.restore([], takesCopy()), 0, "main: restored");
   const hasAccess = /moreVolumeDatastores:\s+\{? ?backup: backup/.test(
     readStackFile(owner.project, stack),
@@ -199,7 +199,7 @@ async function loseServer(drill: DiskDrill): Promise<void> {
   await context.step("the plan", async () => {
     const end = await drill.inBothOrders([], "Machines");
     const ownDisk = `local-zfs:vm-9999-${volumes.get("photos")} on ${atlas.name}`;
-    requireEnd(context, end, 1, isOff, "meanwhile: music, photos, web", isUndecided, ownDisk);
+    requireEnd(context, end, 1, isOff, "a later run: music, photos, web", isUndecided, ownDisk);
     context.check("a backup of music in the plan", /music +volumes/.test(end.output), false);
   });
   await context.step("the VM is off, and two claims get each other's disks", async () => {

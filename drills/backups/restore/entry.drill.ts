@@ -68,7 +68,7 @@ async function loseVms({ context }: Estate, owner: Owner): Promise<void> {
   });
   await context.step("one is started", async () => {
     powerOn(cloud, idOf(started));
-    requireEnd(context, await restore(), 1, "continues its plan", "meanwhile: diary\n");
+    requireEnd(context, await restore(), 1, "continues its plan", "a later run: diary\n");
     await checkRunning("notes", "wiki");
   });
   await context.step("the other is deleted", async () => {

@@ -306,7 +306,7 @@ describe("the choice of a disk", () => {
     expect(undecided.map(({ cause }) => cause.split("\n"))).toEqual([
       [
         "wiki/data: has no disk of its name where the class proxmox points",
-        "  Each of these can be its disk, or an old copy:",
+        "  Each of these can be its disk, or an old copy. It gets no backup until you choose:",
         `    nas:${diskName}`,
         `    ${copy}`,
         `    ${onForeignHost}`,

@@ -91,7 +91,7 @@ describe("a survivor that has not joined the new cluster", () => {
     expect(hold.claims).toEqual(["notes/data"]);
     expect(holdText(hold).split("\n")).toEqual([
       "home-2 (VM 2102): is switched off",
-      "  These wait, and get no backup meanwhile: notes",
+      "  These wait for a later run: notes",
       "  Fix: start it, and run 'hybrid restore --stack main'.",
       "    If it will never return, delete it, and add --plan-again.",
       "    See docs/runbooks/disaster.md#a-survivor-is-off",

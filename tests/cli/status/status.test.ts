@@ -941,6 +941,12 @@ describe("during a restore", () => {
     expect(screen).not.toContain("hybrid up");
   });
 
+  it("names the runbook in place of the replacement of a silent node", async () => {
+    const { screen } = await judged(all(homeAway, volumeOn(home), record({})));
+    expect(screen).toContain("docs/runbooks/disaster.md#a-survivor-is-off");
+    expect(screen).not.toContain("replace-node");
+  });
+
   it("keeps the next step of a crash", async () => {
     const { of } = await judged(all(failing(crashed(1)), record({})));
     expect(of("wiki")?.problems[0]?.next).toContain("hybrid app logs");

@@ -39,7 +39,7 @@ async function checkWaiting({ context, notes, restore }: Round): Promise<void> {
   const before = await notes.directory();
   const { code, output } = await restore("--yes");
   context.check("the exit code says that it waits", [1, 3].includes(code) || code, true);
-  checkEnd(context, { code, output }, code, "its disk is gone", "get no backup meanwhile: notes");
+  checkEnd(context, { code, output }, code, "its disk is gone", "wait for a later run: notes");
   context.check("its disk and starts", [await notes.directory(), notes.starts.length], [before, 0]);
 }
 

@@ -33,7 +33,7 @@ const withSilentWorker =
       await awaitWorker(false);
       await context.eventually("the backup server runs", true, () => notes.hasBackupServer());
       const cause = `${worker.name} (VM ${worker.vmId}): ${text}`;
-      requireEnd(context, await restore("--yes"), 1, cause, "get no backup meanwhile: notes");
+      requireEnd(context, await restore("--yes"), 1, cause, "wait for a later run: notes");
       const files = await notes.filesOfNeighbour();
       context.check("the files of its neighbour", differences(files, notes.savedOfNeighbour), []);
       await context.eventually(
