@@ -40,7 +40,7 @@ async function askAbout(
     if (await confirm(`${introduction}Use ${diskTitle(namesake.volume)}?`)) return namesake;
     introduction = "";
   }
-  const question = `Is the disk of ${qualifiedName(choice.claim)} lost? It then gets its backup, if it has one. These disks stay.`;
+  const question = `A lost disk is replaced by its backup, if it has one. These disks stay.\nIs the disk of ${qualifiedName(choice.claim)} lost?`;
   return (await confirm(introduction + question)) ? "lost" : undefined;
 }
 

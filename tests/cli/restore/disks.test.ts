@@ -333,7 +333,7 @@ describe("the choice of a disk", () => {
       [],
       1,
     ]);
-    expect(lost.questions.at(-1)).toMatch(/^Is the disk of wiki\/data lost\?/);
+    expect(lost.questions.at(-1)).toMatch(/^Is the disk of wiki\/data lost\?$/m);
   });
 
   it("is asked again for the former claim, and not for the empty one of the same name", async () => {
