@@ -27,8 +27,11 @@ export const keyFilesOf = (directory: string, stack: string): readonly string[] 
 const variable = "PULUMI_CONFIG_PASSPHRASE";
 
 const fileVariable = `${variable}_FILE`;
-/** Keeps the value of the shell once another passphrase replaces it. It can be that of an older backup. */
-const replacedVariable = "HYBRID_REPLACED_PASSPHRASE";
+/**
+ * The value of the shell once another passphrase has replaced it, by the stack's file in `keys/`. It can be that of
+ * an older backup. It can also be that of another stack, so no variable passes it on to a program.
+ */
+const replacedPassphrases = new Map<string, string>();
 
 export interface PassphraseSource {
   /** Its variable, or its file in the project. */
@@ -57,9 +60,9 @@ export function passphraseSources(
   const [given, named, own] = [env[variable], env[fileVariable], passphraseFile(directory, stack)];
   const sources: PassphraseSource[] = [];
   if (given !== undefined) sources.push({ name: variable, usual: given, readings: [given] });
-  const replaced = env[replacedVariable];
+  const replaced = replacedPassphrases.get(own);
   if (given !== undefined && replaced)
-    sources.push({ name: replacedVariable, usual: replaced, readings: [replaced] });
+    sources.push({ name: variable, usual: replaced, readings: [replaced] });
   if (named) sources.push(namedFile(named));
   if (existsSync(own)) {
     const readings = readingsOf(readFileSync(own));
@@ -101,8 +104,9 @@ export function useStoredPassphrase(stack: string, directory = projectDirectory(
   const salt = hasChoice ? readableSalt(directory, stack) : undefined;
   const correct = candidates.find((text) => salt !== undefined && isPassphraseOf(salt, text));
   const passphrase = correct ?? first.usual;
-  if (first.name === variable && passphrase !== first.usual)
-    process.env[replacedVariable] ??= first.usual;
+  const [given, own] = [process.env[variable], passphraseFile(directory, stack)];
+  if (given !== undefined && given !== passphrase && !replacedPassphrases.has(own))
+    replacedPassphrases.set(own, given);
   if (passphrase !== undefined) process.env[variable] = passphrase;
   return true;
 }

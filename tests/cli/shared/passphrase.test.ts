@@ -54,6 +54,8 @@ describe("the passphrase without a terminal", () => {
     process.env["PULUMI_CONFIG_PASSPHRASE"] = "earlier";
     await ensure();
     expect(passphrasesOf(directory, "prod")).toEqual(["recorded", "earlier"]);
+    // It can belong to another stack, so no program inherits it.
+    expect(Object.values(process.env)).not.toContain("earlier");
   });
 
   const utf16 = Buffer.from("\uFEFFrecorded\r\n", "utf16le");
