@@ -29,6 +29,7 @@ let api: FakeCluster;
 let claimsOfState: StateResource[];
 /** Undefined until the first command. */
 let state: string | undefined;
+let hostOfSecondVm: string;
 
 const pool = (id: string): Datastore => ({
   id,
@@ -39,6 +40,7 @@ const pool = (id: string): Datastore => ({
 
 beforeEach(async () => {
   [api, claimsOfState, state] = [await FakeCluster.start(), [], undefined];
+  hostOfSecondVm = "boreas";
   const datastores = [
     ...atlas.datastores,
     pool("bulk"),
@@ -154,7 +156,7 @@ function hybrid(line: string, input = ""): Promise<CommandResult> {
     name: "home-1",
     address: "10.2.2.9",
     vmId: 2_209,
-    host: "boreas",
+    host: hostOfSecondVm,
     quorumMember: true,
   });
   const stackFile = fakeStackFile({
@@ -211,18 +213,36 @@ describe.each([false, true])("with reversed lists: %s", (isReversed) => {
       expect(markers()).toEqual(["boreas/local-zfs"]);
     });
 
-    it("without the Kubernetes API, deletes the attached disk or the only one of the class, also in a second run", async () => {
-      const [attached, single, ambiguous] = [addBound(1), addBound(2), addBound(3)];
+    it("without the Kubernetes API, deletes the attached disk and no copy, also in a second run", async () => {
+      const [attached, ambiguous] = [addBound(1), addBound(3)];
       attachVolume(proxmox(), attached.id, ownVm);
       addCopy(attached, "boreas/local-zfs");
-      for (const place of ["atlas/bulk", "offsite/local-zfs"]) addCopy(single, place);
       addCopy(ambiguous, "boreas/local-zfs");
-      const staying = markers().slice(2);
+      const staying = markers().slice(1);
       api.down.add(0);
       expect((await destroy()).output).toContain("warning: app-3/data: the Proxmox disks with");
       expect(markers()).toEqual(staying);
       expect((await destroy()).output).toContain("This command continues it");
       expect(markers()).toEqual(staying);
+    });
+
+    it("without the Kubernetes API, deletes the disk at the only place of its class", async () => {
+      hostOfSecondVm = "atlas";
+      const [disk, copies] = [addBound(1), ["atlas/bulk", "offsite/local-zfs"]];
+      for (const place of copies) addCopy(disk, place);
+      api.down.add(0);
+      await destroy();
+      expect(markers()).toEqual(copies);
+    });
+
+    it("without the Kubernetes API, keeps the copy of a lost disk on the host of another VM", async () => {
+      const disk = addBound(1);
+      addCopy(disk, "boreas/local-zfs");
+      lose(disk);
+      api.set(recordPath, openRestore);
+      api.down.add(0);
+      expect((await destroy()).output).toContain("warning: app-1/data: the Proxmox disks with");
+      expect(markers()).toEqual(["boreas/local-zfs"]);
     });
 
     it("keeps each namesake of a claim that waits in a restore", async () => {
@@ -284,9 +304,21 @@ it("'hybrid app purge' leaves a disk that another PersistentVolume also uses", a
   const disk = addDisk(1);
   bind(1, disk);
   bind(2, disk, "moved");
+  addClaim(1);
+  claimsOfState = [];
+  const changes: unknown[] = [];
+  api.afterChange = ({ method, body }, path) => {
+    if (path.includes("/persistentvolume"))
+      changes.push([method, method === "PATCH" ? body : path]);
+  };
   const { output } = await hybrid("app purge app-1 --keep-backups", "yes\n");
   expect(output).toContain("without its disk, which the volume moved also uses");
-  expect(api.changes).toEqual([`DELETE persistentvolumes/pvc-${uid(1)}`]);
+  // With the policy Delete, the end of the claim would delete the disk.
+  expect(changes).toEqual([
+    ["PATCH", { spec: { persistentVolumeReclaimPolicy: "Retain" } }],
+    ["DELETE", `/api/v1/namespaces/app-1/persistentvolumeclaims/data`],
+    ["DELETE", `/api/v1/persistentvolumes/pvc-${uid(1)}`],
+  ]);
 });
 
 it("tells 100 disks from their copies", async () => {

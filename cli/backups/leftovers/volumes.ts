@@ -1,5 +1,6 @@
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import type { ClusterWork } from "../../stack/cluster/application";
+import { ignoreMissing } from "../../stack/cluster/cluster";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
 import { twinOf } from "../../stack/vendors/diskIdentity";
 import type { Leftover, LeftoverSearch } from "./leftover";
@@ -24,10 +25,14 @@ function leftoverOf(context: ClusterWork, volume: JsonObject, twin?: JsonObject)
   const claimPath = `/api/v1/namespaces/${textAt(claim, "namespace")}/persistentvolumeclaims/${textAt(claim, "name")}`;
   const size = textAt(volume, "spec", "capacity", "storage").replace(/(?<=\d)([KMGT]i)$/, " $1B");
   const what = `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`;
+  const setPolicy = (persistentVolumeReclaimPolicy: "Retain" | "Delete"): Promise<unknown> =>
+    context.cluster.patch(path, { spec: { persistentVolumeReclaimPolicy } }).catch(ignoreMissing);
   if (twin !== undefined) {
     return {
       what: `${what}, without its disk, which the volume ${textAt(twin, "metadata", "name")} also uses`,
       delete: async () => {
+        // Otherwise the driver could delete the disk with the claim.
+        await setPolicy("Retain");
         await removeAndWait(context, claimPath, claimInUse);
         await removeAndWait(context, path, claimInUse);
       },
@@ -37,8 +42,7 @@ function leftoverOf(context: ClusterWork, volume: JsonObject, twin?: JsonObject)
     what,
     delete: async () => {
       await removeAndWait(context, claimPath, claimInUse);
-      const body = { spec: { persistentVolumeReclaimPolicy: "Delete" } };
-      await context.cluster.patch(path, body);
+      await setPolicy("Delete");
       await waitUntilGone(
         context,
         path,

@@ -1,12 +1,11 @@
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
-import { homeRegion } from "../../../config/model/nodes/labels";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import type { Disk } from "../../deploy/removal/proxmox";
 import type { Claim } from "../../stack/state/destruction";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import { handleOfDisk, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { claimsWithoutHandle } from "./claims";
 
 /* Which Proxmox disk a claim has if no PersistentVolume tells. Each copy of the disk has its name too. */
@@ -25,18 +24,23 @@ export interface LocatedClaims {
   readonly undecided: readonly string[];
 }
 
-function isWhereClassPoints(settings: Settings, { storageClass = "" }: Claim, disk: Disk): boolean {
+function isAtOnlyPlaceOfClass(
+  settings: Settings,
+  { storageClass = "" }: Claim,
+  disk: Disk,
+): boolean {
   const { volumeDatastore, moreVolumeDatastores } = settings.sites.home.proxmox;
   // A destruction that an earlier release has started records no class.
   const datastores =
     storageClass === ""
       ? [volumeDatastore, ...Object.values(moreVolumeDatastores)]
       : [datastoreOfClass(settings, storageClass)];
-  const isReachable = disk.isShared || proxmoxHosts(settings).includes(disk.host);
-  return datastores.includes(disk.datastore) && isReachable;
+  // With VMs on several hosts, the class has a place on each. The disk there can be the copy of a lost one.
+  const isOnlyPlace = disk.isShared || proxmoxHosts(settings).every((host) => host === disk.host);
+  return datastores.includes(disk.datastore) && isOnlyPlace;
 }
 
-/** The one that a VM of the cluster has attached, or else the only one where the class points. */
+/** The one that a VM of the cluster has attached, or else the one at the only place of the class. */
 function ownDisk(
   { settings, isOurs }: HomeOfCluster,
   claim: Claim,
@@ -46,12 +50,9 @@ function ownDisk(
   const candidates =
     attached.length > 0
       ? attached
-      : namesakes.filter((disk) => isWhereClassPoints(settings, claim, disk));
+      : namesakes.filter((disk) => isAtOnlyPlaceOfClass(settings, claim, disk));
   return candidates.length === 1 ? candidates[0] : undefined;
 }
-
-const handleOf = ({ host, isShared, volid }: Disk): string =>
-  [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/");
 
 export function locateDisks(claims: readonly Claim[], home: HomeOfCluster): LocatedClaims {
   const open = new Set(claimsWithoutHandle(claims));
@@ -62,7 +63,8 @@ export function locateDisks(claims: readonly Claim[], home: HomeOfCluster): Loca
     const namesakes = home.disks.filter((disk) => volumeNameOfDisk(disk) === claim.volume);
     if (namesakes.length === 0) return claim;
     const disk = ownDisk(home, claim, namesakes);
-    if (disk !== undefined) return { ...claim, driver: csiDrivers.home, handle: handleOf(disk) };
+    if (disk !== undefined)
+      return { ...claim, driver: csiDrivers.home, handle: handleOfDisk(disk) };
     undecided.push(claim.name);
     return [];
   });

@@ -3,6 +3,7 @@ import { claimOfVolume } from "../../backups/loss/loss";
 import { nameOf, qualifiedName, uidOf } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import {
+  handleOfVolume,
   type HetznerPlace,
   isHandleOf,
   placeOfHandle,
@@ -76,10 +77,8 @@ export const proxmoxDisks = (
 const commonName = (name: string): string =>
   /pvc-[\da-f-]{36}/.exec(name)?.[0] ?? name.replace(/^.*[:/]vm-\d+-|\.(raw|qcow2|vmdk)$/g, "");
 
-const handleOf = (volume: JsonObject): string => textAt(volume, "spec", "csi", "volumeHandle");
-
 const isDiskOf = (volume: JsonObject, { driver, place }: DriverDisk): boolean =>
-  textAt(volume, "spec", "csi", "driver") === driver && isHandleOf(handleOf(volume), place);
+  textAt(volume, "spec", "csi", "driver") === driver && isHandleOf(handleOfVolume(volume), place);
 
 /** The names that the cluster has in use, each with its claim and its PersistentVolume. */
 function namesInUse({ volumes, claims }: ClusterVolumes) {
@@ -91,7 +90,7 @@ function namesInUse({ volumes, claims }: ClusterVolumes) {
   for (const volume of volumes) {
     const isClaimed = textAt(volume, "spec", "claimRef", "name") !== "";
     const use = { claim: isClaimed ? claimOfVolume(volume) : nameOf(volume), volume };
-    const place = placeOfHandle(handleOf(volume));
+    const place = placeOfHandle(handleOfVolume(volume));
     names.set(nameOf(volume), use);
     if (place !== undefined) names.set(commonName(place.volid), use);
   }
@@ -111,6 +110,6 @@ export function unusedDisks(
       if (use === undefined) return disk;
       const { claim, volume } = use;
       const hasOwnDisk = volume !== undefined && disks.some((other) => isDiskOf(volume, other));
-      return { ...disk, namesake: { claim, handle: volume && handleOf(volume), hasOwnDisk } };
+      return { ...disk, namesake: { claim, handle: volume && handleOfVolume(volume), hasOwnDisk } };
     });
 }

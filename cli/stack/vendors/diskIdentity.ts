@@ -1,4 +1,11 @@
-import { type JsonObject, textAt } from "../../../config/base/json";
+import {
+  type Json,
+  type JsonObject,
+  objectsAt,
+  templateText,
+  textAt,
+} from "../../../config/base/json";
+import { homeRegion } from "../../../config/model/nodes/labels";
 
 /*
  * Which disk a PersistentVolume has. A name is no identity: `zfs send` leaves a copy with the same name on
@@ -24,6 +31,9 @@ export function placeOfHandle(handle: string): Omit<ProxmoxPlace, "isShared"> | 
   return datastore === undefined ? undefined : { host, volid: `${datastore}:${disk}` };
 }
 
+export const handleOfDisk = ({ volid, host, isShared }: ProxmoxPlace): string =>
+  [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/");
+
 /** Whether the `volumeHandle` of a PersistentVolume means this disk. */
 export function isHandleOf(handle: string, disk: ProxmoxPlace | HetznerPlace): boolean {
   if (!("volid" in disk)) return handle === `${disk.id}`;
@@ -42,21 +52,39 @@ export function isSameDisk(
   return left.isShared || right.isShared || left.host === right.host;
 }
 
-/** Another PersistentVolume with the disk of this one. */
-export function twinOf(volume: JsonObject, volumes: readonly JsonObject[]): JsonObject | undefined {
-  const csi = (object: JsonObject, key: string): string => textAt(object, "spec", "csi", key);
-  const handle = csi(volume, "volumeHandle");
-  const place = placeOfHandle(handle);
-  const isSame = (other: string): boolean =>
-    place ? isHandleOf(other, { ...place, isShared: place.host === "" }) : other === handle;
-  if (handle === "") return undefined;
-  return volumes.find(
-    (other) =>
-      other !== volume &&
-      csi(other, "driver") === csi(volume, "driver") &&
-      isSame(csi(other, "volumeHandle")),
-  );
+/** Empty for a PersistentVolume of no CSI driver. */
+export const handleOfVolume = (volume: Json): string =>
+  textAt(volume, "spec", "csi", "volumeHandle");
+
+/** The node of a directory, or the region of a Hetzner volume. */
+export function placeOfVolume(volume: Json): string {
+  const [term] = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
+  const [{ values = [] } = {}] = objectsAt(term, "matchExpressions");
+  return [values].flat().map(templateText).join(", ");
 }
+
+function hasSameDirectory(first: Json, second: Json): boolean {
+  const pathOf = (volume: Json): string => textAt(volume, "spec", "local", "path");
+  const hasSamePath = pathOf(first) !== "" && pathOf(first) === pathOf(second);
+  return hasSamePath && placeOfVolume(first) === placeOfVolume(second);
+}
+
+/** Whether two PersistentVolumes have one disk or directory. */
+export function hasSameDisk(first: Json, second: Json): boolean {
+  const driverOf = (volume: Json): string => textAt(volume, "spec", "csi", "driver");
+  const [handle, other] = [handleOfVolume(first), handleOfVolume(second)];
+  if (handle === "") return hasSameDirectory(first, second);
+  if (driverOf(first) !== driverOf(second)) return false;
+  const place = placeOfHandle(handle);
+  return place ? isHandleOf(other, { ...place, isShared: place.host === "" }) : other === handle;
+}
+
+/** Another PersistentVolume with the disk of this one. */
+export const twinOf = (
+  volume: JsonObject,
+  volumes: readonly JsonObject[],
+): JsonObject | undefined =>
+  volumes.find((other) => other !== volume && hasSameDisk(volume, other));
 
 /** Whether Kubernetes has named a PersistentVolume. A name that a person chose may be that of a foreign disk. */
 export const isGeneratedName = (volume: string): boolean =>
