@@ -29,8 +29,9 @@ import {
 } from "../../stack/cluster/objects";
 import { waitUntil, waitUntilGone } from "../../stack/cluster/waits";
 import { endEarlierJobs } from "../../stack/cluster/writingJobs";
+import { hasSameDisk } from "../../stack/vendors/diskIdentity";
 import { claimSettings } from "./claimSettings";
-import { fitted, hasSameDisk, offerDisk } from "./offeredDisks";
+import { fitted, offerDisk } from "./offeredDisks";
 import { enforce, waitsAsWhole } from "./policy";
 import { isSharedClaim } from "./sharedExport";
 

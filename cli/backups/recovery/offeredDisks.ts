@@ -1,16 +1,9 @@
 import { recordName } from "../../../config/base/pulumi/restoreRun";
-import {
-  type JsonObject,
-  mergeJson,
-  objectAt,
-  objectsAt,
-  templateText,
-  textAt,
-} from "../../../config/base/json";
+import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/base/json";
 import { boundPolicy } from "../../../config/base/kubernetes/object";
 import { parseQuantity } from "../../../config/base/quantity";
 import { nameOf, phaseOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
-import { placeOfHandle } from "../../stack/vendors/diskIdentity";
+import { handleOfVolume, placeOfHandle, placeOfVolume } from "../../stack/vendors/diskIdentity";
 import { claimOfVolume, type DataContext } from "../loss/loss";
 import { createIfMissing, type Manifest, manifestOf, patch } from "../loss/manifest";
 
@@ -21,25 +14,9 @@ const labels = { [recordName]: "offered" };
 export const capacityOf = (volume: JsonObject): number =>
   parseQuantity(textAt(volume, "spec", "capacity", "storage")) ?? 0;
 
-const handleOf = (volume: JsonObject): string => textAt(volume, "spec", "csi", "volumeHandle");
-
-/** The node of a directory, or the region of a Hetzner volume. */
-function placeOf(volume: JsonObject): string {
-  const [term] = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
-  const [{ values = [] } = {}] = objectsAt(term, "matchExpressions");
-  return [values].flat().map(templateText).join(", ");
-}
-
-/** Whether two PersistentVolumes have one disk or directory. */
-export function hasSameDisk(first: JsonObject, second: JsonObject): boolean {
-  const identityOf = (volume: JsonObject): string =>
-    handleOf(volume) || `${placeOf(volume)}:${textAt(volume, "spec", "local", "path")}`;
-  return identityOf(first) === identityOf(second);
-}
-
 /** Tells the disk of a PersistentVolume from its copies. */
 export function diskTitle(volume: JsonObject): string {
-  const [handle, place] = [handleOf(volume), placeOf(volume)];
+  const [handle, place] = [handleOfVolume(volume), placeOfVolume(volume)];
   const atProxmox = placeOfHandle(handle);
   if (atProxmox) return [atProxmox.volid, atProxmox.host].filter(Boolean).join(" on ");
   if (handle !== "") return `${nameOf(volume)}, Hetzner volume ${handle}`;

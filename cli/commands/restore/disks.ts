@@ -2,7 +2,6 @@ import { type Json, type JsonObject, textAt } from "../../../config/base/json";
 import { machineStorageClass, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import { claimOfVolume, clusterOf, type Loss } from "../../backups/loss/loss";
-import { hasSameDisk } from "../../backups/recovery/offeredDisks";
 import { localVolumes } from "../../deploy/nodes/volumes";
 import {
   annotationOf,
@@ -12,7 +11,7 @@ import {
   qualifiedName,
 } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { isHandleOf } from "../../stack/vendors/diskIdentity";
+import { handleOfVolume, hasSameDisk, isHandleOf } from "../../stack/vendors/diskIdentity";
 import { classOf, isProvisioned, type Namesake, namesakesOf, volumeNameOf } from "./namesakes";
 import { doubtOf, hasVolume, type MachineView } from "./ownMachines";
 import type { Views } from "./vendors";
@@ -36,13 +35,20 @@ export interface DiskFates extends Pick<Loss, "lostClaims" | "volumes"> {
   readonly harmless?: readonly string[];
 }
 
-function doubtsAbout({ home }: Views, missing: readonly Json[]): readonly string[] {
-  const names = missing
-    .filter((claim) => siteOfClass(classOf(claim)) === "home")
-    .map(qualifiedName);
+/** Only its driver tells the vendor of a class of the owner. */
+const isAtProxmox = ({ claim, former }: DiskChoice): boolean =>
+  siteOfClass(classOf(claim)) === "home" ||
+  annotationOf(claim, "volume.kubernetes.io/storage-provisioner") === csiDrivers.home ||
+  textAt(former, "spec", "csi", "driver") === csiDrivers.home;
+
+function doubtsAbout({ home }: Views, missing: readonly DiskChoice[]): readonly string[] {
+  const names = missing.filter(isAtProxmox).map(({ claim }) => qualifiedName(claim));
   if (names.length === 0 || home === undefined || home.unlisted.length === 0) return [];
+  const places = home.unlisted.map(({ host, datastore }) =>
+    datastore === undefined ? `the host ${host}` : `the datastore ${datastore} of ${host}`,
+  );
   return [
-    `${names.join(", ")}: Proxmox VE does not list the disks of ${home.unlisted.join(", ")}. Fix: bring that online. If it will never return, remove it from Proxmox VE`,
+    `${names.join(", ")}: Proxmox VE does not list the disks of ${places.join(", ")}. Fix: bring that online. If it will never return, remove it from Proxmox VE`,
   ];
 }
 
@@ -85,10 +91,7 @@ function fatesOf(looks: readonly Look[], views: Views): DiskFates {
       .map(({ claim }) => qualifiedName(claim)),
     volumes: looks.flatMap(({ found }) => (found ? [found] : [])),
     choices: choices.map(({ claim, former, namesakes }) => ({ claim, former, namesakes })),
-    doubts: doubtsAbout(
-      views,
-      missing.map(({ claim }) => claim),
-    ),
+    doubts: doubtsAbout(views, missing),
   };
 }
 
@@ -115,7 +118,7 @@ function isGoneAtVendor(volume: JsonObject, { vps, home }: Views): boolean {
   const driver =
     textAt(volume, "spec", "csi", "driver") ||
     annotationOf(volume, "pv.kubernetes.io/provisioned-by");
-  const handle = textAt(volume, "spec", "csi", "volumeHandle");
+  const handle = handleOfVolume(volume);
   const disks = { [csiDrivers.vps]: vps?.volumes, [csiDrivers.home]: home?.disks }[driver];
   return disks?.every((disk) => !isHandleOf(handle, disk)) ?? false;
 }

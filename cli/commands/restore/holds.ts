@@ -17,8 +17,8 @@ import {
   qualifiedName,
   uidOf,
 } from "../../stack/cluster/objects";
-import { diskOfHandle } from "../../stack/vendors/attachedDisks";
-import { volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import { csiDrivers, diskOfHandle } from "../../stack/vendors/attachedDisks";
+import { handleOfVolume, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { classOf } from "./namesakes";
 import { choicesFor, silenceOf, type SilentNode } from "./silentNodes";
 
@@ -95,11 +95,15 @@ class NodeUse {
     const { node, disks, pods } = this.silent;
     const { recovery, claims } = this.facts;
     // The owner may have chosen a copy of the disk with which the node still runs the application.
-    const namesakes = disks.flatMap((volid) => volumeNameOfDisk({ volid }) ?? []);
+    const namesakes = (disks ?? []).flatMap((volid) => volumeNameOfDisk({ volid }) ?? []);
+    const mayBeAttached = (volume: JsonObject): boolean =>
+      disks === undefined
+        ? textAt(volume, "spec", "csi", "driver") === csiDrivers[node.site]
+        : disks.includes(diskOfHandle(handleOfVolume(volume)));
     const isOnNode = (volume: JsonObject): boolean =>
       hostsOf(volume).includes(node.name) ||
       namesakes.includes(nameOf(volume)) ||
-      disks.includes(diskOfHandle(textAt(volume, "spec", "csi", "volumeHandle")));
+      mayBeAttached(volume);
     const lost = recovery.claims.filter(
       (claim) => claim.node === node.name || this.#isOnlyNodeAt(siteOfClass(classOf(claim.object))),
     );

@@ -8,22 +8,23 @@ import {
   machineStorageClass,
   machineVolumesDirectory,
   siteOfClass,
+  volumesGiBOf,
 } from "../../../config/model/storage/volumeClasses";
 import type { Change } from "../../../config/problems/fix";
 import type { Settings } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
 import { nameOf, namespaceOf, requestedSize } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { isGeneratedName, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import { handleOfDisk, isGeneratedName, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { directoryOf, hasVolume, machineOfClaim, type MachineView } from "./ownMachines";
-import type { HomeDisk, Views } from "./vendors";
+import type { Views } from "./vendors";
 
 /* The disks that are named after the volume of a claim. Each of them can be its disk, or an old copy. */
 
 export interface Namesake {
   /** Gives it to the claim. */
   readonly volume: JsonObject;
-  /** Whether the class of the claim creates its disks at this place. */
+  /** Whether the class of the claim creates its disks at this place, and all its other places are listed. */
   readonly isWhereClassPoints: boolean;
   /** Why no pod of the claim can mount it, with the fix. */
   readonly obstacle?: string | undefined;
@@ -87,8 +88,10 @@ function onMachines(claim: Json, { machines = [] }: Views, settings: Settings): 
   // Without the machine of the claim, one that cannot list its directories may have the real one.
   const isAnywhere = own === undefined && machines.every(isListed);
   const { volumesOn } = appsIn(settings).find(({ name }) => name === namespaceOf(claim)) ?? {};
+  const mayBeOwn = (view: MachineView): boolean =>
+    own === undefined ? "cause" in view.answer && volumesGiBOf(view.node) > 0 : view === own;
   return machines
-    .filter((view) => hasVolume(view, claim) && (view === own || isListed(view)))
+    .filter((view) => hasVolume(view, claim) && (isListed(view) || mayBeOwn(view)))
     .map(({ node: { name } }) => ({
       volume: persistentVolume(claim, {
         storage: requestedSize(claim),
@@ -127,9 +130,6 @@ function atHetzner(claim: Json, { vps }: Views, { nodes, sites }: Settings): Nam
     });
 }
 
-const handleOf = ({ volid, isShared, host }: HomeDisk): string =>
-  [homeRegion, isShared ? "" : host, volid.replace(":", "/")].join("/");
-
 /** The token of the driver has access only to the datastores of the stack file. */
 function accessTo(datastore: string, { sites }: Settings): Change | undefined {
   const { proxmox } = sites.home;
@@ -140,7 +140,10 @@ function accessTo(datastore: string, { sites }: Settings): Change | undefined {
 }
 
 function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[] {
-  const { disks = [], guests = [] } = home ?? {};
+  const { disks = [], guests = [], unlisted = [] } = home ?? {};
+  const named = disks.filter((disk) => volumeNameOfDisk(disk) === volumeNameOf(claim));
+  // The stack may have no Proxmox settings.
+  if (named.length === 0) return [];
   // A VM may have moved to another host.
   const hosts = [
     ...proxmoxHosts(settings),
@@ -148,15 +151,18 @@ function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[]
       .filter(({ name }) => settings.nodes.some((node) => node.name === name))
       .map(({ node }) => node),
   ];
-  const named = disks.filter((disk) => volumeNameOfDisk(disk) === volumeNameOf(claim));
+  const ofClass = datastoresByClass(settings.sites.home.proxmox)[classOf(claim)];
+  // The real disk can be at a place of the class that is not listed.
+  const mayHaveRival = unlisted.some(
+    ({ host, datastore = ofClass }) => hosts.includes(host) && datastore === ofClass,
+  );
   // Each host lists the disks of a shared datastore.
-  return [...groupBy(named, handleOf)]
+  return [...groupBy(named, handleOfDisk)]
     .toSorted(([first], [second]) => first.localeCompare(second))
     .map(([volumeHandle, listings]) => {
       const [{ volid, size, isShared, host }] = listings;
       const datastore = volid.slice(0, volid.indexOf(":"));
       const hasVm = listings.some((listing) => hosts.includes(listing.host));
-      const ofClass = datastoresByClass(settings.sites.home.proxmox)[classOf(claim)];
       const volumeAttributes = { storage: datastore, cache: "none", ssd: "true" };
       return {
         volume: persistentVolume(claim, {
@@ -167,7 +173,7 @@ function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[]
             ...(!isShared && { "topology.kubernetes.io/zone": [host] }),
           },
         }),
-        isWhereClassPoints: hasVm && datastore === ofClass,
+        isWhereClassPoints: hasVm && datastore === ofClass && (isShared || !mayHaveRival),
         obstacle: hasVm
           ? undefined
           : `no VM of the stack can attach it. Fix: give a VM its 'host', or copy the disk to ${hosts[0] ?? "the host of a VM"}`,

@@ -23,8 +23,8 @@ export interface SilentNode {
   readonly hasJoined: boolean;
   /** Its Talos API has responded, and the restore has restarted it. */
   readonly wasRestarted?: boolean;
-  /** The vendor's IDs of the disks that are attached to it. */
-  readonly disks: readonly string[];
+  /** The vendor's IDs of the disks that are attached to it. Undefined if its vendor does not tell. */
+  readonly disks: readonly string[] | undefined;
   /** In the present cluster, without those that every node has. */
   readonly pods: readonly JsonObject[];
 }
@@ -73,7 +73,7 @@ export async function describeSilent(
       title: holder?.title,
       isOff: holder?.isOff === true,
       hasJoined: registered.includes(node.name) && configured.includes(node.name),
-      disks: holder?.disks.map(({ id }) => id) ?? [],
+      disks: isOwnMachine(node) ? [] : holder?.disks.map(({ id }) => id),
       pods: pods.filter((pod) => nodeNameOf(pod) === node.name && isPlaced(pod)),
     };
   });

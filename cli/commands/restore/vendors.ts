@@ -7,7 +7,8 @@ import type { Site } from "../../../config/sections/settings";
 import { type Accounts, accountsOf } from "../../deploy/removal/accounts";
 import { proxmoxTokenFault } from "../../deploy/removal/proxmox";
 import type { Resource } from "../../stack/state/resources";
-import type { ClusterResource } from "../../stack/vendors/proxmox";
+import type { ProxmoxPlace } from "../../stack/vendors/diskIdentity";
+import type { ClusterResource, Datastore } from "../../stack/vendors/proxmox";
 import type { RestoreRun } from "./context";
 import { askMachines, type MachineView } from "./ownMachines";
 
@@ -23,12 +24,15 @@ export interface HetznerView {
   readonly volumes: readonly z.infer<typeof volumeSchema>[];
 }
 
-export interface HomeDisk {
-  readonly volid: string;
+export interface HomeDisk extends ProxmoxPlace {
   /** In bytes. */
   readonly size: number;
-  readonly isShared: boolean;
+}
+
+/** A host that is offline, or one of its datastores. */
+export interface UnlistedPlace {
   readonly host: string;
+  readonly datastore?: string;
 }
 
 /** The objects of a Proxmox cluster. */
@@ -37,8 +41,8 @@ export interface ProxmoxView {
   readonly guests: readonly ClusterResource[];
   /** One on a shared datastore is listed for each host. */
   readonly disks: readonly HomeDisk[];
-  /** Hosts and datastores whose disks are unknown. */
-  readonly unlisted: readonly string[];
+  /** Their disks are unknown. */
+  readonly unlisted: readonly UnlistedPlace[];
 }
 
 /** A site is absent if it has no servers or VMs, or its vendor has not answered. */
@@ -69,6 +73,26 @@ async function askHetzner({ hetzner }: RestoreRun, { vps }: Accounts): Promise<H
   };
 }
 
+type DatastoreOfHost = Pick<Datastore, "storage" | "content" | "active" | "enabled" | "shared"> & {
+  readonly host: string;
+};
+
+const listsDisks = ({ active, content }: DatastoreOfHost): boolean =>
+  active && content.includes("images");
+
+/** @param used the names of the datastores of the classes */
+export function unlistedDatastores(
+  datastores: readonly DatastoreOfHost[],
+  used: readonly string[],
+): readonly UnlistedPlace[] {
+  // Each host also names the datastores that are restricted to others. A disabled one is enabled on no host.
+  const isOfOtherHosts = ({ storage, enabled }: DatastoreOfHost): boolean =>
+    !enabled && datastores.some((other) => other.storage === storage && other.enabled);
+  return datastores
+    .filter((entry) => used.includes(entry.storage) && !listsDisks(entry) && !isOfOtherHosts(entry))
+    .map(({ host, storage }) => ({ host, datastore: storage }));
+}
+
 async function askProxmox(
   { proxmox, settings }: RestoreRun,
   { home }: Accounts,
@@ -78,20 +102,19 @@ async function askProxmox(
   const fault = await proxmoxTokenFault(proxmox);
   if (fault !== undefined) throw new Error(`hybrid:proxmoxApiToken ${fault}`);
   const resources = await proxmox.resources();
-  const [disks, unlisted]: [HomeDisk[], string[]] = [[], []];
+  const [disks, offline]: [HomeDisk[], UnlistedPlace[]] = [[], []];
+  const datastores: DatastoreOfHost[] = [];
   for (const { node: host, status } of resources.filter(({ type }) => type === "node")) {
-    if (status !== "online") {
-      unlisted.push(`the host ${host}`);
-      continue;
-    }
-    const used = Object.values(datastoresByClass(settings.sites.home.proxmox));
-    for (const { storage, content, active, shared: isShared } of await proxmox.datastores(host)) {
-      if (active && content.includes("images")) {
-        const found = await proxmox.disks(host, storage);
-        disks.push(...found.map((disk) => ({ ...disk, host, isShared })));
-      } else if (used.includes(storage)) unlisted.push(`the datastore ${storage} of ${host}`);
-    }
+    if (status === "online")
+      datastores.push(...(await proxmox.datastores(host)).map((entry) => ({ ...entry, host })));
+    else offline.push({ host });
   }
+  for (const { host, storage, shared: isShared } of datastores.filter(listsDisks)) {
+    const found = await proxmox.disks(host, storage);
+    disks.push(...found.map((disk) => ({ ...disk, host, isShared })));
+  }
+  const used = Object.values(datastoresByClass(settings.sites.home.proxmox));
+  const unlisted = [...offline, ...unlistedDatastores(datastores, used)];
   const guests = resources.filter(({ vmid }) => vmid !== undefined);
   return {
     isSameAccount: (await home?.client.login())?.token.trim() === token,

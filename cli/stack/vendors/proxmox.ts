@@ -85,6 +85,8 @@ const datastoreSchema = z.object({
   type: z.string().default(""),
   content: z.string().transform((types) => types.split(",").filter(Boolean)),
   active: flag,
+  /** False if it is disabled, or restricted to other hosts. */
+  enabled: z.coerce.boolean().default(true),
   shared: flag,
   /** Free bytes. */
   avail: z.number().default(0),

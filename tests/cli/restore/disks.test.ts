@@ -7,7 +7,12 @@ import {
   disksOfNewCluster,
 } from "../../../cli/commands/restore/disks";
 import type { MachineView } from "../../../cli/commands/restore/ownMachines";
-import type { HomeDisk, Views } from "../../../cli/commands/restore/vendors";
+import {
+  type HomeDisk,
+  unlistedDatastores,
+  type UnlistedPlace,
+  type Views,
+} from "../../../cli/commands/restore/vendors";
 import { type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
 import type { Settings } from "../../../config/sections/settings";
@@ -148,8 +153,39 @@ describe("the disks of a new cluster", () => {
   });
 
   it("doubts a loss while a host is offline", () => {
-    const views = { ...empty, home: { ...empty.home, unlisted: ["the host b"] } };
+    const views = { ...empty, home: { ...empty.home, unlisted: [{ host: "b" }] } };
     expect(fatesOf("proxmox", views).doubts).toEqual([expect.stringContaining("the host b")]);
+  });
+
+  it.each<[UnlistedPlace, string, string | readonly string[]]>([
+    [{ host: "pve" }, onSecond, [onSecond]],
+    [{ host: "pve", datastore: "zfs" }, onSecond, [onSecond]],
+    [{ host: "pve", datastore: "nas" }, onSecond, onSecond],
+    [{ host: "third" }, onSecond, onSecond],
+    [{ host: "second" }, `nas:${diskName}`, `nas:${diskName}`],
+  ])("while %j is not listed, judges %s", (place, title, expected) => {
+    const home = { ...empty.home, disks: [homeDisk(title)], unlisted: [place] };
+    const fates = fatesOf(title === onSecond ? "proxmox" : "proxmox-nas", { ...empty, home });
+    expect(outcomeOf(fates)).toEqual(expected);
+    expect(fates.doubts).toHaveLength(fates.choices.length);
+  });
+
+  it("misses a datastore that is inactive or disabled, and none that is restricted to other hosts", () => {
+    const entry = (title: string, enabled: boolean, active: boolean) => {
+      const [storage = "", host = ""] = title.split(" on ");
+      return { storage, host, enabled, active, content: ["images"], shared: false };
+    };
+    const datastores = [
+      entry("bulk on pve", true, true),
+      entry("bulk on second", false, false),
+      entry("zfs on pve", true, false),
+      entry("zfs on second", true, true),
+      entry("nas on pve", false, false),
+    ];
+    expect(unlistedDatastores(datastores, ["bulk", "zfs", "nas"])).toEqual([
+      { host: "pve", datastore: "zfs" },
+      { host: "pve", datastore: "nas" },
+    ]);
   });
 
   it("offers no copy to an instance of PostgreSQL whose peer has its disk", () => {
@@ -202,6 +238,14 @@ describe("the directories of existing machines", () => {
     ],
   ])("of a new cluster: %s", (_, object, views, expected) => {
     expect(outcomeOf(disksOfNewCluster([object], views, settings))).toEqual(expected);
+  });
+
+  it("of a new cluster: a claim of an unknown machine is not lost while one is off", () => {
+    const { machines: [first, second] = [] } = viewsOf("unknown", []);
+    const answer = { cause: "does not respond", fix: "start it" };
+    const machines = first && second ? [{ ...first, answer }, second] : [];
+    const fates = disksOfNewCluster([unplaced], { silence: {}, machines }, settings);
+    expect(outcomeOf(fates)).toEqual([on("pc-0")]);
   });
 
   it("of a running cluster: a copy on another machine does not hide a loss", () => {
@@ -259,6 +303,16 @@ describe("the disks of a running cluster", () => {
     const volumes = [{ metadata: { name: volumeName }, spec }];
     const fates = disksOfLiveCluster([claim("any")], volumes, views, settings, ["lost"]);
     expect(outcomeOf(fates)).toEqual(expected);
+  });
+
+  it("doubts the loss of a disk of the owner's own class while a host is offline", () => {
+    const views = { ...empty, home: { ...empty.home, unlisted: [{ host: "pve" }] } };
+    const doubtsWith = (spec: JsonObject): readonly string[] => {
+      const volumes = [{ metadata: { name: volumeName }, spec }];
+      return disksOfLiveCluster([claim("fast")], volumes, views, settings, ["lost"]).doubts;
+    };
+    expect(doubtsWith(csi)).toEqual([expect.stringContaining("the host pve")]);
+    expect(doubtsWith(onNode("lost"))).toEqual([]);
   });
 
   it("offers no disk that another PersistentVolume has", () => {

@@ -4,9 +4,16 @@ import { manifestOf } from "../../../cli/backups/loss/manifest";
 import type { Hold, LostClaim, Recovery } from "../../../cli/backups/loss/record";
 import { blockedBy } from "../../../cli/commands/restore/data/blocked";
 import { holdText, type NodeFacts, nodeHolds } from "../../../cli/commands/restore/holds";
-import { indispensableNodes, type SilentNode } from "../../../cli/commands/restore/silentNodes";
+import {
+  describeSilent,
+  indispensableNodes,
+  type SilentNode,
+} from "../../../cli/commands/restore/silentNodes";
+import { UnavailableError } from "../../../cli/base/unavailableError";
+import type { NodeContext } from "../../../cli/deploy/nodes/context";
 import type { Plan } from "../../../cli/deploy/guard/plan";
 import { partsOfUrn, type Resource } from "../../../cli/stack/state/resources";
+import { csiDrivers } from "../../../cli/stack/vendors/attachedDisks";
 import type { JsonObject } from "../../../config/base/json";
 import { parseState } from "../../../config/base/pulumi/state";
 import { root } from "../../../config/base/root";
@@ -47,7 +54,7 @@ const [settings, withOneWorker] = [stackWith({ ...secondWorker, localPathGiB: 0 
 
 const volume = (id: string): JsonObject => {
   const [namespace = "", name = ""] = id.split("/");
-  const csi = { volumeHandle: `home/pve/zfs/${namespace}` };
+  const csi = { driver: csiDrivers.home, volumeHandle: `home/pve/zfs/${namespace}` };
   return { spec: { claimRef: { namespace, name }, csi } };
 };
 const ofCluster = (cluster: string, number = 1): JsonObject =>
@@ -103,6 +110,17 @@ describe("a survivor that has not joined the new cluster", () => {
     const volumes = [{ ...volume("notes/data"), metadata: { name } }];
     const silent = silentNode("home-2", { disks: [`other:vm-9999-${name}`] });
     expect(holdOf(silent, { recovery: { ...recovery, volumes } }).names).toEqual(["notes"]);
+  });
+
+  it("holds back each application with a disk at its site, if the vendor does not list its disks", async () => {
+    const unavailable = (): Promise<never> =>
+      Promise.reject(new UnavailableError("timeout", "wait"));
+    const context = { resources: [], administrator: unavailable } as unknown as NodeContext;
+    const described = await describeSilent(context, [silentNode("home-2").node], false);
+    expect(described.map((silent) => holdOf(silent).claims)).toEqual([
+      ["databases/ledger-db-1", "notes/data", "photos/data"],
+    ]);
+    expect(holdOf(silentNode("vps-1", { disks: undefined })).claims).toEqual([]);
   });
 
   it("holds back the users of a database whose disk it has", () => {
