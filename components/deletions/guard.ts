@@ -2,17 +2,17 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { type JsonObject, textAt } from "../../config/base/json";
 import { asGuardRefusal, guarded, refuse } from "../../config/problems/refusal";
 import { hasEngine, isInline, ofRun } from "../../config/base/pulumi/run";
 import { RunError } from "../../config/base/pulumi/runError";
 import { warn } from "../../config/problems/wording";
 import { replacedNode } from "../../config/base/pulumi/replaceRun";
-import { deployedResources, exportedResources } from "../../config/base/pulumi/stackState";
+import { deployedResources } from "../../config/base/pulumi/stackState";
 import { providerComponents } from "../kubernetes/unregisteredObjects";
+import { driverRemovalErrors } from "./csiDriver";
 import { hasInternals, watchDeclarations } from "./declarations";
-import { engineArguments, scopeOf } from "./engineScope";
-import { Comparison, type Deployed, type Details, isKey } from "./findings";
+import { detailsOf } from "./details";
+import { Comparison } from "./findings";
 
 /*
  * A rename is refused before the engine registers the new URN: with both in the state, undoing the edit would delete
@@ -20,6 +20,7 @@ import { Comparison, type Deployed, type Details, isKey } from "./findings";
  * The SDK has a hook for neither moment, so the guard wraps these two calls of the monitor.
  */
 
+type Errors = readonly string[];
 type Reply = (error: { readonly code: number } | null, response?: unknown) => void;
 
 interface Monitor {
@@ -31,27 +32,6 @@ const grpcStatus = { cancelled: 1, unavailable: 14 };
 
 const unknownSdk =
   "@pulumi/pulumi: the guard against renamed and removed resources does not work with this installation, so read the deletions in the preview. Fix: install one copy, in the version of hybrid's devDependencies (docs/components.md#rename-or-remove)";
-
-/** Without the options of the state, only keys count as protected. */
-function assumedResources(state: JsonObject): readonly Deployed[] {
-  void warn(
-    "'pulumi stack export' fails in the program, so removed components are not checked before the deletions. Fix: set PULUMI_BACKEND_URL in its process (docs/components.md#automation-api)",
-  );
-  return Object.keys(state).map((urn) => ({
-    urn,
-    type: textAt(state[urn], "type"),
-    protect: isKey(urn),
-  }));
-}
-
-function detailsOf(state: JsonObject): Details {
-  const all = (exportedResources() as readonly Deployed[] | undefined) ?? assumedResources(state);
-  const current = all.filter((one) => !("delete" in one));
-  return {
-    ...scopeOf(engineArguments(), process.env, all),
-    resources: new Map(current.map((one) => [one.urn, one])),
-  };
-}
 
 function startGuard(monitor: Monitor): void {
   let [isRefused, hasEngineStopped, hasEnded] = [false, false, false];
@@ -67,7 +47,7 @@ function startGuard(monitor: Monitor): void {
       ),
   );
   const check = AsyncLocalStorage.bind(
-    async (errorsOf: (comparison: Comparison) => readonly string[]) => {
+    async (errorsOf: (comparison: Comparison) => Errors | Promise<Errors>) => {
       try {
         const comparison = await compared;
         // Names and aliases that have just become known reach their declarations.
@@ -75,7 +55,7 @@ function startGuard(monitor: Monitor): void {
         next = undefined;
         const canCompare = hasInternals(declared.size > 0);
         if (!canCompare) await warn(unknownSdk);
-        const errors = isRefused || !canCompare ? [] : errorsOf(comparison);
+        const errors = isRefused || !canCompare ? [] : await errorsOf(comparison);
         if (errors.length > 0) asGuardRefusal(new RunError(errors.join("\n")));
       } catch (error) {
         isRefused = true;
@@ -115,11 +95,17 @@ function startGuard(monitor: Monitor): void {
   monitor.signalAndWaitForShutdown = (request, reply) => {
     hasEnded = true;
     let warnings: readonly string[] = [];
-    void check((one) => {
+    void check(async (comparison) => {
       // After a failure, an inline program ends without the resources that waited for it.
       if (hasEngineStopped) return [];
-      warnings = one.machineWarnings();
-      return [...one.renames(true), ...one.removals(pulumi.getStack())];
+      warnings = comparison.machineWarnings();
+      const renames = comparison.renames(true);
+      return [
+        ...renames,
+        ...comparison.removals(pulumi.getStack()),
+        // A renamed component needs only its alias.
+        ...(renames.length > 0 ? [] : await driverRemovalErrors(comparison.missing())),
+      ];
     }).then(async () => {
       if (isRefused) return;
       for (const text of warnings) await warn(text);

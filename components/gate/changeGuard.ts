@@ -17,6 +17,7 @@ import { deployedResources } from "../../config/base/pulumi/stackState";
 import type { HeldVersions } from "../../config/deployed/state/upgradeRun";
 import { appsInState } from "../apps/deployedApps";
 import { repositoryKeyProblems } from "../backup/keyRotation";
+import { rejectDriverChange } from "../deletions/csiDriver";
 import { clusterCount, ofCluster } from "../run/ofCluster";
 import { versionChange } from "../talos/versions";
 import { rejectLeavingMembers } from "./leavingMembers";
@@ -100,6 +101,7 @@ async function checkChanges(
     await warn(formatProblem(problem, stack));
   }
   await rejectLeavingMembers(settings, listedDeployedNodes(deployed), resources, stack);
+  if (hasAllSections === true || "vault" in sections) await rejectDriverChange(settings, resources);
   const isUpgrade = cluster?.upgrade !== undefined;
   // `hybrid upgrade` has checked the versions that the nodes report.
   if (isUpgrade && !isInCode()) return fixedSettings;

@@ -117,7 +117,7 @@ export function createCsi(
   external: ExternalVault | undefined,
   opts: { readonly parent: pulumi.Resource; readonly dependsOn: pulumi.Resource[] },
 ): readonly pulumi.Resource[] {
-  // It holds no data, and the checks refuse its removal while an application needs it.
+  // It holds no data, and `deletions/csiDriver.ts` refuses its removal while a pod needs it.
   const unprotected = { ...opts, protect: false };
   const created: pulumi.Resource[] = [
     installChart(`${name}-csi`, charts.secretsStoreCsi, csiDriverValues, unprotected),

@@ -410,7 +410,10 @@ const rules = {
   "vault.oidc.groups.editor": inPlace,
   "vault.oidc.groups.viewer": inPlace,
   ...bucket("vault.snapshots"),
-  "vault.csi": inPlace,
+  "vault.csi": {
+    ...inPlace,
+    note: "Its removal is refused while a pod mounts secret files (docs/secrets.md#remove-the-driver).",
+  },
   "vault.external.url": {
     ...otherEntries,
     refusal: {

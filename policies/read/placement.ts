@@ -3,22 +3,20 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { allocatable } from "./capacity";
 import { listAt } from "./lists";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
+import type { SchedulerNode, Taint } from "../../config/base/kubernetes/scheduling";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
-interface Taint {
-  readonly key: string;
-  readonly value: string;
-  readonly effect: string;
-}
+export {
+  eligibleNodes,
+  meets,
+  required,
+  toleratedNodes,
+} from "../../config/base/kubernetes/scheduling";
 
-/** A node as the scheduler sees it. */
-export interface ProgramNode {
-  readonly name: string;
+/** A node of the program. */
+export interface ProgramNode extends SchedulerNode {
   readonly site: string;
-  readonly labels: Readonly<Record<string, string>>;
-  /** Taints that keep pods away. */
-  readonly taints?: readonly Taint[];
   /** What it has of a resource for pods; NaN if that is unknown. */
   readonly allocatable?: (resource: string) => number;
 }
@@ -122,80 +120,7 @@ function readNodes(resources: readonly ResourceValidationArgs[]): readonly Progr
   return nodes.length > 0 ? nodes : anyNodes;
 }
 
-/** Whether a node's labels meet one requirement of a node selector term. */
-export function meets(labels: Readonly<Record<string, string>>, requirement: unknown): boolean {
-  const key = String(valueAt(requirement, "key"));
-  const own = Object.hasOwn(labels, key) ? labels[key] : undefined;
-  const values = listAt(requirement, "values").map(String);
-  switch (valueAt(requirement, "operator")) {
-    case "In":
-      return own !== undefined && values.includes(own);
-    case "NotIn":
-      return own === undefined || !values.includes(own);
-    case "Exists":
-      return own !== undefined;
-    case "DoesNotExist":
-      return own === undefined;
-    case "Gt":
-      return /^\d+$/.test(own ?? "") && Number(own) > Number(values[0]);
-    case "Lt":
-      return /^\d+$/.test(own ?? "") && Number(own) < Number(values[0]);
-    default:
-      return false;
-  }
-}
-
-function matchesTerm({ name, labels }: ProgramNode, term: unknown): boolean {
-  const expressions = listAt(term, "matchExpressions");
-  const fields = listAt(term, "matchFields");
-  // A term without requirements matches no node.
-  if (expressions.length + fields.length === 0) return false;
-  return (
-    expressions.every((requirement) => meets(labels, requirement)) &&
-    fields.every((requirement) => meets({ "metadata.name": name }, requirement))
-  );
-}
-
-export const required = "requiredDuringSchedulingIgnoredDuringExecution";
 const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
-
-/** The nodes that match a pod's node name, selector and required affinity, whatever their taints. */
-export function eligibleNodes(
-  podSpec: unknown,
-  nodes: readonly ProgramNode[],
-): readonly ProgramNode[] {
-  const nodeName = valueAt(podSpec, "nodeName");
-  const selector = valueAt(podSpec, "nodeSelector");
-  const affinity = valueAt(podSpec, "affinity", "nodeAffinity", required);
-  const wanted = isRecord(selector) ? Object.keys(selector) : [];
-  const terms = listAt(affinity, "nodeSelectorTerms");
-  return nodes.filter(
-    (node) =>
-      (!nodeName || nodeName === node.name) &&
-      wanted.every((key) => node.labels[key] === String(valueAt(selector, key))) &&
-      (affinity === undefined || terms.some((term) => matchesTerm(node, term))),
-  );
-}
-
-function tolerates(toleration: unknown, { key, value, effect }: Taint): boolean {
-  const at = (field: string): unknown => valueAt(toleration, field);
-  const isEffect = at("effect") === undefined || at("effect") === "" || at("effect") === effect;
-  if (!isEffect) return false;
-  if (at("operator") === "Exists") return !at("key") || at("key") === key;
-  return at("key") === key && (at("value") ?? "") === value;
-}
-
-/** Those of the nodes whose taints a pod tolerates. `nodeName` bypasses the scheduler, and so `NoSchedule`. */
-export function toleratedNodes(
-  podSpec: unknown,
-  nodes: readonly ProgramNode[],
-): readonly ProgramNode[] {
-  const bypass = valueAt(podSpec, "nodeName") ? [{ operator: "Exists", effect: "NoSchedule" }] : [];
-  const tolerations = [...listAt(podSpec, "tolerations"), ...bypass];
-  return nodes.filter(({ taints = [] }) =>
-    taints.every((taint) => tolerations.some((one) => tolerates(one, taint))),
-  );
-}
 
 /** Whether a pod only prefers nodes of a site. */
 export function prefersSite(podSpec: unknown): boolean {

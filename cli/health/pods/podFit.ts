@@ -5,10 +5,11 @@ import { podRequest } from "../../../policies/read/capacity";
 import {
   eligibleNodes,
   meets,
-  type ProgramNode,
+  required,
+  schedulerView,
   toleratedNodes,
-} from "../../../policies/read/placement";
-import { claimNamesOf, nameOf, namespaceOf, phaseOf } from "../../stack/cluster/objects";
+} from "../../../config/base/kubernetes/scheduling";
+import { claimNamesOf, namespaceOf, phaseOf } from "../../stack/cluster/objects";
 
 const labelsOf = (object: Json): Readonly<Record<string, string>> =>
   objectAt(object, "metadata", "labels") as Readonly<Record<string, string>>;
@@ -20,21 +21,6 @@ export const selects = (selector: Json | undefined, object: Json): boolean =>
     ([key, value]) => labelsOf(object)[key] === value,
   ) &&
   objectsAt(selector, "matchExpressions").every((one) => meets(labelsOf(object), one));
-
-const schedulerView = (node: Json): ProgramNode => ({
-  name: nameOf(node),
-  site: "",
-  labels: labelsOf(node),
-  taints: objectsAt(node, "spec", "taints")
-    .map((taint) => ({
-      key: textAt(taint, "key"),
-      value: textAt(taint, "value"),
-      effect: textAt(taint, "effect"),
-    }))
-    .filter(({ effect }) => effect !== "PreferNoSchedule"),
-});
-
-const required = "requiredDuringSchedulingIgnoredDuringExecution";
 
 /** The node affinities of a pod's volumes, each as the spec of a pod. */
 function volumeConstraints(pod: Json, volumes: readonly Json[]): readonly Json[] {

@@ -1,0 +1,27 @@
+import { type JsonObject, textAt } from "../../config/base/json";
+import { exportedResources } from "../../config/base/pulumi/stackState";
+import { warn } from "../../config/problems/wording";
+import { engineArguments, scopeOf } from "./engineScope";
+import { type Deployed, type Details, isKey } from "./findings";
+
+/** Without the options of the state, only keys count as protected. */
+function assumedResources(state: JsonObject): readonly Deployed[] {
+  void warn(
+    "'pulumi stack export' fails in the program, so removed components are not checked before the deletions. Fix: set PULUMI_BACKEND_URL in its process (docs/components.md#automation-api)",
+  );
+  return Object.keys(state).map((urn) => ({
+    urn,
+    type: textAt(state[urn], "type"),
+    protect: isKey(urn),
+  }));
+}
+
+/** Asks the CLI and reads its command line. @param state type and outputs of each resource, by URN */
+export function detailsOf(state: JsonObject): Details {
+  const all = (exportedResources() as readonly Deployed[] | undefined) ?? assumedResources(state);
+  const current = all.filter((one) => !("delete" in one));
+  return {
+    ...scopeOf(engineArguments(), process.env, all),
+    resources: new Map(current.map((one) => [one.urn, one])),
+  };
+}

@@ -1,0 +1,58 @@
+import { charts } from "../../catalog";
+import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import {
+  eligibleNodes,
+  schedulerView,
+  toleratedNodes,
+} from "../../config/base/kubernetes/scheduling";
+import { secretFilesSource } from "../apps/secretFiles";
+import type { Connection } from "../kubernetes/connection";
+
+/* Only the Secrets Store CSI driver of its node can unmount a pod's files. Without it, the pod never ends. */
+
+/** The values below `linux` that decide on which nodes the driver runs. */
+export const placementKeys = ["enabled", "nodeSelector", "affinity", "tolerations"] as const;
+
+/** The placement of a driver that is removed. */
+export const nowhere: JsonObject = { enabled: false };
+
+/** The controller adds their tolerations to each pod of a DaemonSet. */
+const conditionTaints =
+  /^node\.kubernetes\.io\/(not-ready|unreachable|unschedulable|(disk|memory|pid)-pressure)$/;
+
+/** The kubelet unmounts the volumes of a pod that has ended, also if the pod stays in the API. */
+const needsDriver = (pod: Json): boolean =>
+  !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) &&
+  objectsAt(pod, "spec", "volumes").some(
+    (volume) => textAt(volume, "csi", "driver") === secretFilesSource.driver,
+  );
+
+function nodesWithoutDriver(nodes: readonly Json[], placement: JsonObject): readonly string[] {
+  const { tolerations } = charts.secretsStoreCsi.defaults.linux;
+  const podSpec = { tolerations, ...placement };
+  const all = nodes.map(schedulerView).map((node) => ({
+    ...node,
+    taints: node.taints.filter(({ key }) => !conditionTaints.test(key)),
+  }));
+  const kept = eligibleNodes(podSpec, toleratedNodes(podSpec, all));
+  return all.filter((node) => !kept.includes(node)).map(({ name }) => name);
+}
+
+function labelOf(pod: Json): string {
+  const metadata = (field: string): string => textAt(pod, "metadata", field);
+  const state = metadata("deletionTimestamp") === "" ? "" : " (terminating)";
+  return `${metadata("namespace")}/${metadata("name")}${state}`;
+}
+
+/** The pods that need the driver, and would not have it with this placement. */
+export async function podsLosingDriver(
+  api: Pick<Connection, "ask">,
+  placement: JsonObject,
+): Promise<readonly string[]> {
+  const list = async (path: string): Promise<readonly Json[]> =>
+    objectsAt(await api.ask({ method: "GET", path }), "items");
+  const users = (await list("/api/v1/pods")).filter(needsDriver);
+  if (placement["enabled"] === false) return users.map(labelOf);
+  const lost = nodesWithoutDriver(await list("/api/v1/nodes"), placement);
+  return users.filter((pod) => lost.includes(textAt(pod, "spec", "nodeName"))).map(labelOf);
+}
