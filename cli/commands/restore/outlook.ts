@@ -10,6 +10,7 @@ import { holdsOfSilent, Survivors } from "./survivors";
 
 /** What the owner must know about the surviving nodes and disks before the question. */
 export interface Outlook {
+  /** Without the workers that may only lack a control plane. */
   readonly silent: readonly SilentNode[];
   /** The namespaces and stores that wait. */
   readonly held: readonly string[];
@@ -17,10 +18,19 @@ export interface Outlook {
   readonly paragraphs: readonly string[];
 }
 
-const mayOnlyLackControlPlane =
-  "A worker without a control plane can be silent. This applies only if it stays so:";
-
 const namesIn = (holds: readonly Hold[]): readonly string[] => holds.flatMap(({ names }) => names);
+
+/** The Talos API of a worker needs a control plane, so its silence says nothing yet. */
+function uncertainText(holds: readonly Hold[]): string {
+  if (holds.length === 0) return "";
+  const names = [...new Set(namesIn(holds))].toSorted().join(", ");
+  return [
+    `${holds.map(({ node }) => node).join(", ")}: no response, which is usual for a worker without a control plane`,
+    "  The restore goes on without a worker that stays silent. You can restart it later.",
+    ...(names ? [`  At most these then wait for a later run: ${names}`] : []),
+    "  If one will never return, answer no. Delete its server or VM, or add --lost for your own machine.",
+  ].join("\n");
+}
 
 async function risksIn(
   { context }: Survivors,
@@ -56,11 +66,12 @@ export async function outlookOf(
   const off = silent.filter(({ isOff }) => isOff);
   if (journal.isNewCluster) refuseRestore(indispensableNodes(run, off));
 
-  const holds = await holdsOfSilent(context, journal.recovery, silent, hasCluster);
-  const ofNodes = holds.map((hold) => {
-    const isCertain = hasCluster || off.some(({ node }) => node.name === hold.node);
-    return isCertain ? holdText(hold) : `${mayOnlyLackControlPlane}\n${holdText(hold)}`;
-  });
+  const certain = hasCluster ? silent : off;
+  const holds = await holdsOfSilent(context, journal.recovery, certain, hasCluster);
+  const uncertain = (
+    hasCluster ? [] : await holdsOfSilent(context, journal.recovery, silent, false)
+  ).filter(({ node }) => holds.every((hold) => hold.node !== node));
+  const ofNodes = [...holds.map(holdText), uncertainText(uncertain)];
   const staying = [...(registered ?? []), ...off.map(({ node }) => node.name)];
   const rebooted = nodes
     .filter(({ name, role }) => role === "worker" && !staying.includes(name))
@@ -69,7 +80,7 @@ export async function outlookOf(
     ? await risksIn(survivors, journal, rebooted)
     : gpuRisksOf(run.settings, rebooted);
   return {
-    silent,
+    silent: certain,
     held: namesIn([...forDisks, ...holds]),
     paragraphs: [...ofDisks, ...ofNodes, risks.join("\n")].filter(Boolean),
   };

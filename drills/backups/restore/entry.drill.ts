@@ -62,7 +62,8 @@ async function loseVms({ context }: Estate, owner: Owner): Promise<void> {
 
   await context.step("two servers are off", async () => {
     const texts = [started, deleted].map((node) => `${node}: is switched off`);
-    requireEnd(context, await restore(), 1, "joins the new cluster", ...texts);
+    const running = ["main-vps-0   stays  restarts, and joins", "main-vps-0: no response"];
+    requireEnd(context, await restore(), 1, ...running, ...texts);
     await checkRunning("wiki");
     context.check("the servers that have the volumes", holders(), attached);
   });
