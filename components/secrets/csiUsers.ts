@@ -1,10 +1,6 @@
 import { charts } from "../../catalog";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
-import {
-  eligibleNodes,
-  schedulerView,
-  toleratedNodes,
-} from "../../config/base/kubernetes/scheduling";
+import { eligibleNodes, schedulerView, toleratedNodes } from "../../config/base/scheduling";
 import { secretFilesSource } from "../apps/secretFiles";
 import type { Connection } from "../kubernetes/connection";
 

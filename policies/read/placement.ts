@@ -3,16 +3,11 @@ import type { ResourceValidationArgs } from "@pulumi/policy";
 import { allocatable } from "./capacity";
 import { listAt } from "./lists";
 import { type MachineDocument, machineDocuments, ofKind, settingAt } from "./machineDocuments";
-import type { SchedulerNode, Taint } from "../../config/base/kubernetes/scheduling";
+import type { SchedulerNode, Taint } from "../../config/base/scheduling";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { isRecord, textOrEmpty, valueAt } from "../../config/base/values";
 
-export {
-  eligibleNodes,
-  meets,
-  required,
-  toleratedNodes,
-} from "../../config/base/kubernetes/scheduling";
+export { eligibleNodes, meets, required, toleratedNodes } from "../../config/base/scheduling";
 
 /** A node of the program. */
 export interface ProgramNode extends SchedulerNode {

@@ -8,7 +8,7 @@ import {
   required,
   schedulerView,
   toleratedNodes,
-} from "../../../config/base/kubernetes/scheduling";
+} from "../../../config/base/scheduling";
 import { claimNamesOf, namespaceOf, phaseOf } from "../../stack/cluster/objects";
 
 const labelsOf = (object: Json): Readonly<Record<string, string>> =>

@@ -1,5 +1,5 @@
-import { type Json, objectAt, objectsAt, textAt } from "../json";
-import { elementReaders, isRecord, valueAt } from "../values";
+import { type Json, objectAt, objectsAt, textAt } from "./json";
+import { elementReaders, isRecord, valueAt } from "./values";
 
 /* On which nodes the selectors and tolerations of a pod allow it. */
 
