@@ -7,6 +7,7 @@ import { programOf } from "../../drills/grounds/daemons/prerequisites";
 import type { Declaration } from "../../drills/harness/declaration";
 import type { DrillContext } from "../../drills/harness/drill";
 import { gatekeeper } from "./chart";
+import { gatekeeperDrill } from "./drill/scenario";
 import { expansions } from "./gatekeeper";
 import { container, workload, workloadKinds } from "./tests/cases/objects";
 
@@ -26,7 +27,7 @@ async function review(context: DrillContext, object: object): Promise<readonly u
   return [code, /image \S+: expected/.exec(stdout)?.[0] ?? `${stdout}${stderr}`];
 }
 
-const drill: Declaration = {
+const gatorDrill: Declaration = {
   name: "admission",
   description:
     "the real gator runs the Rego example, which refuses every kind of workload for its pods",
@@ -61,4 +62,4 @@ const drill: Declaration = {
   },
 };
 
-export default drill;
+export default [gatorDrill, gatekeeperDrill];

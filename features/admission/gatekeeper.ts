@@ -84,6 +84,8 @@ export function planGatekeeper(core: CoreSettings, { platform, warned }: Scope):
     // An admission policy that Gatekeeper generates from CEL would outlive it. With these, it deletes its earlier ones.
     defaultCreateVAPForTemplates: false,
     defaultCreateVAPBindingForConstraints: false,
+    // The audit also reports the platform's own pods, which would fill the default of 20.
+    constraintViolationsLimit: 500,
     disableMutation: true,
     enableExternalData: false,
     // The program labels the namespace and updates the CRDs, so no hook has to run.

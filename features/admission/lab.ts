@@ -1,4 +1,4 @@
-import { mergeJson, numberAt } from "../../config/base/json";
+import { mergeJson, numberAt, objectsAt } from "../../config/base/json";
 import type { ApiObject } from "../../lab/kubernetes/apiObject";
 import { definitions } from "../../lab/kubernetes/definitions/schema";
 import type { FeatureLab } from "../../lab/kubernetes/models/model";
@@ -6,6 +6,18 @@ import { gatekeeper } from "./chart";
 
 const group = "expansion.gatekeeper.sh";
 const plural = "expansiontemplate";
+
+/** The chart's definition has a singular for its plural, and stores `v1alpha1`. */
+function asInChart(definition: ApiObject): ApiObject {
+  const versions = objectsAt(definition, "spec", "versions").flatMap((version) => [
+    { ...version, name: "v1alpha1" },
+    { ...version, storage: false },
+  ]);
+  return mergeJson(definition, {
+    metadata: { name: `${plural}.${group}` },
+    spec: { names: { plural }, versions },
+  }) as ApiObject;
+}
 
 /** No webhook runs in the lab, so nothing enforces a constraint. */
 const models: FeatureLab = {
@@ -21,13 +33,7 @@ const models: FeatureLab = {
         },
       },
     ],
-    definitions: definitions(`${group}/v1beta1`, "Cluster", "ExpansionTemplate").map(
-      (one) =>
-        mergeJson(one, {
-          metadata: { name: `${plural}.${group}` },
-          spec: { names: { plural } },
-        }) as ApiObject,
-    ),
+    definitions: definitions(`${group}/v1beta1`, "Cluster", "ExpansionTemplate").map(asInChart),
   },
 };
 

@@ -149,6 +149,17 @@ describe.each(cases)("a cluster that $release deployed, with $program", ({ relea
     expect(losses(steps)).toEqual([]);
   });
 
+  it("stays an older cluster, in which admission only warns in default", () => {
+    const auth = preview.steps.find(({ type }) => type === resourceType.persistentAuth);
+    expect(Object.keys(auth?.new?.inputs ?? {})).toEqual(["talosVersion"]);
+    const hasAdmission = preview.steps.some(({ urn }) => urn.includes(":feature:admission::"));
+    const warns = preview.steps.some(({ urn }) => /:feature:admission\$.*-warn$/.test(urn));
+    expect([warns, preview.stdout.includes("reservedNamespaces: enforce")]).toEqual([
+      hasAdmission,
+      hasAdmission,
+    ]);
+  });
+
   it("keeps the versions of Talos and Kubernetes", () => {
     expectSameVersions(preview.steps);
   });

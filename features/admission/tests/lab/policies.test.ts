@@ -47,6 +47,8 @@ const placed = (object: ApiObject, namespace: string, metadata: JsonObject = {})
 const withPod = (object: ApiObject, spec: JsonObject): ApiObject =>
   changed(object, { spec: { template: { spec } } });
 
+const plan = planAdmission({ requiredLabels: ["owner"], gatekeeper: false }, core, []);
+
 /** It breaks two rules. */
 const faulty = workload("Deployment", { hostPID: true }, { podLabels: { app: "web" } });
 const hostPid = workload("Deployment", { hostPID: true });
@@ -146,8 +148,7 @@ describeWithControlPlane("the admission policies", () => {
       owner.get({ apiVersion: "v1", kind: "ServiceAccount", namespace: "own", name: "default" }),
     );
 
-    const own = { requiredLabels: ["owner"], gatekeeper: false };
-    await create(planAdmission(own, core, []).prerequisites ?? []);
+    await create(plan.prerequisites ?? []);
     await create(constraint);
     // The API server loads policies in order, within a second.
     await until("the policies", async () =>
@@ -288,4 +289,22 @@ describeWithControlPlane("the admission policies", () => {
       expect(await owner.get(reference)).toBeUndefined();
     },
   );
+
+  // The last test, because it changes the policies.
+  it("refuses in the reserved namespaces, and in an older cluster only outside of them", async () => {
+    const inReserved = [
+      placed(hostPid, "default"),
+      placed(hostPid, "kube-public"),
+      objectOf("Namespace", {}, { name: "default", labels: privileged }),
+      objectOf("Namespace", {}, { name: "gpu-operator", labels: privileged }),
+    ];
+    const refusedCount = async (): Promise<number> =>
+      (await Promise.all(inReserved.map((object) => verdictOf(object)))).flat().length;
+    expect(await refusedCount()).toBe(inReserved.length);
+
+    await create(plan.inOlderCluster?.prerequisites ?? []);
+    await until("the warnings", async () => ((await refusedCount()) === 0 ? true : undefined));
+    for (const { object, rules } of table) expect(await verdictOf(object)).toEqual(rules);
+    expect(await refusalOf(hostPid)).not.toContain("only warns");
+  });
 });
