@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
-import { newClusterMark } from "../config/deployed/state/clusterAge";
+import { deployedResources } from "../config/base/pulumi/stackState";
+import { markOf } from "../config/deployed/state/clusterAge";
 import type { KeyNumbers } from "../config/sections/keyNumbers";
 import { guarded } from "../config/problems/refusal";
 import { linkToSeed } from "./backup/key";
@@ -57,13 +58,9 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     opts?: pulumi.ComponentResourceOptions,
   ) {
     const { talosVersion, sealingCertificate, sealingPrivateKey, unsealKeyCount } = args;
-    super(
-      "hybrid:secrets:PersistentAuth",
-      name,
-      { talosVersion, ...newClusterMark },
-      // The engine keeps the deployed input, so only a new cluster gets the mark.
-      guarded(pulumi.mergeOptions(opts, { ignoreChanges: Object.keys(newClusterMark) })),
-    );
+    // As an input, it delays the registration until the state is read.
+    const beganAfter = deployedResources().then((state) => markOf(Object.values(state)));
+    super("hybrid:secrets:PersistentAuth", name, { talosVersion, beganAfter }, guarded(opts));
     const persistent = { parent: this, protect: true };
 
     const secrets = new talos.machine.Secrets(
@@ -114,6 +111,6 @@ export class PersistentAuth extends pulumi.ComponentResource implements DnsCrede
     this.keys = new DerivedKeys(this.seed, args.keyNumbers);
     linkToSeed(this.appBackupPassword, this.keys);
     provideLastingSecrets(name, this.keys, this);
-    this.registerOutputs({});
+    this.registerOutputs({ beganAfter });
   }
 }

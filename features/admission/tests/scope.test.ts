@@ -7,7 +7,7 @@ import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../..
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { parseState } from "../../../config/base/pulumi/state";
 import { root } from "../../../config/base/root";
-import { clusterAge, newClusterMark } from "../../../config/deployed/state/clusterAge";
+import { clusterAge, markOf } from "../../../config/deployed/state/clusterAge";
 import type { Plan } from "../../../config/model/features/plan";
 import { parseSettings } from "../../../config/stackSettings";
 import { type Rendered, renderStack } from "../../../tests/support/renderStack";
@@ -99,7 +99,7 @@ describe("a cluster of 0.7.0", () => {
   const resources = state.deployment.resources as unknown as readonly JsonObject[];
   const marked = resources.map((resource) =>
     resource["type"] === resourceType.persistentAuth
-      ? { ...resource, inputs: newClusterMark }
+      ? { ...resource, outputs: { beganAfter: markOf([]) ?? "" } }
       : resource,
   );
   const unset = admissionSchema.parse({});

@@ -50,7 +50,8 @@ export function carriedResources(
     urn: renamed(urn),
     ...(parent && { parent: renamed(parent) }),
     ...(provider && { provider: renamed(provider) }),
-    ...(!rest.custom && { outputs: {} }),
+    // The outputs of PersistentAuth state the age of the cluster.
+    ...(!rest.custom && rest.type !== resourceType.persistentAuth && { outputs: {} }),
     aliases: [],
     dependencies: [],
     propertyDependencies: {},
