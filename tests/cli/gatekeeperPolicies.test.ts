@@ -47,6 +47,7 @@ const { release } = resourceType;
 it.each([
   ["switches Gatekeeper off", { [release]: "delete" }],
   ["updates admission after Gatekeeper was switched off", { policy: "update" }],
+  ["follows one that was killed after the deployment", { policy: "same" }],
 ])("deletes only what Gatekeeper has generated, in a run that %s", async (_, actions) => {
   expect(await afterRun(actions)).toEqual({
     removed: ["gatekeeper-needsteam-pods", "gatekeeper-needsteam"],
@@ -56,7 +57,6 @@ it.each([
 
 it.each([
   ["keeps Gatekeeper", { [release]: "same", policy: "update" }],
-  ["does not change admission", { policy: "same" }],
   ["has no admission", {}],
 ])("deletes nothing in a run that %s", async (_, actions) => {
   expect(await afterRun(actions)).toEqual({ removed: [], said: [] });
@@ -67,9 +67,20 @@ it("leaves the policies of a Gatekeeper that the owner has installed", async () 
   expect(await afterRun({ policy: "update" }, withOwn)).toEqual({ removed: [], said: [] });
 });
 
-it("warns if it cannot look", async () => {
-  const { said } = await afterRun({ [release]: "delete" }, () => {
-    throw new Error("no API server answers");
-  });
+const unreachable = (): never => {
+  throw new Error("no API server answers");
+};
+
+it("warns if it cannot look after it has removed Gatekeeper", async () => {
+  const { said } = await afterRun({ [release]: "delete" }, unreachable);
+  expect(said).toEqual([expect.stringContaining("may still refuse objects: no API server")]);
+});
+
+it("does not speak of Gatekeeper in a cluster that may never have had it", async () => {
+  expect(await afterRun({ policy: "update" }, unreachable)).toEqual({ removed: [], said: [] });
+});
+
+it("warns if it has found policies, and cannot go on", async () => {
+  const { said } = await afterRun({ policy: "same" }, (plural) => left[plural] ?? unreachable());
   expect(said).toEqual([expect.stringContaining("may still refuse objects: no API server")]);
 });

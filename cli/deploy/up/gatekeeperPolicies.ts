@@ -1,10 +1,11 @@
+import path from "node:path";
 import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
-import { featureKeyOf } from "../../../config/deployed/state/features";
+import { featureType } from "../../../config/deployed/state/features";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { isDeleted, nameOf } from "../../stack/cluster/objects";
-import type { Plan } from "../guard/plan";
+import type { Plan, PlannedResource } from "../guard/plan";
 import type { UpContext } from "./context";
 
 /*
@@ -16,48 +17,54 @@ const collections = ["validatingadmissionpolicybindings", "validatingadmissionpo
   (plural) => `/apis/admissionregistration.k8s.io/v1/${plural}`,
 );
 
-/** The run changes the admission feature, and leaves it without its only release. */
-function endsWithoutGatekeeper({ resources }: Plan): boolean {
-  const ofAdmission = resources.filter(
-    ({ urn }) => featureKeyOf(urn) === "admission" || urn.includes(":feature:admission$"),
-  );
-  const keepsRelease = ofAdmission.some(
-    ({ type, action }) => type === resourceType.release && action !== "delete",
-  );
-  return !keepsRelease && ofAdmission.some(({ action }) => action !== "same");
-}
+const isOfAdmission = ({ urn }: PlannedResource): boolean =>
+  urn.includes(`:${featureType("admission")}$`);
 
 const isGenerated = (object: JsonObject): boolean =>
   objectsAt(object, "metadata", "ownerReferences").some((owner) =>
     /^(templates|constraints)\.gatekeeper\.sh\//.test(textAt(owner, "apiVersion")),
   );
 
-/** @returns the names of the deleted objects */
-async function removeOrphans(cluster: Cluster): Promise<readonly string[]> {
-  const labelSelector = "gatekeeper.sh/system=yes";
-  const deployments = await cluster.list("/apis/apps/v1/deployments", { labelSelector });
-  const hasOwnGatekeeper = !deployments.every(isDeleted);
-  if (hasOwnGatekeeper) return [];
-  const removed: string[] = [];
-  for (const collection of collections) {
-    const names = (await cluster.list(collection)).filter(isGenerated).map(nameOf);
-    for (const name of names) await cluster.remove(`${collection}/${name}`);
-    removed.push(...names);
-  }
-  return removed;
+/** @returns the paths of the generated policies and bindings */
+async function generatedIn(cluster: Cluster): Promise<readonly string[]> {
+  const lists = collections.map(async (collection) =>
+    (await cluster.list(collection))
+      .filter(isGenerated)
+      .map((object) => `${collection}/${nameOf(object)}`),
+  );
+  return (await Promise.all(lists)).flat();
 }
 
-/** Deletes the admission policies and bindings that a removed Gatekeeper has generated. */
+async function hasOwnGatekeeper(cluster: Cluster): Promise<boolean> {
+  const labelSelector = "gatekeeper.sh/system=yes";
+  const deployments = await cluster.list("/apis/apps/v1/deployments", { labelSelector });
+  return !deployments.every(isDeleted);
+}
+
+/**
+ * Deletes the admission policies and bindings that a removed Gatekeeper has generated. Each run with admission and
+ * without Gatekeeper looks for them, because the run that removed it may have been interrupted.
+ */
 export async function removeGatekeeperPolicies(
   context: Pick<UpContext, "administrator" | "progress">,
   plan: Plan,
 ): Promise<void> {
-  if (!endsWithoutGatekeeper(plan)) return;
+  const ofAdmission = plan.resources.filter(isOfAdmission);
+  // Gatekeeper is the only release of the feature.
+  const release = ofAdmission.find(({ type }) => type === resourceType.release);
+  const keepsGatekeeper = release !== undefined && release.action !== "delete";
+  if (ofAdmission.length === 0 || keepsGatekeeper) return;
+  let generated: readonly string[] = [];
   try {
-    const removed = await removeOrphans((await context.administrator()).cluster);
-    if (removed.length > 0)
-      context.progress.say(`deleted the policies that Gatekeeper has left: ${removed.join(", ")}`);
+    const { cluster } = await context.administrator();
+    generated = await generatedIn(cluster);
+    if (generated.length === 0 || (await hasOwnGatekeeper(cluster))) return;
+    for (const object of generated) await cluster.remove(object);
+    const names = generated.map((object) => path.posix.basename(object));
+    context.progress.say(`deleted the policies that Gatekeeper has left: ${names.join(", ")}`);
   } catch (error) {
+    const hadGatekeeper = release !== undefined || generated.length > 0;
+    if (!hadGatekeeper) return;
     context.progress.say(
       `warning: policies of Gatekeeper may still refuse objects: ${messageOf(error)}. Fix: docs/admission.md#switch-gatekeeper-off`,
     );
