@@ -16,7 +16,9 @@ export function clusterAge(resources: readonly Json[] | undefined): "new" | "old
   const lacksMark = resources
     .filter((resource) => textAt(resource, "type") === resourceType.persistentAuth)
     .some((auth) => textAt(auth, "outputs", "beganAfter") === "");
-  return lacksMark ? "older" : "new";
+  // The engine saves outputs in a step of their own, which a killed first deployment can miss.
+  const hasKeys = resources.some((resource) => textAt(resource, "type").startsWith("random:"));
+  return lacksMark && hasKeys ? "older" : "new";
 }
 
 /** The value of `beganAfter` in the next state. */

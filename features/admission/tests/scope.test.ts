@@ -94,6 +94,11 @@ describe("a new cluster", () => {
   });
 });
 
+it("stays a new cluster if its first deployment is killed before the state has the mark", () => {
+  const killed = [{ type: resourceType.stack }, { type: resourceType.persistentAuth }];
+  expect([clusterAge(killed), markOf(killed)]).toEqual(["new", markOf([])]);
+});
+
 describe("a cluster of 0.7.0", () => {
   const state = parseState(textOf("tests/compatibility/50898b88/state.json"));
   const resources = state.deployment.resources as unknown as readonly JsonObject[];
