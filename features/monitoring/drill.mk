@@ -1,12 +1,20 @@
 OPERATOR := github.com/prometheus-operator/prometheus-operator
 OPERATOR_PROGRAMS := $(addprefix $(BIN)/prometheus-,operator config-reloader)
-TOOLS_monitoring := $(OPERATOR_PROGRAMS) $(BIN)/kube-state-metrics .tools/definitions/prometheus-operator.yaml
+TOOLS_monitoring := $(BIN)/prometheus $(OPERATOR_PROGRAMS) $(BIN)/kube-state-metrics .tools/definitions/prometheus-operator.yaml
 
 # The tags leave out the service discovery of the cloud vendors.
-COLLECTOR_TAGS := osusergo,grpcnotrace,remove_all_sd,enable_kubernetes_sd
+KUBERNETES_SD_TAGS := osusergo,grpcnotrace,remove_all_sd,enable_kubernetes_sd
 $(BIN)/otelcol: $(wildcard tools/collector/*) | go
 	@$(STEP) otelcol "building the OpenTelemetry collector (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/collector,-tags $(COLLECTOR_TAGS) -ldflags "-s -w" .)
+		$(call go_build,tools/collector,-tags $(KUBERNETES_SD_TAGS) -ldflags "-s -w" .)
+
+# Prometheus 3.16.0 is the module v0.316.0. The program knows its version only from the linker.
+PROMETHEUS := github.com/prometheus/prometheus
+PROMETHEUS_VERSION = $(shell sed -n 's|^require $(PROMETHEUS) v0\.\(3\)0\{0,1\}|\1.|p' tools/prometheus/go.mod)
+$(BIN)/prometheus: $(wildcard tools/prometheus/*) | go
+	@$(STEP) $(@F) "building Prometheus (minutes, once)" "$(AGAIN)" \
+		$(call go_build,tools/prometheus,-tags $(KUBERNETES_SD_TAGS) \
+			-ldflags "-s -w -X github.com/prometheus/common/version.Version=$(PROMETHEUS_VERSION)" $(PROMETHEUS)/cmd/prometheus)
 
 # They need newer libraries of Prometheus than tools/controllers has.
 $(OPERATOR_PROGRAMS): tools/prometheus-operator/go.mod tools/prometheus-operator/go.sum | go

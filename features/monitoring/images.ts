@@ -1,6 +1,7 @@
 import { type InstalledChart, size, vpsWorkload } from "../../catalog/chart";
 
 export const images = {
+  /** `tools/prometheus` has the same version. */
   prometheus: "quay.io/prometheus/prometheus:v3.16.0",
   /** These two have the version of `definitions`, and `tools/prometheus-operator` has their minor version. */
   operator: "quay.io/prometheus-operator/prometheus-operator:v0.93.1",

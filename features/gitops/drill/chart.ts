@@ -13,9 +13,8 @@ import { storageClass } from "../../../drills/grounds/realNode/volumes";
 import { exampleInput } from "../../../tests/support/examples";
 import {
   definitionObjects,
-  forPackage,
-  operatorPrograms,
   prometheusImages,
+  prometheusPrograms,
   query,
 } from "../../../drills/grounds/realNode/monitoring/operator";
 import { prometheusName } from "../../monitoring/prometheus";
@@ -85,10 +84,7 @@ const isLeftOut = (object: JsonObject): boolean =>
 async function deploy(context: Context, directory: string): Promise<GitServer> {
   const { stage } = context;
   const program = await renderProgram(sections());
-  const objects = program
-    .objectsOf("features", "apps")
-    .filter((one) => !isLeftOut(one))
-    .map(forPackage);
+  const objects = program.objectsOf("features", "apps").filter((one) => !isLeftOut(one));
   await stage.apply([...definitionObjects(), { ...storageClass, metadata: { name: "proxmox" } }]);
   const ofPlatform = objects.filter((one) => !isOfFlux(one));
   await install(context, program, ofPlatform);
@@ -190,7 +186,7 @@ runOnRealNode(
     nodes: [{ name: "home-0", labels: onSite("home") }],
     needs: {
       commands: { git: "git", openssl: "openssl", "ssh-keygen": "openssh-client" },
-      programs: [...controllers, ...operatorPrograms, "cloudnative-pg", "sshd"],
+      programs: [...controllers, ...prometheusPrograms, "cloudnative-pg", "sshd"],
     },
   },
   async (stage) => {

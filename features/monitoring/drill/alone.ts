@@ -11,6 +11,7 @@ import { aloneObjects, appImage } from "./cluster";
 import { contextOfKubeconfig } from "../../../drills/harness/commandContext";
 import { query } from "../../../drills/grounds/realNode/monitoring/operator";
 import type { Receivers } from "./receivers";
+import { checkServer, defaultRetention } from "./server";
 
 type Context = DrillContext<RealNodeStage>;
 
@@ -108,6 +109,7 @@ export const alone = (outside: Receivers): Drill<RealNodeStage> => ({
       await kubectl("create", "job", "by-hand", "--from=cronjob/backup");
       await context.eventually("resolved", summaries, () => reported("resolved"), 300);
     });
+    await checkServer(context, prometheusName, defaultRetention);
     await measureMemory(context);
     const access = contextOfKubeconfig(stage.kubeconfigFile, { interruption: stage.signal });
     const results = await sendTestAlerts([prometheusName], access, { alertsOnly: true });

@@ -14,7 +14,6 @@ import {
   builtImage,
   debianImage,
   definitionObjects,
-  forPackage,
   prometheusImages,
 } from "../../../drills/grounds/realNode/monitoring/operator";
 import { type Program, renderProgram, settingsOf } from "../../../drills/grounds/program";
@@ -47,7 +46,8 @@ export const options = (): RealNodeOptions => ({
 
 const outside = `http://${drillAddress}:${ports.http}`;
 export const header = "Bearer of-the-drill";
-export const appPath = "/metrics.txt?price=$1";
+/** BusyBox serves it without a `Content-Type` that Prometheus knows. */
+export const appPath = "/metrics?price=$1";
 
 const alerts = { email: "ops@drill.test", ntfy: true, webhook: true, heartbeat: true };
 const sections = {
@@ -120,7 +120,7 @@ function adapted(object: JsonObject): JsonObject {
     Object.assign(objectAt(object, "spec", "template", "spec"), { hostAliases });
   }
   if (kind === "Prometheus") Object.assign(objectAt(object, "spec"), { hostAliases });
-  return forPackage(object);
+  return object;
 }
 
 const runnable = (objects: readonly JsonObject[], ...others: readonly string[]): JsonObject[] =>
@@ -145,7 +145,7 @@ export const telemetryObjects = async (): Promise<readonly JsonObject[]> =>
 /** An application that serves a metric and writes a log line, with the variables of `hybrid:telemetry`. */
 export function appObjects(): readonly JsonObject[] {
   const env = featureOf("telemetry").appExtensions?.[0]?.extension.env ?? {};
-  const script = `echo 'shop_orders_total 7' >/tmp/metrics.txt; echo 'the shop is open'; httpd -f -p 8080 -h /tmp`;
+  const script = `echo 'shop_orders_total 7' >/tmp/metrics; echo 'the shop is open'; httpd -f -p 8080 -h /tmp`;
   const container = {
     name: "shop",
     image: appImage,

@@ -20,7 +20,8 @@ import {
   telemetryObjects,
 } from "./cluster";
 import { monitors, takeover } from "./monitors";
-import { operatorPrograms, query } from "../../../drills/grounds/realNode/monitoring/operator";
+import { prometheusPrograms, query } from "../../../drills/grounds/realNode/monitoring/operator";
+import { checkServer, expressions, defaultRetention } from "./server";
 import { Receivers } from "./receivers";
 
 /* `node start.js features/monitoring/drill/main.ts [--only <part of a name>] [--logs <directory>]` */
@@ -106,6 +107,8 @@ const scrapes: Drill<RealNodeStage> = {
       "shop.example.org",
       "vps-0",
     ]);
+    await checkServer(context, prometheusName, defaultRetention);
+    await checkServer(context, watcherName, "6h");
     const account = `--as=system:serviceaccount:${namespace}:${prometheusName}`;
     const secrets = await stage.kubectl("get", "secrets", "-A", account).catch(String);
     context.check("it may not read Secrets", secrets.includes("Forbidden"), true);
@@ -216,7 +219,7 @@ const loss: Drill<RealNodeStage> = {
 
 runOnRealNode(
   __filename,
-  { ...options(), needs: { programs: ["otelcol", "kube-state-metrics", ...operatorPrograms] } },
+  { ...options(), needs: { programs: ["otelcol", "kube-state-metrics", ...prometheusPrograms] } },
   async (stage) => {
     await outside.listen(stage.authority);
     await stage.apply([controlPlanePod(stage.kubeconfigFile), ...appObjects()]);
@@ -224,6 +227,7 @@ runOnRealNode(
       alone(outside),
       takeover,
       scrapes,
+      expressions,
       test,
       monitors(outside),
       telemetry,

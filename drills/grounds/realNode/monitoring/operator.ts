@@ -21,7 +21,11 @@ import { namespace } from "../../../../features/monitoring/schema";
 
 /* The real operator and its Prometheus, for drills on a real node. */
 
-export const operatorPrograms = ["prometheus-operator", "prometheus-config-reloader"] as const;
+export const prometheusPrograms = [
+  "prometheus",
+  "prometheus-operator",
+  "prometheus-config-reloader",
+];
 
 export const debianImage = (name: string, program: string): Image => ({
   name,
@@ -36,33 +40,14 @@ export const builtImage = (name: string, program: string): Image => ({
 });
 
 export const prometheusImages = (): readonly Image[] => [
-  builtImage(images.operator, operatorPrograms[0]),
-  builtImage(images.reloader, operatorPrograms[1]),
-  // Debian's build lacks the service discovery of Kubernetes.
-  { name: images.prometheus, conda: ["prometheus=2.34"], entrypoint: ["prometheus"] },
+  builtImage(images.operator, "prometheus-operator"),
+  builtImage(images.reloader, "prometheus-config-reloader"),
+  builtImage(images.prometheus, "prometheus"),
   debianImage(images.alertmanager, "prometheus-alertmanager"),
   debianImage(images.prober, "prometheus-blackbox-exporter"),
   // Unlike the official image, Debian's BusyBox has no flock.
   { name: coreImages.busybox, files: { "/bin/flock": "/usr/bin/flock" } },
 ];
-
-/** Prometheus 2 does not know this field. */
-const forVersion2 = (files: JsonObject): JsonObject =>
-  Object.fromEntries(
-    Object.keys(files).map((name) => [
-      name,
-      textAt(files, name).replaceAll(/^ *fallback_scrape_protocol: .*\n/gm, ""),
-    ]),
-  );
-
-/** Adapts an object to the package of Prometheus. The operator writes its files for the version in the spec. */
-export function forPackage(object: JsonObject): JsonObject {
-  if (object["kind"] === "Prometheus")
-    return { ...object, spec: { ...objectAt(object, "spec"), version: "v2.34.0" } };
-  if (textAt(object, "metadata", "namespace") !== namespace) return object;
-  const key = object["kind"] === "Secret" ? "stringData" : "data";
-  return key in object ? { ...object, [key]: forVersion2(objectAt(object, key)) } : object;
-}
 
 /** The CRDs of the operator's module that the values of the chart leave on. */
 export function definitionObjects(): readonly JsonObject[] {
@@ -77,17 +62,33 @@ export function definitionObjects(): readonly JsonObject[] {
     .flatMap((text) => parseAllDocuments(text).map((document) => document.toJS() as JsonObject));
 }
 
+/**
+ * A response of the API of Prometheus. With `form`, the request is a POST.
+ *
+ * @param server Prometheus or the watcher
+ */
+export async function apiOf(
+  { stage }: Context,
+  server: string,
+  endpoint: string,
+  form?: Readonly<Record<string, string>>,
+): Promise<JsonObject> {
+  const pod = (await stage.pods(namespace, `app.kubernetes.io/name=${server}`)).find(isReady);
+  const url = `http://${textAt(pod, "status", "podIP")}:${ports.prometheus}/api/v1/${endpoint}`;
+  const response = await fetch(url, form && { method: "POST", body: new URLSearchParams(form) });
+  return (await response.json()) as JsonObject;
+}
+
 /** Labels of each series that a query returns. @param server Prometheus or the watcher */
 export async function query(
-  { stage }: Context,
+  context: Context,
   server: string,
   expr: string,
   ...labels: readonly string[]
 ): Promise<readonly string[]> {
-  const pod = (await stage.pods(namespace, `app.kubernetes.io/name=${server}`)).find(isReady);
-  const url = `http://${textAt(pod, "status", "podIP")}:${ports.prometheus}/api/v1/query`;
-  const response = await fetch(url, { method: "POST", body: new URLSearchParams({ query: expr }) });
-  return objectsAt((await response.json()) as JsonObject, "data", "result")
+  const response = await apiOf(context, server, "query", { query: expr });
+  if (response["status"] !== "success") throw new Error(`${expr}: ${textAt(response, "error")}`);
+  return objectsAt(response, "data", "result")
     .map((series) => labels.map((label) => textAt(series, "metric", label)).join(" "))
     .sort();
 }

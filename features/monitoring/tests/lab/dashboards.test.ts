@@ -8,6 +8,7 @@ import { exampleInput } from "../../../../tests/support/examples";
 import { dashboardFiles } from "../../dashboards";
 import { exportDashboards } from "../../dashboards/export";
 import { collectedMetrics } from "../collectedMetrics";
+import { dashboardQueries } from "../dashboardQueries";
 import { completeStack, settingsWith } from "../stack";
 
 const settings = settingsWith(completeStack);
@@ -19,27 +20,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-const variables = {
-  __rate_interval: "5m",
-  __range_s: "3600",
-  __range: "1h",
-  namespace: "(wiki|my-app)",
-};
-
-/** Each query of PromQL as Grafana sends it. */
-const queries = dashboards.flatMap((dashboard) =>
-  objectsAt(dashboard, "panels")
-    .filter((panel) => textAt(panel, "datasource", "type") === "prometheus")
-    .flatMap((panel) =>
-      objectsAt(panel, "targets").map((target) => ({
-        name: `${textAt(dashboard, "title")}/${textAt(panel, "title")}`,
-        expr: Object.entries(variables).reduce(
-          (text, [name, value]) => text.replaceAll(`$${name}`, value),
-          textAt(target, "expr"),
-        ),
-      })),
-    ),
-);
+const queries = dashboardQueries(settings);
 
 async function promtool(verb: string, content: object): Promise<string> {
   writeFileSync(path.join(directory, "input.yaml"), stringify(content));
