@@ -1,9 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
+import { withAppsInCode } from "../../components/apps/declarations";
 import { backendRules } from "../../components/apps/network";
 import { allRoutes } from "../../components/apps/routes";
 import type { FeatureComponent } from "../../components/features/context";
 import { operatorObject } from "../../components/platform/operatorObject";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
+import { isStopped } from "../../config/model/apps/stopped";
+import { publicHostnames } from "../../config/model/network/homeAccess";
 import { targetsName } from "./job";
 import { namespace, type Scan } from "./schema";
 
@@ -21,13 +24,15 @@ const component: FeatureComponent<Scan> = ({ name, settings, opts }) => {
     }),
     opts,
   );
-  const targets = routes.then((all) =>
-    [...new Set(all.flatMap(({ hostnames }) => hostnames))]
-      .filter((hostname) => !hostname.startsWith("*"))
+  const targets = routes.then((all) => {
+    // A host name that does not answer fails the scan.
+    const stopped = publicHostnames(withAppsInCode(settings).apps.filter(isStopped));
+    return [...new Set(all.flatMap(({ hostnames }) => hostnames))]
+      .filter((hostname) => !hostname.startsWith("*") && !stopped.includes(hostname))
       .sort()
       .map((hostname) => `${hostname}\n`)
-      .join(""),
-  );
+      .join("");
+  });
   const list = new k8s.core.v1.ConfigMap(
     `${name}-${targetsName}`,
     { metadata: { name: targetsName, namespace }, data: { [targetsName]: targets } },

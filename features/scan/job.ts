@@ -8,10 +8,10 @@ import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type Scan, severities } from "./schema";
 import { prepareScript, scanScript } from "./scripts";
 
-/** It has no templates. */
-const image = "docker.io/projectdiscovery/nuclei:v3.10.0";
+/** It has no templates. `tools/nuclei` has the same version. */
+export const nucleiImage = "docker.io/projectdiscovery/nuclei:v3.10.0";
 // renovate: datasource=github-releases depName=projectdiscovery/nuclei-templates
-const templatesVersion = "v10.4.5";
+export const templatesVersion = "v10.4.5";
 export const templatesHost = "codeload.github.com";
 
 /** The ConfigMap with the host names, and its key. */
@@ -24,11 +24,6 @@ export const gatewayListener = ({ gateway }: CoreSettings) =>
   terminatesTls(gateway) ? { scheme: "https", port: 443 } : { scheme: "http", port: 80 };
 
 export const nucleiFlags = ({ severity, ignore }: Scan): readonly string[] => [
-  // No connection to the servers of Nuclei's vendor, or to the target of a redirect.
-  "-no-interactsh",
-  "-disable-update-check",
-  "-auth=false",
-  "-disable-redirects",
   "-disable-unsigned-templates",
   "-type=http,ssl",
   "-exclude-tags=dos,fuzz,intrusive,bruteforce",
@@ -36,8 +31,6 @@ export const nucleiFlags = ({ severity, ignore }: Scan): readonly string[] => [
   ...(ignore.length > 0 ? [`-exclude-id=${ignore.join()}`] : []),
   `-rate-limit=${requestsPerSecond}`,
   "-concurrency=10",
-  "-no-stdin",
-  "-no-color",
 ];
 
 function podSpec(own: Scan, core: CoreSettings) {
@@ -54,7 +47,7 @@ function podSpec(own: Scan, core: CoreSettings) {
       ([name, value]) => ({ name, value }),
     );
   const container = {
-    image,
+    image: nucleiImage,
     workingDir: home,
     resources: resourcesOf(size(50, 256, 1_536)),
     securityContext: containerSecurity(),

@@ -8,6 +8,8 @@ import path from "node:path";
 import { generatorContract, pluginLibrary } from "../../config/model/nodes/talosLibrary";
 import { oldestEngine, oldestSafeEngine } from "../../config/base/pulumi/engineVersion";
 import { isOlder, talosctlFor } from "../../config/base/versions";
+import { images as monitoringImages } from "../../features/monitoring/images";
+import { nucleiImage } from "../../features/scan/job";
 import { knativeOperator } from "../../features/serverless/chart";
 import { version as talosPlugin } from "../../sdks/talos/plugin";
 
@@ -95,6 +97,20 @@ describe("a version that is pinned in two places is the same", () => {
   it("for the image of Sealed Secrets, and the programs of its drill", () => {
     expect(required("sealed-secrets", "github.com/bitnami/sealed-secrets")).toBe(
       tags.sealedSecrets,
+    );
+  });
+
+  it("for the image of Prometheus, and the program of its drills", () => {
+    // The module of the release 3.16.0 has the version 0.316.0.
+    const [, minor = "", patch] = monitoringImages.prometheus.split(":v3")[1]?.split(".") ?? [];
+    expect(required("prometheus", "github.com/prometheus/prometheus")).toBe(
+      `0.3${minor.padStart(2, "0")}.${patch}`,
+    );
+  });
+
+  it("for the image of Nuclei, and the program of its drill", () => {
+    expect(nucleiImage.split(":v")[1]).toBe(
+      required("nuclei", "github.com/projectdiscovery/nuclei/v3"),
     );
   });
 

@@ -31,6 +31,7 @@ const sections: Sections = {
       egress: ["api.example.net"],
     }),
     app("worker"),
+    app("archive", { hostname: "archive.example.org", stopped: true }),
   ],
   monitoring: { hostname: "grafana.example.org" },
   scan: {},
@@ -51,7 +52,7 @@ describe("in a stack with foreign names in its records, the scan", () => {
   const job = { namespace: "scan", labels: {} };
   const podOf = (name: string) => ({ namespace: name, labels: { "app.kubernetes.io/name": name } });
 
-  it("has only the routed host names as targets", () => {
+  it("has only the routed host names as targets, without those of a stopped application", () => {
     expect(textAt(inNamespaces("ConfigMap", "scan")[0], "data", "targets")).toBe(
       "grafana.example.org\nshop.example.com\nshop.example.org\n",
     );

@@ -8,7 +8,7 @@ import { nucleiFlags } from "../job";
 import { scanSchema } from "../schema";
 import { prepareScript, scanScript } from "../scripts";
 
-/* The scripts run with a stand-in for Nuclei, which sends no request. Its messages are those of Nuclei 3.10.0. */
+/* The scripts run with a stand-in for Nuclei, which sends no request. The drill `scan` runs the real one. */
 
 let home = "";
 const at = (...names: readonly string[]): string => path.join(home, ...names);
@@ -36,62 +36,68 @@ describe("the scan", () => {
   const loaded = "[INF] Templates loaded for current scan: 7000";
   const finding = '[git-config] [http] [medium] https://shop.test/.git/config ["a-password"]';
   const standIn = `#!/bin/sh
-echo "$@" >arguments
-echo "$LOG" >&2
+arguments=$*
 while [ "$1" != -output ]; do shift; done
+if [ "$2" = answers ]; then
+  echo '[answer] [http] [info] https://shop.test/ ["200 true"]' >answers
+  [ -z "$WIKI" ] || echo "[answer] [http] [info] https://wiki.test/ [\\"$WIKI\\"]" >>answers
+  exit
+fi
+echo "$arguments" $(cat urls) >arguments
+echo "$LOG" >&2
 printf %s "$FINDINGS" | tee "$2"
 exit "$CODE"
 `;
-  /** Prints what BusyBox prints. A URL that matches `DENIED` gets 403, others a redirect to such a URL. */
-  const wget = `#!/bin/sh
-for url; do :; done
-exec >&2
-case $url in $DENIED) ;; *) echo "  HTTP/1.1 302 Found" ;; esac
-echo "  HTTP/1.1 403 Forbidden"
-echo "wget: server returned error: HTTP/1.1 403 Forbidden"
-exit 1
-`;
-  const scan = (LOG: string, FINDINGS = "", CODE = "0", DENIED = "https://shop.test/") => {
+  /** `WIKI` is the status of the second target, and whether a pod has sent it. */
+  const scan = (given: Partial<Record<"LOG" | "FINDINGS" | "CODE" | "WIKI", string>> = {}) => {
     writeFileSync(at("nuclei"), standIn, { mode: 0o755 });
-    writeFileSync(at("wget"), wget, { mode: 0o755 });
     const variables = { SCHEME: "https", PORT: "443", NUCLEI_CONFIG_DIR: at("config") };
     const flags = nucleiFlags(scanSchema.parse({ severity: "high", ignore: ["a", "b"] }));
-    return runScript(scanScript, { ...variables, LOG, FINDINGS, CODE, DENIED }, flags);
+    const healthy = { LOG: loaded, CODE: "0", WIKI: "200 true" };
+    return runScript(scanScript, { ...variables, ...healthy, ...given }, flags);
   };
   const skipped = (host: string): string =>
     `${loaded}\n[INF] Skipped ${host} from target list as found unresponsive 30 times`;
 
   it("passes without findings, and gives Nuclei its targets and flags", async () => {
-    const { code, output } = await scan(skipped("shop.test:8080"));
+    const { code, output } = await scan({ LOG: skipped("shop.test:8080") });
     expect([code, output]).toEqual([0, expect.stringContaining("no findings")]);
-    expect(read("urls")).toBe("https://shop.test\nhttps://wiki.test\n");
-    expect(read("arguments")).toMatch(/^-list urls .* -severity=high,critical -exclude-id=a,b /);
+    expect(read("arguments")).toMatch(/ -no-interactsh -disable-update-check -auth=false /);
+    expect(read("arguments")).toMatch(
+      / -severity=high,critical -exclude-id=a,b .* https:..shop.test https:..wiki.test$/m,
+    );
   });
 
   it("fails with a finding, and prints it without what was extracted", async () => {
-    const { code, output } = await scan(loaded, `${finding}\n`);
+    const { code, output } = await scan({ FINDINGS: `${finding}\n` });
     expect([code, output]).toEqual([1, expect.stringContaining("https://shop.test/.git/config\n")]);
     expect(output).not.toContain("a-password");
   });
 
-  it.each([
-    ["no template was loaded", "[INF] Scan completed in 1ms. No results found.", "0"],
-    ["no template was loaded", "[FTL] Could not run nuclei: no templates provided for scan", "1"],
-    ["Nuclei ended with code 137", loaded, "137"],
-    ["wiki.test does not answer", skipped("wiki.test:443"), "0"],
-  ])("fails if %s", async (reason, log, exitCode) => {
-    const { code, output } = await scan(log, "", exitCode);
-    expect([code, output]).toEqual([1, expect.stringContaining(`scan failed: ${reason}`)]);
-  });
+  it.each(["302 false", "401 true", "403 true", "404 true", "500 true"])(
+    "scans a target that answers %s",
+    async (WIKI) => {
+      expect((await scan({ WIKI })).code).toBe(0);
+    },
+  );
 
-  it("fails if the Gateway denies each target", async () => {
-    const { code, output } = await scan(loaded, "", "0", "*");
-    expect([code, output]).toEqual([1, "scan failed: each host name answers 403\n"]);
+  it.each([
+    ["no template was loaded", { LOG: "[INF] Scan completed in 1ms. No results found." }],
+    ["Nuclei ended with code 137", { CODE: "137" }],
+    ["wiki.test does not answer", { LOG: skipped("wiki.test:443") }],
+    ["wiki.test does not answer", { WIKI: "" }],
+    ["wiki.test does not answer, got status 503", { WIKI: "503 false" }],
+    ["wiki.test does not answer, got status 502", { WIKI: "502 true" }],
+    ["the Gateway itself answers 403 for wiki.test", { WIKI: "403 false" }],
+    ["the Gateway itself answers 404 for wiki.test", { WIKI: "404 false" }],
+  ])("fails with '%s'", async (reason, given) => {
+    const { code, output } = await scan(given);
+    expect([code, output.match(/^scan failed: .*/gm)]).toEqual([1, [`scan failed: ${reason}`]]);
   });
 
   it("starts no Nuclei without targets", async () => {
     writeFileSync(at("targets"), "");
-    expect([(await scan(loaded)).code, existsSync(at("arguments"))]).toEqual([0, false]);
+    expect([(await scan()).code, existsSync(at("answers"))]).toEqual([0, false]);
   });
 });
 
