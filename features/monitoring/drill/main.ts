@@ -107,14 +107,14 @@ const scrapes: Drill<RealNodeStage> = {
       "shop.example.org",
       "vps-0",
     ]);
-    await checkServer(context, prometheusName, defaultRetention);
-    await checkServer(context, watcherName, "6h");
     const account = `--as=system:serviceaccount:${namespace}:${prometheusName}`;
     const secrets = await stage.kubectl("get", "secrets", "-A", account).catch(String);
     context.check("it may not read Secrets", secrets.includes("Forbidden"), true);
     await context.eventually("the heartbeat arrives", true, () =>
       outside.has("/heartbeat", '"alertname":"Heartbeat"'),
     );
+    await checkServer(context, prometheusName, defaultRetention);
+    await checkServer(context, watcherName, "6h");
   },
 };
 
