@@ -114,6 +114,11 @@ function settledPods(cluster: Snapshot, { pods }: Workload): readonly Json[] {
 
 function restartStep({ settings }: StatusContext, workload: Workload): string {
   const { kind, name, namespace, object, pods } = workload;
+  if (textAt(object, "spec", "updateStrategy", "type") === "OnDelete") {
+    // One at a time, because they can form a quorum. The next status names the next pod.
+    const [oldest] = pods.toSorted((a, b) => createdAt(a).localeCompare(createdAt(b))).map(nameOf);
+    return `kubectl -n ${namespace} delete pod ${oldest ?? ""}`;
+  }
   const app = resolvedAppsOf(settings).find((entry) => entry.app.name === namespace)?.app;
   const isOfKnative = textAt(controllerOf(object), "kind") === "Revision";
   if (app && (isExternal(app) || isOfKnative || name === namespace))

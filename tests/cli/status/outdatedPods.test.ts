@@ -208,6 +208,24 @@ it.each([
   expect(statusScreen(await reportOf(api))).toContain(`Next: ${next}`);
 });
 
+it("names only the oldest pod of a workload whose controller replaces none", async () => {
+  const api = cluster();
+  const selector = { matchLabels: { app: "db" } };
+  const containers = [{ name: "db", envFrom: [{ secretRef: { name: "other" } }] }];
+  api.set("statefulSets", "shop/db", {
+    metadata: { annotations: reload },
+    spec: { replicas: 2, selector, updateStrategy: { type: "OnDelete" } },
+  });
+  for (const [name, seconds] of Object.entries({ "db-0": 300, "db-1": 3_600 }))
+    api.set("pods", `shop/${name}`, created(seconds), conditions("Ready", "True"), {
+      metadata: { labels: selector.matchLabels },
+      spec: { nodeName: base.nodes[0]?.name ?? "", containers },
+      status: { phase: "Running", containerStatuses: [started(seconds, "db")] },
+    });
+  api.set(secrets, "shop/other", created(600));
+  expect(statusScreen(await reportOf(api))).toMatch(/Next: kubectl -n shop delete pod db-1$/m);
+});
+
 it.each([
   [403, 0, /changed secrets: not checked/],
   [500, 3, /Not checked\s+changed secrets/],
