@@ -124,6 +124,14 @@ describe("hybrid restore", () => {
       expect([fake.actions, hasEnded()]).toEqual([["reboot", "deploy"], true]);
     });
 
+    it("takes its silence for usual while no control plane runs, and still names the GPU", async () => {
+      await fake.machine(gpuWorker.name).talosApi?.close();
+      fake.cluster.cut(3_600);
+      const { output } = await restore("", "no\n");
+      expect(output).toMatch(/gpu: no response, which is usual.*its GPU may hang.*Continue/s);
+      expect(output).not.toContain("Fix: restart it");
+    });
+
     it("deploys without one that does not respond, and does not end", async () => {
       await fake.machine(gpuWorker.name).talosApi?.close();
       const pulumi = fake.programs["pulumi"] as Exclude<FakeProgram, "real">;
