@@ -16,12 +16,16 @@ export const nowhere: JsonObject = { enabled: false };
 const conditionTaints =
   /^node\.kubernetes\.io\/(not-ready|unreachable|unschedulable|(disk|memory|pid)-pressure)$/;
 
-/** The kubelet unmounts the volumes of a pod that has ended, also if the pod stays in the API. */
-const needsDriver = (pod: Json): boolean =>
-  !["Succeeded", "Failed"].includes(textAt(pod, "status", "phase")) &&
-  objectsAt(pod, "spec", "volumes").some(
+const isTerminating = (pod: Json): boolean => textAt(pod, "metadata", "deletionTimestamp") !== "";
+
+function needsDriver(pod: Json): boolean {
+  const hasVolume = objectsAt(pod, "spec", "volumes").some(
     (volume) => textAt(volume, "csi", "driver") === secretFilesSource.driver,
   );
+  const hasStopped = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"));
+  // A finished pod is deleted at once. A terminating one gets that phase before its volumes are unmounted.
+  return hasVolume && (!hasStopped || isTerminating(pod));
+}
 
 function nodesWithoutDriver(nodes: readonly Json[], placement: JsonObject): readonly string[] {
   const { tolerations } = charts.secretsStoreCsi.defaults.linux;
@@ -36,7 +40,7 @@ function nodesWithoutDriver(nodes: readonly Json[], placement: JsonObject): read
 
 function labelOf(pod: Json): string {
   const metadata = (field: string): string => textAt(pod, "metadata", field);
-  const state = metadata("deletionTimestamp") === "" ? "" : " (terminating)";
+  const state = isTerminating(pod) ? " (terminating)" : "";
   return `${metadata("namespace")}/${metadata("name")}${state}`;
 }
 

@@ -18,6 +18,10 @@ const objects: Readonly<Record<string, Json>> = {
     pod("unscheduled", "", "Pending"),
     pod("complete", "home", "Succeeded"),
     pod("failed", "home", "Failed"),
+    {
+      ...pod("stopped", "", "Succeeded"),
+      metadata: { namespace: "shop", name: "stopped", deletionTimestamp: "2026-01-01T00:00:00Z" },
+    },
     pod("other-driver", "home", "Running", "other"),
   ],
   "/api/v1/nodes": [node("home", "node.kubernetes.io/unschedulable"), node("vps", "reserved")],
@@ -37,7 +41,7 @@ const notAt = (site: string): JsonObject => ({
 });
 
 it.each<[string, JsonObject, string[]]>([
-  ["no driver", nowhere, ["at-home", "on-vps", "unscheduled"]],
+  ["no driver", nowhere, ["at-home", "on-vps", "unscheduled", "stopped (terminating)"]],
   ["the chart's placement", {}, []],
   ["a node selector", { nodeSelector: { site: "home" } }, ["on-vps"]],
   ["an affinity", { affinity: notAt("home") }, ["at-home"]],
