@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
 import { accounts, vaultNamespace } from "../../../components/vault/names";
 import { type Json, type JsonObject, textAt } from "../../../config/base/json";
+import { until } from "../../grounds/daemons/command";
 import type { Program } from "../../grounds/program";
 import {
   type Context,
@@ -25,12 +26,12 @@ import { chart, chartDirectory, givenVersions } from "./programs";
 
 export const appImage = "ghcr.io/me/shop:1.0.0";
 
-/** It needs some seconds to stop, as a server does. */
+/** It needs some seconds to stop, as a server does. With the exit code 0, `statesOf` would omit it too early. */
 const shop = {
   name: "shop",
   image: appImage,
   user: 1_000,
-  command: ["sh", "-c", "trap 'sleep 6; exit' TERM; while sleep 1; do :; done"],
+  command: ["sh", "-c", "trap 'sleep 6; exit 1' TERM; while sleep 1; do :; done"],
 };
 const token = { "/run/token": { vault: "token" } };
 const shopWithFiles = { ...shop, secretFiles: { ...token, "/run/mail": { vault: "mail" } } };
@@ -44,6 +45,7 @@ const report = {
 
 /** The kubelet repeats a failed mount or unmount after at most 122 seconds. */
 const waitSeconds = 150;
+const causeSeconds = 40;
 /** Longer than `shop` needs to stop. */
 const hangSeconds = 20;
 
@@ -59,16 +61,14 @@ const expectPods = (context: Context, namespace: string, ...states: readonly str
 const expectVaultPods = (context: Context): Promise<void> =>
   expectPods(context, vaultNamespace, "ready", "ready", "ready");
 
-const expectCause = (context: Context, namespace: string, cause: RegExp): Promise<void> =>
-  context.eventually(
-    `the description of the pods of ${namespace} has ${cause.source}`,
-    true,
-    async () => {
-      const description = await context.stage.kubectl("-n", namespace, "describe", "pods");
-      return cause.test(description) || description.replace(/.*^Events:/ms, "");
-    },
-    waitSeconds,
-  );
+async function expectCause(context: Context, namespace: string, cause: RegExp): Promise<void> {
+  const describe = (): Promise<string> =>
+    context.stage.kubectl("-n", namespace, "describe", "pods");
+  await until(async () => cause.test(await describe()), causeSeconds);
+  const description = await describe();
+  const seen = cause.test(description) || description.replace(/.*^Events:/ms, "");
+  context.check(`the description of the pods of ${namespace} has ${cause.source}`, seen, true);
+}
 
 const inShop = (context: Context, script: string): Promise<string> =>
   shellOf(context, "shop", "deployment/shop")(script);
@@ -112,7 +112,7 @@ async function install(context: Context, program: Program): Promise<void> {
 
 async function firstSecret(context: Context): Promise<void> {
   await deployApps(context, shopWithFiles);
-  await expectCause(context, "shop", /FailedMount.*services\/data\/shop/);
+  await expectCause(context, "shop", /services\/data\/shop\s+Code: 404/);
   await writeSecret(context, "first-token");
   await expectCause(context, "shop", /FailedMount.*key "mail"/);
   await expectPods(context, "shop", "ContainerCreating");
@@ -123,7 +123,7 @@ async function firstSecret(context: Context): Promise<void> {
     await inShop(context, "id -u; cat /run/token; echo; cat /run/mail"),
     "1000\nfirst-token\nmail-password",
   );
-  const fileSystem = await inShop(context, "stat -f -c %T /run/token");
+  const fileSystem = await inShop(context, "grep ' /run/token ' /proc/mounts | cut -d ' ' -f 3");
   context.check("their file system", fileSystem, "tmpfs");
   const kinds = "secrets,configmaps,events,secretproviderclasspodstatuses";
   const stored = await context.stage.kubectl("get", kinds, "--all-namespaces", "--output=json");
@@ -171,7 +171,7 @@ async function outage(context: Context, program: Program): Promise<void> {
   await expectPods(context, vaultNamespace, "ready", "ready");
   context.check("the running pod", await inShop(context, "cat /run/token"), "second-token");
   await deleteShopPod(context);
-  await expectCause(context, "shop", /FailedMount.*(login|connection refused)/);
+  await expectCause(context, "shop", /FailedMount.*failed to login/);
   await stage.kubectl("-n", vaultNamespace, "delete", "daemonset", "openbao-csi-provider");
   await expectPods(context, "shop", "ContainerCreating");
   await stage.apply(vaultObjects(program));
@@ -188,6 +188,12 @@ async function removeTooEarly(context: Context, program: Program): Promise<void>
   await sleep(hangSeconds * 1_000);
   const states = (await statesOf(context, "shop")).toSorted();
   context.check("without the driver", states, ["ContainerCreating", "Terminating"]);
+  const named = (await podsAgainstRemoval(stage)).toSorted();
+  context.check("the program would name", named, ["shop/shop", "shop/shop (terminating)"]);
+  context.measure(
+    "their phases",
+    await stage.kubectl("-n", "shop", "get", "pods", "-o=jsonpath={..phase}"),
+  );
   await installDriver(stage, program);
   await expectPods(context, "shop", "ready");
 }

@@ -15,7 +15,7 @@ import { chart, chartDirectory } from "./programs";
 /* What the engine would do with the program's resources. Helm installs the driver. */
 
 export const render = (apps: readonly JsonObject[] = []): Promise<Program> =>
-  renderProgram({ ...exampleInput("one-vm"), vault: { csi: true }, apps });
+  renderProgram({ ...exampleInput("one-vm"), gateway: {}, vault: { csi: true }, apps });
 
 /** The server, its configuration and the provider. */
 export function vaultObjects(program: Program): readonly JsonObject[] {
