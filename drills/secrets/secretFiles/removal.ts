@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
 import { secretFilesSource } from "../../../components/apps/secretFiles";
@@ -78,6 +79,12 @@ export async function removeDriver(estate: Estate): Promise<void> {
     checkEnd(context, await deploy(), fails, "would never end: own/report (terminating)\n");
     const release = `kubectl -n own patch pod report --patch '{"metadata": {"finalizers": null}}'`;
     requireEnd(context, await type(release), 0);
+    const guarded = await deploy();
+    checkEnd(context, guarded, fails, "Plan guard: REFUSED", "deletes a Helm release");
+    const [override = ""] = /^ {2}- resource[^]*expires: .*/m.exec(guarded.output) ?? [];
+    // The printed day ends at midnight.
+    const accepted = override.replace('""', "it has no user").replace(/\d{4}(?=-\d\d-)/, "2999");
+    writeFileSync(path.join(owner.project, "plan-guard.yaml"), accepted);
     requireEnd(context, await deploy(), 0);
     await context.eventually("the DaemonSets of driver and provider", 0, daemonSetCount, 30);
   });
