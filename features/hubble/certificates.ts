@@ -14,7 +14,7 @@ export const clientSecret = "hubble-relay-tls";
 /** Cilium's default, which the program keeps. */
 export const ciliumCluster = "default";
 
-const authority = "hubble-authority";
+export const authority = "hubble-authority";
 const selfSigned = "hubble-self-signed";
 
 const object = (kind: string, name: string, spec: object): PlannedObject => ({

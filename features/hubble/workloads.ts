@@ -18,11 +18,11 @@ import { ciliumCluster, clientSecret, namespace } from "./certificates";
  * Their names are those that the commands `cilium` and `hubble` look for.
  */
 
+/** Those of Cilium's chart. The drill `cilium` compares them. */
 const images = {
-  /** Of the same minor version as Cilium. */
   relay: "quay.io/cilium/hubble-relay:v1.20.6",
-  page: "quay.io/cilium/hubble-ui:v0.13.6",
-  backend: "quay.io/cilium/hubble-ui-backend:v0.13.6",
+  page: "quay.io/cilium/hubble-ui:v0.13.7",
+  backend: "quay.io/cilium/hubble-ui-backend:v0.13.7",
 } as const;
 
 const sizes = { relay: size(10, 64, 256), page: size(5, 16, 64), backend: size(10, 64, 256) };

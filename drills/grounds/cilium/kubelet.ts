@@ -140,7 +140,7 @@ export class Kubelet {
   async #end(pod: ApiObject, node: Node): Promise<void> {
     this.pods.get(uidOf(pod))?.sandbox.close();
     this.pods.delete(uidOf(pod));
-    await callCni("DEL", pod, node);
+    if (!isOnHostNetwork(objectAt(pod, "spec"))) await callCni("DEL", pod, node);
     await this.client.delete(referenceTo(pod), { isForced: true });
   }
 }

@@ -14,7 +14,7 @@ import type { ApiClient } from "../../../lab/kubernetes/apiClient";
 import { coreDnsProgram } from "./clusterDns";
 import { workDirectory } from "./sandbox";
 import { zoneDirectory } from "./world";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 
 /** What runs in a pod. */
 export interface Program {
@@ -40,6 +40,7 @@ gsqlite3-database=${zoneDirectory}/zones.db
 /** The operator exits if it renews its lease late, as on a busy machine. */
 const longLease = ["--leader-election-lease-duration=10m", "--leader-election-renew-deadline=5m"];
 
+/** For the examples in which the relay does not run. */
 async function hubbleFiles(): Promise<Readonly<Record<string, string>>> {
   const { certificatePem, privateKeyPem } = await selfSigned({ subject: "CN=hubble" });
   const files = {
@@ -67,6 +68,8 @@ export async function programFor(pod: JsonObject, client: ApiClient): Promise<Pr
       namespace: namespaceOf(pod),
       name,
     });
+    // An earlier pod of this name can have had other keys.
+    rmSync(directory, { recursive: true, force: true });
     mkdirSync(directory, { recursive: true });
     for (const [key, text] of Object.entries(objectAt(found, "data"))) {
       writeFileSync(path.join(directory, key), edit(templateText(text)));

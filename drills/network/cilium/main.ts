@@ -4,12 +4,12 @@ import { missingForCilium } from "../../grounds/cilium/prerequisites";
 import { runExamples } from "../../grounds/cilium/runExamples";
 
 /*
- * `node start.js drills/network/cilium/main.ts [--only <example>] [--release] [--logs <directory>]`: the drill of Cilium and
+ * `node start.js drills/network/cilium/main.ts [--only <example>|hubble] [--release] [--logs <directory>]`: the drill of Cilium and
  * cert-manager. With `--release`, the code of 0.3.0 renders the objects, and the drill fails.
  */
 
 runExamples(
-  Object.keys(stackFiles),
+  [...Object.keys(stackFiles), "hubble"],
   program("drills/network/cilium/cluster.ts"),
   missingForCilium(),
 );
