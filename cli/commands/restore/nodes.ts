@@ -69,7 +69,7 @@ export async function removeLostNodes(
 export async function releaseDisks(
   context: NodeContext,
   volumes: readonly JsonObject[],
-  holds: readonly Hold[],
+  holds: readonly Hold[] = [],
 ): Promise<void> {
   if (volumes.length === 0) return;
   const isHeld = ({ claim, holder }: Difference): boolean =>

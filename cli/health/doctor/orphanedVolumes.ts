@@ -10,7 +10,7 @@ import {
   type ProxmoxPlace,
 } from "../../stack/vendors/diskIdentity";
 import type { HetznerVolume } from "../../stack/vendors/hetzner";
-import { isCsiDisk, type ProxmoxDisk } from "../../stack/vendors/proxmox";
+import { isCsiDisk, type PlacedDisk } from "../../stack/vendors/proxmox";
 
 /** A disk that a CSI driver has created. */
 export interface DriverDisk {
@@ -59,7 +59,7 @@ export const hetznerDisks = (volumes: readonly HetznerVolume[]): readonly Driver
   });
 
 export const proxmoxDisks = (
-  disks: readonly ProxmoxDisk[],
+  disks: readonly PlacedDisk[],
   hasSeveralHosts: boolean,
 ): readonly DriverDisk[] =>
   disks

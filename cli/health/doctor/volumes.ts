@@ -45,7 +45,7 @@ export const persistentVolumes = (context: CheckContext): Promise<readonly JsonO
 async function disksAt(context: CheckContext, vendor: Vendor): Promise<readonly DriverDisk[]> {
   if (vendor === "proxmox") {
     const hasSeveralHosts = proxmoxHosts(context.settings).length > 1;
-    return proxmoxDisks(await context.proxmox.volumeDisks(), hasSeveralHosts);
+    return proxmoxDisks(await context.proxmox.placedDisks(), hasSeveralHosts);
   }
   const project = context.hetzner.withToken(await requireSecret(context, "hcloudCsiToken"));
   return hetznerDisks(await project.volumes());

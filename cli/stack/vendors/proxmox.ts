@@ -97,7 +97,8 @@ export type Datastore = z.infer<typeof datastoreSchema>;
 
 const diskSchema = z.object({ volid: z.string(), size: z.number().default(0) });
 
-export type ProxmoxDisk = z.infer<typeof diskSchema> & ProxmoxPlace;
+export type ProxmoxDisk = z.infer<typeof diskSchema> & { readonly host?: string };
+export type PlacedDisk = ProxmoxDisk & ProxmoxPlace;
 
 /** Whether the CSI driver has created a disk: `local-zfs:vm-9999-pvc-…`, or as a file `local:9999/vm-9999-pvc-….raw`. */
 export const isCsiDisk = (volid: string): boolean => /[:/]vm-\d+-pvc-/.test(volid);
@@ -272,7 +273,7 @@ export class Proxmox {
       .map(({ storage }) => storage);
   }
 
-  public disks(host: string, datastore: string): Promise<readonly z.infer<typeof diskSchema>[]> {
+  public disks(host: string, datastore: string): Promise<readonly ProxmoxDisk[]> {
     const path = `nodes/${host}/storage/${datastore}/content?content=images`;
     return this.#list(
       path,
@@ -283,10 +284,10 @@ export class Proxmox {
   }
 
   /** All disks of the datastores that hold Kubernetes volumes, each once. */
-  public async volumeDisks(): Promise<readonly ProxmoxDisk[]> {
+  public async placedDisks(): Promise<readonly PlacedDisk[]> {
     const { volumeDatastore, moreVolumeDatastores } = this.context.settings.sites.home.proxmox;
     const hosts = proxmoxHosts(this.context.settings);
-    const disks = new Map<string, ProxmoxDisk>();
+    const disks = new Map<string, PlacedDisk>();
     for (const host of hosts) {
       const shared = hosts.length > 1 ? await this.sharedDatastores(host) : [];
       for (const datastore of new Set([volumeDatastore, ...Object.values(moreVolumeDatastores)])) {
@@ -297,6 +298,11 @@ export class Proxmox {
       }
     }
     return [...disks.values()];
+  }
+
+  /** The released name of `placedDisks`, for the features of owners. */
+  public volumeDisks(): Promise<readonly ProxmoxDisk[]> {
+    return this.placedDisks();
   }
 
   /** Waits some seconds for the task. A later list shows its result. */
