@@ -68,7 +68,7 @@ async function fixesOf(check: Check, world: World = {}): Promise<string> {
     },
     hetzner: { withToken: () => hetzner },
     proxmox: {
-      volumeDisks: () =>
+      placedDisks: () =>
         Promise.resolve([{ volid, size: 2 ** 30, host: "atlas", isShared: false }]),
       privileges: () => Promise.resolve(["VM.Audit"]),
       resources: () => Promise.resolve([guest]),
