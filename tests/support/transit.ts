@@ -18,6 +18,8 @@ export const transitProvider = { type: "cloud", state: { url, encryptedkey } } a
 /** Answers each request to decrypt with the data key. */
 export const transitServer = (): Server =>
   createServer((_request, response) => {
+    // The engine does not repeat a request that meets the end of an idle connection.
+    response.setHeader("connection", "close");
     response.end(JSON.stringify({ data: { plaintext: dataKey.toString("base64") } }));
   });
 
