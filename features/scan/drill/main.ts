@@ -52,8 +52,8 @@ async function deploy({ stage }: Context, scan: Partial<Scan> = {}): Promise<voi
   await stage.apply((await renderProgram(sections)).objectsOf("feature:scan"));
 }
 
-/** The wget of Debian's static BusyBox crashes with HTTPS. */
-const scanner: Image = { name: nucleiImage, debian: ["wget"] };
+/** The wget of Debian's BusyBox crashes with HTTPS. Unlike the static one, this BusyBox has a shell that finds another. */
+const scanner: Image = { name: nucleiImage, debian: ["busybox", "wget"] };
 const forwarder: Image = { name: "lab.hybrid.cluster/forwarder:1", debian: ["socat"] };
 
 /** The Gateway listens on the node of the job. */
