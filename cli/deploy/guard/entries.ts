@@ -91,11 +91,15 @@ function ofFeature(
     const text = `${section} loses a part. Its volumes keep their data, and are used again when the part returns.`;
     return [{ ...whole, rule: "partial-removal", warnings: [text] }];
   }
-  // A namespace that a feature gives up is one of its parts, such as a tenant.
+  // A namespace that a feature gives up is one of its parts, such as a tenant or Gatekeeper.
   return deletions.filter(isNamespace).map((namespace) => {
     const name = String(valueAt(namespace.before?.inputs, "metadata", "name"));
     const own = warnings.filter((warning) => warning.split(" ").includes(name));
-    return { ...common, resource: namespace.urn, name, deletions: [namespace], warnings: own };
+    const releases = deletions.filter(
+      ({ type, before }) => type === resourceType.release && before?.inputs["namespace"] === name,
+    );
+    const ofPart = [namespace, ...releases];
+    return { ...common, resource: namespace.urn, name, deletions: ofPart, warnings: own };
   });
 }
 

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
 import {
+  agree,
   burnHome,
   deployFirst,
   type Estate,
@@ -265,7 +266,10 @@ async function switchOff(scenario: Scenario): Promise<void> {
   shell.owner.edit((file) => {
     file.deleteIn(["config", "hybrid:admission", "gatekeeper"]);
   }, newStack);
-  const end = await shell.owner.hybrid([...up(true), "--stack", newStack]);
+  const end = await shell.owner.hybrid([...up(false), "--stack", newStack], {
+    isTerminal: true,
+    at: agree,
+  });
   context.measure("its output", `\n${end.output}`);
   requireEnd(context, end, 0, "deleted the policies that Gatekeeper has left");
   await awaitGenerated(scenario, 0);

@@ -19,7 +19,7 @@ const recorded = objectsAt(
   "resources",
 )
   .filter((one) =>
-    /:(app:App|feature:(postgres|login|buckets|tenants|harbor))/.test(textAt(one, "urn")),
+    /:(app:App|feature:(admission|postgres|login|buckets|tenants|harbor))/.test(textAt(one, "urn")),
   )
   .map(({ outputs: _outputs, ...one }) => one);
 
@@ -49,6 +49,12 @@ it.each<[string, RegExp, readonly string[]]>([
   ["an application with a shared directory", /^hybrid-app-jellyfin/, ["removal jellyfin"]],
   ["a feature", /^hybrid-(harbor|postgres-harbor|login-client-harbor)/, ["removal hybrid:harbor"]],
   ["a tenant", /^hybrid-(tenants|buckets-\w+)-tenant-alice/, ["removal tenant-alice"]],
+  ["Gatekeeper with its namespace", /^hybrid-admission-gatekeeper/, ["removal gatekeeper-system"]],
+  [
+    "a release whose namespace stays",
+    /^hybrid-admission-gatekeeper$/,
+    ["protected hybrid-admission-gatekeeper"],
+  ],
   ["the last user of PostgreSQL", /^hybrid-(app-git|postgres)/, ["removal git"]],
   [
     "an application and a provider that it does not use",
