@@ -107,7 +107,7 @@ export async function applySecret({ stage }: Context, secret: ApiObject): Promis
   const existing = await stage.client.get(referenceTo(secret));
   const next = await stage.client.apply(secret, { ...pulumi, isDryRun: true });
   if (existing && JSON.stringify(existing["data"]) !== JSON.stringify(next["data"]))
-    await stage.client.delete(referenceTo(secret));
+    await stage.client.delete(referenceTo(secret), { isForced: true });
   await stage.client.apply(secret, pulumi);
 }
 
