@@ -7,7 +7,7 @@ import { totalLoss } from "./totalLoss";
 
 export const stateNeeds: Needs = {
   commands: { rclone: "rclone", age: "age", "age-keygen": "age", jq: "jq", openssl: "openssl" },
-  programs: ["gofakes3"],
+  programs: ["gofakes3", "kubectl", "talosctl", "helm"],
 };
 
 /** Those of `make test-lab`. */
