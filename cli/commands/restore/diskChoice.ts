@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
 import type { Change } from "../../../config/problems/fix";
 import { type ClusterStorage, clusterOf, type Loss } from "../../backups/loss/loss";
 import type { UndecidedDisk } from "../../backups/loss/record";
@@ -6,7 +6,7 @@ import type { MomentOptions } from "../../backups/recovery/moments";
 import { diskTitle } from "../../backups/recovery/offeredDisks";
 import { findNamed, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { DiskChoice, DiskFates } from "./disks";
-import type { Namesake } from "./namesakes";
+import { classOf, type Namesake } from "./namesakes";
 
 /* The owner's choice between disks of one name. `--yes` does not answer. */
 
@@ -17,7 +17,7 @@ export interface ChosenDisks extends Required<Pick<Loss, "lostClaims" | "volumes
 }
 
 function choiceText({ claim, former, namesakes }: DiskChoice): string {
-  const storageClass = textAt(claim, "spec", "storageClassName");
+  const storageClass = classOf(claim);
   const matches = namesakes.filter(({ isWhereClassPoints }) => isWhereClassPoints).length;
   const byClass = `${matches > 1 ? "several disks" : "no disk"} of its name where the class ${storageClass} points`;
   const finding = former ? `its disk is gone: ${diskTitle(former)}` : `has ${byClass}`;
