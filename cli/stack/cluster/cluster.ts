@@ -96,7 +96,7 @@ export class Cluster {
     );
   }
 
-  /** @param path such as `/api/v1/pods` */
+  /** The caller names the kind: `const pods: readonly Pod[] = await cluster.list("/api/v1/pods")`. */
   public async list(path: string, query: Call["query"] = {}): Promise<readonly JsonObject[]> {
     return objectsAt(await this.ask({ method: "GET", path, query }), "items");
   }

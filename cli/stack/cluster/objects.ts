@@ -1,12 +1,13 @@
 import {
   type Json,
-  type JsonObject,
   objectAt,
   objectsAt,
   templateText,
   textAt,
   valueAt,
 } from "../../../config/base/json";
+import type { OwnerReference } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { Condition } from "../../../config/base/kubernetes/kinds/live";
 import {
   tenantBackupClass,
   tenantPriorityClass,
@@ -61,7 +62,7 @@ export const attachedVolumeOf = (attachment: Json): string =>
   textAt(attachment, "spec", "source", "persistentVolumeName");
 
 /** The owner reference of the controller that recreates a pod. */
-export const controllerOf = (pod: Json): Json | undefined =>
+export const controllerOf = (pod: Json): OwnerReference | undefined =>
   objectsAt(pod, "metadata", "ownerReferences").find(({ controller }) => controller === true);
 
 export const isOfJob = (pod: Json): boolean => textAt(controllerOf(pod), "kind") === "Job";
@@ -78,7 +79,7 @@ export const isActive = (pod: Json): boolean => !hasEnded(pod) && !isDeleted(pod
 /** The PostgreSQL clusters of all namespaces. */
 export const databasesPath = "/apis/postgresql.cnpg.io/v1/clusters";
 
-export const conditionOf = (object: Json | undefined, type: string): JsonObject | undefined =>
+export const conditionOf = (object: Json | undefined, type: string): Condition | undefined =>
   objectsAt(object, "status", "conditions").find((condition) => condition["type"] === type);
 
 export const hasCondition = (object: Json | undefined, type: string, status = "True"): boolean =>
