@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { FixableError } from "../../config/base/fixableError";
 import { messageOf } from "../../config/base/messageOf";
 import { optionWords, runAlias } from "../commandLine/alias";
 
@@ -39,7 +40,7 @@ function wordsOf(args: readonly string[]): readonly string[] {
   if (command === "backup")
     return ["state", "backup", ...optionWords({ stack, remote, all: !stack })];
   if (command !== "restore") throw new Error(`unknown command, got '${command}'\n${usage}`);
-  if (!stack) throw new Error("--stack: missing. Fix: --stack <name>");
+  if (!stack) throw new FixableError("--stack: missing", "--stack <name>");
   return ["state", "restore", ...optionWords(options)];
 }
 

@@ -33,7 +33,8 @@ export function findPassphrase(
   }
   if (text !== "") return { text, source };
   throw new UsageError(
-    `${source}: is empty, so everyone could decrypt the secrets. Fix: ${source.startsWith(variable) ? "unset" : "rm"} ${source}`,
+    `${source}: is empty, so everyone could decrypt the secrets`,
+    `${source.startsWith(variable) ? "unset" : "rm"} ${source}`,
   );
 }
 

@@ -1,9 +1,11 @@
+import { FixableError } from "../../config/base/fixableError";
+
 /** Something that a command needs cannot be had. A check then reports "unknown", with the problem and the fix. */
-export class UnavailableError extends Error {
+export class UnavailableError extends FixableError {
   public constructor(
-    public readonly problem: string,
-    public readonly fix: string,
+    problem: string,
+    public override readonly fix: string,
   ) {
-    super(`${problem}. Fix: ${fix}`);
+    super(problem, fix);
   }
 }

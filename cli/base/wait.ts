@@ -1,5 +1,6 @@
 // @lazyImports
 import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
+import { FixableError } from "../../config/base/fixableError";
 import { messageOf } from "../../config/base/messageOf";
 import { NoResponseError } from "./http/request";
 
@@ -32,7 +33,7 @@ export interface WaitOptions {
   readonly isSilent?: boolean;
 }
 
-export class WaitTimeoutError extends Error {}
+export class WaitTimeoutError extends FixableError {}
 
 /** Whether the same request can succeed later. A refusal, such as 401 or 403, cannot. */
 export const isTransient = (error: unknown): boolean =>

@@ -1,3 +1,4 @@
+import { FixableError } from "../../config/base/fixableError";
 import { exitCodes } from "../base/command/exitCodes";
 import { isCommand } from "../base/command/parser";
 import { command } from "../base/command/runMain";
@@ -43,7 +44,10 @@ export const optionWords = (
 export function isSwitchedOn(variable: string, value: string): boolean {
   if (/^(1|y|yes|true|on)$/i.test(value)) return true;
   if (/^(0|n|no|false|off|)$/i.test(value)) return false;
-  throw new Error(`${variable}: expected 1 or 0, got '${value}'. Fix: ${variable}=1, or omit it`);
+  throw new FixableError(
+    `${variable}: expected 1 or 0, got '${value}'`,
+    `${variable}=1, or omit it`,
+  );
 }
 
 /** Runs the script of an earlier release. @param wordsOf translates its arguments to the words after `hybrid` */

@@ -28,7 +28,8 @@ function enterProject(isOptional: boolean): string {
   const directory = projectDirectory();
   if (!isOptional && !existsSync(path.join(directory, "Pulumi.yaml"))) {
     throw new UsageError(
-      `Pulumi.yaml: not found in ${process.cwd()} or above. Fix: change into your project, or create one with 'hybrid init'`,
+      `Pulumi.yaml: not found in ${process.cwd()} or above`,
+      "change into your project, or create one with 'hybrid init'",
     );
   }
   process.chdir(directory);

@@ -1,3 +1,4 @@
+import { FixableError } from "../../config/base/fixableError";
 import { runAlias } from "../commandLine/alias";
 import { switches } from "../commands/replace-node/switches";
 
@@ -12,13 +13,13 @@ function isSet(name: string): boolean {
   const value = valueOf(name) ?? "0";
   if (["1", "yes", "true"].includes(value)) return true;
   if (["0", "no", "false"].includes(value)) return false;
-  throw new Error(`${name}: expected 1 or 0, got '${value}'. Fix: ${name}=1, or remove it`);
+  throw new FixableError(`${name}: expected 1 or 0, got '${value}'`, `${name}=1, or remove it`);
 }
 
 runAlias(() => {
   const [stack, node] = [valueOf("STACK") ?? "prod", valueOf("NODE")];
   if (node === undefined) {
-    throw new Error(`NODE: missing. Fix: hybrid replace-node <node> --stack ${stack}`);
+    throw new FixableError("NODE: missing", `hybrid replace-node <node> --stack ${stack}`);
   }
   const flags = switches.filter(({ variable }) => isSet(variable)).map(({ flag }) => flag);
   return ["replace-node", "--stack", stack, ...flags, "--", node];

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../config/base/fixableError";
 import { packageDirectory } from "../../config/base/root";
 
 const marker = "<!-- `make schema` writes this table. -->";
@@ -38,7 +39,7 @@ export function withTable(
   const page = readFileSync(path.join(directory, file), "utf8").replaceAll("\r\n", "\n");
   const [before, after] = page.split(marker);
   if (before === undefined || after === undefined) {
-    throw new Error(`${file}: has no place for its table. Fix: add the line ${marker}`);
+    throw new FixableError(`${file}: has no place for its table`, `add the line ${marker}`);
   }
   return `${before}${marker}\n\n${table(header, rows)}${after.replace(/^\n+(?:\|.*\n)*/, (old) => (old.includes("|") ? "" : "\n"))}`;
 }

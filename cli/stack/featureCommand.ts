@@ -1,3 +1,4 @@
+import { FixableError } from "../../config/base/fixableError";
 import type { Invocation, Run } from "./command";
 import { extended } from "./context";
 import { refuseLab } from "./refuseLab";
@@ -14,8 +15,9 @@ export function sectionOf(
 ): unknown {
   const feature = settings.features?.find((one) => one.key === key);
   if (feature !== undefined) return feature.own;
-  throw new Error(
-    `hybrid:${key}: is missing in Pulumi.${stack}.yaml. Fix: add the section, and run 'hybrid up'`,
+  throw new FixableError(
+    `hybrid:${key}: is missing in Pulumi.${stack}.yaml`,
+    "add the section, and run 'hybrid up'",
   );
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../config/base/fixableError";
 import { PassphraseCipher } from "../../config/base/secrets/passphraseCipher";
 import { projectDirectory } from "../../config/base/root";
 import { readParsedStack } from "../../config/file/stackFile";
@@ -134,9 +135,9 @@ export async function preparePassphrase(
   const salt = saltOfStackFile(directory, stack);
   if (salt === undefined) return;
   if (!terminal.isInteractive) {
-    throw new Error(
-      `${variable}: is not set, and ${path.relative(directory, file)} does not exist. ` +
-        `Fix: read -rs ${variable} && export ${variable}`,
+    throw new FixableError(
+      `${variable}: is not set, and ${path.relative(directory, file)} does not exist`,
+      `read -rs ${variable} && export ${variable}`,
     );
   }
   process.env[variable] = await terminal.prompt(`Passphrase of the stack ${stack}`, {

@@ -14,6 +14,7 @@ export const isOutsideItsLab = (stack: string): boolean =>
 export function refuseLab(stack: string): void {
   if (!isOutsideItsLab(stack)) return;
   throw new UsageError(
-    `--stack: this command contacts real services, so it does not work on the lab, got '${stack}'. Fix: name another stack, or run 'hybrid status --stack ${stack}'`,
+    `--stack: this command contacts real services, so it does not work on the lab, got '${stack}'`,
+    `name another stack, or run 'hybrid status --stack ${stack}'`,
   );
 }

@@ -3,13 +3,14 @@ import type { IncomingMessage } from "node:http";
 import * as https from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { FixableError } from "../../config/base/fixableError";
 import { type Json, textAt } from "../../config/base/json";
 import { noteFailedConnection } from "../gate/failedConnections";
 import { accessOfFiles, accessOfText, type ClientCredentials } from "./clusterAccess";
 import { ExecCredentials, type IssuedCredentials } from "./execPlugin";
 
 /** The API server does not respond. */
-export class UnreachableError extends Error {
+export class UnreachableError extends FixableError {
   /** @param isTimeout the connection stood, but stayed silent */
   public constructor(
     server: string,
@@ -17,8 +18,8 @@ export class UnreachableError extends Error {
     public readonly isTimeout = false,
   ) {
     super(
-      `the Kubernetes API at ${server} does not respond (${cause}). ` +
-        "Fix: 'hybrid doctor' checks each node (docs/troubleshooting.md#the-status-cannot-reach-the-cluster)",
+      `the Kubernetes API at ${server} does not respond (${cause})`,
+      "'hybrid doctor' checks each node (docs/troubleshooting.md#the-status-cannot-reach-the-cluster)",
     );
   }
 }

@@ -1,6 +1,7 @@
 import { bucketHolder } from "../../cli/backups/data/bucketHolder";
 import type { BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
 import { nameOf } from "../../cli/stack/cluster/objects";
+import { FixableError } from "../../config/base/fixableError";
 import { bucketJobName } from "../../config/model/backups/buckets";
 import { type User, usersIn } from "./access";
 import { declaredBuckets } from "./declared";
@@ -13,7 +14,7 @@ async function listedBuckets({ cluster }: BackupContext): Promise<readonly strin
   const { code, stdout, stderr } = await cluster.kubectl(args, { readsOnly: true });
   // The exit code of `weed shell` does not show the errors of its commands.
   if (code !== 0 || stderr.includes("error:"))
-    throw new Error(`SeaweedFS does not list them: ${stderr.trim()}. Fix: hybrid status`);
+    throw new FixableError(`SeaweedFS does not list them: ${stderr.trim()}`, "hybrid status");
   return stdout.match(/\S+(?=\s+size:)/g) ?? [];
 }
 

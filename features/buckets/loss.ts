@@ -8,6 +8,7 @@ import { lastUntil } from "../../cli/backups/loss/files";
 import type { DataContext } from "../../cli/backups/loss/loss";
 import type { FeatureLoss } from "../../cli/backups/loss/store";
 import { waitUntil } from "../../cli/stack/cluster/waits";
+import { FixableError } from "../../config/base/fixableError";
 import { bucketJobName, bucketRunMilliseconds } from "../../config/model/backups/buckets";
 import { numberAt, textAt } from "../../config/base/json";
 import { usersIn } from "./access";
@@ -54,7 +55,7 @@ async function holders(
 ): Promise<readonly Holder[]> {
   const user = usersIn(context.settings).find((one) => one.namespace === owner);
   if (user === undefined)
-    throw new Error(`${owner}: has no bucket in the stack file. Fix: give it one again`);
+    throw new FixableError(`${owner}: has no bucket in the stack file`, "give it one again");
   const runs = async (): Promise<boolean> =>
     numberAt(
       await context.cluster.find(`/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`),

@@ -15,7 +15,8 @@ async function runFor(
 ) {
   if (own.hostname === undefined) {
     throw new UsageError(
-      "login.provider: keeps the passwords and second factors. Fix: reset them there",
+      "login.provider: keeps the passwords and second factors",
+      "reset them there",
     );
   }
   const { username = name } =

@@ -10,7 +10,8 @@ export async function testAlerts(invocation: FeatureInvocation<Monitoring>): Pro
   const { own, settings, cluster, terminal } = invocation;
   if (receiversOf(own).length === 0) {
     throw new UsageError(
-      "monitoring.alerts: expected email, ntfy or webhook, got none. Fix: set one of them, and run 'hybrid up'",
+      "monitoring.alerts: expected email, ntfy or webhook, got none",
+      "set one of them, and run 'hybrid up'",
     );
   }
   await cluster.announce();

@@ -1,5 +1,6 @@
 import { mayPass, NotYet, WaitTimeoutError } from "../../cli/base/wait";
 import type { ClusterWork } from "../../cli/stack/cluster/application";
+import { FixableError } from "../../config/base/fixableError";
 import { messageOf } from "../../config/base/messageOf";
 import { testName } from "./alerts";
 import { statefulSetName } from "./operator";
@@ -18,8 +19,9 @@ async function kubectl(
   const { code, stdout, stderr } = await cluster.kubectl(args, { signal });
   signal.throwIfAborted();
   if (code === 0) return stdout;
-  throw new Error(
-    `${stderr.trim()}. Fix: check its pod with 'kubectl -n ${namespace} get pods', or run 'hybrid up'`,
+  throw new FixableError(
+    stderr.trim(),
+    `check its pod with 'kubectl -n ${namespace} get pods', or run 'hybrid up'`,
   );
 }
 
@@ -61,8 +63,9 @@ async function send(sender: string, context: ClusterWork, isOperated: boolean): 
   const error = log.match(/(?<= err=).*/g)?.at(-1) ?? "a receiver does not answer";
   // The URL of a receiver is a secret.
   const cause = error.replaceAll(/https?:\/\/[^\s"]+/g, "<URL>");
-  throw new Error(
-    `${cause}. Fix: correct hybrid:monitoring.alerts or its secret, and run 'hybrid up'`,
+  throw new FixableError(
+    cause,
+    "correct hybrid:monitoring.alerts or its secret, and run 'hybrid up'",
   );
 }
 

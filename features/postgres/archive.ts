@@ -1,6 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { once } from "../../cli/base/once";
 import type { Folder } from "../../cli/stack/bucket/bucket";
+import { FixableError } from "../../config/base/fixableError";
 import { parseLsn, recordsOf, segmentBytes, systemOf, type WalRecord } from "./wal";
 
 export interface Segment {
@@ -128,8 +129,9 @@ export class Archive {
     const { bytes } = await this.#download(path);
     // rclone takes a file that S3 refuses for an empty folder.
     if (bytes.length === 0) {
-      throw new Error(
-        `${this.name}/${path}: the bucket lists this file, but has not served it. Fix: check the bucket, and repeat the command`,
+      throw new FixableError(
+        `${this.name}/${path}: the bucket lists this file, but has not served it`,
+        "check the bucket, and repeat the command",
       );
     }
     try {
@@ -142,8 +144,9 @@ export class Archive {
 
   #damaged(path: string): Error {
     const others = path.includes(".history") ? " and all WAL that begins with its number" : "";
-    return new Error(
-      `${this.name}/${path}: is damaged. Fix: move the file${others} out of ${this.name} in the bucket, and repeat the command`,
+    return new FixableError(
+      `${this.name}/${path}: is damaged`,
+      `move the file${others} out of ${this.name} in the bucket, and repeat the command`,
     );
   }
 }

@@ -1,6 +1,7 @@
 import { bucketFiles } from "../../cli/backups/data/bucketFiles";
 import type { Backup, BackupContext, Holder, HolderSearch } from "../../cli/backups/data/holder";
 import { nameOf } from "../../cli/stack/cluster/objects";
+import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { type Json, textAt } from "../../config/base/json";
 import { barmanApi, folderOf, storeName, storeSpec } from "./backups";
@@ -51,8 +52,9 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
     const source = await planSource(context, cluster, { bucket }, time);
     const isEarly = isBehind && Date.parse(source.time) < Date.parse(time);
     if (source.gap === undefined && !isEarly) return source;
-    throw new Error(
-      `${cluster.name}: can be restored only up to ${source.time}, because ${source.gap ?? "its WAL does not reach the bucket"}. Fix: check the bucket. To accept that time: hybrid app restore ${owner} --only database --at ${source.time}`,
+    throw new FixableError(
+      `${cluster.name}: can be restored only up to ${source.time}, because ${source.gap ?? "its WAL does not reach the bucket"}`,
+      `check the bucket. To accept that time: hybrid app restore ${owner} --only database --at ${source.time}`,
     );
   };
   const neededBytes = async (): Promise<number> =>
@@ -139,8 +141,9 @@ async function find(context: BackupContext, owner?: string): Promise<readonly Ho
   const expected = storeSpec(bucket).configuration.destinationPath;
   const found = textAt(store, "spec", "configuration", "destinationPath");
   if (found !== expected) {
-    throw new Error(
-      `expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: hybrid up --stack ${stack}`,
+    throw new FixableError(
+      `expected a cluster that backs up to ${expected}, got one that uses ${found}`,
+      `hybrid up --stack ${stack}`,
     );
   }
   const deployed = (await context.cluster.list(pathOf(cnpgApi, "clusters"))).map(nameOf);

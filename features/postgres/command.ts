@@ -29,7 +29,8 @@ function timeOf(text: string, now: Date): Date | undefined {
   if (time <= now) return time;
   if (time === maximumTime || text === now.toISOString().slice(0, 10)) return undefined;
   throw new UsageError(
-    `moment: expected one in the past, got ${time.toISOString()}. Fix: check the zone, or write 'latest'`,
+    `moment: expected one in the past, got ${time.toISOString()}`,
+    "check the zone, or write 'latest'",
   );
 }
 
@@ -39,7 +40,8 @@ function selected(clusters: readonly Cluster[], apps: readonly string[]): readon
   const other = apps.find((app) => !known.includes(app));
   if (other !== undefined || known.length === 0) {
     throw new UsageError(
-      `app: expected one with a database (${known.join(", ") || "none"}), got ${formatValue(other)}. Fix: correct the name, or deploy it with 'database' first`,
+      `app: expected one with a database (${known.join(", ") || "none"}), got ${formatValue(other)}`,
+      "correct the name, or deploy it with 'database' first",
     );
   }
   const isChosen = ({ app }: { readonly app: string }) => apps.length === 0 || apps.includes(app);
@@ -52,12 +54,14 @@ function sourceOf({ options }: RestoreInvocation, bucket: BucketSettings): Omit<
   const { from: prefix = bucket.prefix, image } = options;
   if (image !== undefined && majorVersionOf(image) === undefined) {
     throw new UsageError(
-      `image: expected a tag that begins with a version of PostgreSQL, got ${formatValue(image)}. Fix: name the image that the cluster had before its upgrade`,
+      `image: expected a tag that begins with a version of PostgreSQL, got ${formatValue(image)}`,
+      "name the image that the cluster had before its upgrade",
     );
   }
   if (!prefix.split("/").every((part) => dnsLabel.safeParse(part).success)) {
     throw new UsageError(
-      `from: expected a folder of the bucket, got ${formatValue(prefix)}. Fix: name the former hybrid:postgres.backup.prefix, or <prefix>/postgres of hybrid:backup`,
+      `from: expected a folder of the bucket, got ${formatValue(prefix)}`,
+      "name the former hybrid:postgres.backup.prefix, or <prefix>/postgres of hybrid:backup",
     );
   }
   return { bucket: { ...bucket, prefix }, image };
@@ -65,9 +69,7 @@ function sourceOf({ options }: RestoreInvocation, bucket: BucketSettings): Omit<
 
 function bucketOf({ backup }: Postgres): BucketSettings {
   if (backup !== undefined) return backup;
-  throw new UsageError(
-    "backup: is not set. Fix: set a bucket in hybrid:backup, and run 'hybrid up'",
-  );
+  throw new UsageError("backup: is not set", "set a bucket in hybrid:backup, and run 'hybrid up'");
 }
 
 /** @throws UsageError in another stack's cluster, or in one whose archive is not that of the stack file */
@@ -78,7 +80,8 @@ async function openSession(invocation: Invocation, bucket: BucketSettings): Prom
   const found = textAt(store, "spec", "configuration", "destinationPath") || "no bucket";
   if (found === expected) return new Session(invocation, invocation.terminal.print);
   throw new UsageError(
-    `${settingOf(bucket, "postgres.backup")}: expected a cluster that backs up to ${expected}, got one that uses ${found}. Fix: hybrid up --stack ${invocation.stack}`,
+    `${settingOf(bucket, "postgres.backup")}: expected a cluster that backs up to ${expected}, got one that uses ${found}`,
+    `hybrid up --stack ${invocation.stack}`,
   );
 }
 

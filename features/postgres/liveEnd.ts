@@ -1,4 +1,5 @@
 import { mayPass } from "../../cli/base/wait";
+import { FixableError } from "../../config/base/fixableError";
 import { messageOf } from "../../config/base/messageOf";
 import type { Archive } from "./archive";
 import { currentTimeline } from "./reached";
@@ -34,7 +35,8 @@ export async function compareEnd(
   const last = (await archive.timeline(parseInt(timeline, 16))).segments.at(-1);
   const end = last ? last.start + segmentBytes : 0;
   if (end >= closed) return undefined;
-  throw new Error(
-    `${archive.name}: the archive lacks its end: expected the WAL until ${lsnText(closed)}, got it until ${lsnText(end)}. Fix: ${fix}`,
+  throw new FixableError(
+    `${archive.name}: the archive lacks its end: expected the WAL until ${lsnText(closed)}, got it until ${lsnText(end)}`,
+    fix,
   );
 }

@@ -1,4 +1,5 @@
 import { mayPass } from "../../cli/base/wait";
+import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
 import type { PlannedObject } from "../../config/model/features/plan";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
@@ -69,7 +70,7 @@ export async function archiveNow(
 }
 
 export const uploadError = (name: string): Error =>
-  new Error(`${name}: its WAL does not reach the bucket. Fix: hybrid doctor --only postgres`);
+  new FixableError(`${name}: its WAL does not reach the bucket`, "hybrid doctor --only postgres");
 
 /** The errors in the JSON logs of a pod. */
 async function errorsOf(session: Session, pod: string): Promise<string> {
@@ -90,7 +91,7 @@ const obstacleOf = (pod: JsonObject): string =>
 const startMinutes = 15;
 
 /** The recovery has ended without its data. */
-export class RecoveryError extends Error {}
+export class RecoveryError extends FixableError {}
 
 export const recoveryFix = (folder: string, target: JsonObject): string =>
   `check the bucket with 'hybrid doctor --only copies', and repeat the command. If the base backup ${folder}/base/${textAt(target, "backupID")} or a WAL file is damaged, move it out of ${folder} first`;
@@ -119,13 +120,14 @@ export async function awaitRecovery(
     if (pods.some(isRunning) && !pods.some(obstacleOf)) activeAt = wait.clock.milliseconds();
     if (wait.clock.milliseconds() - activeAt > startMinutes * 60_000) {
       throw new RecoveryError(
-        `${name}: a pod has not started in ${startMinutes} minutes. Fix: kubectl -n ${namespace} get events`,
+        `${name}: a pod has not started in ${startMinutes} minutes`,
+        `kubectl -n ${namespace} get events`,
       );
     }
     const failed = pods.find((pod) => textAt(pod, "status", "phase") === "Failed");
     if (failed !== undefined) {
       const reason = await errorsOf(session, textAt(failed, "metadata", "name"));
-      throw new RecoveryError(`${source}: the recovery failed: ${reason}. Fix: ${fix}`);
+      throw new RecoveryError(`${source}: the recovery failed: ${reason}`, fix);
     }
     const object = await cluster.ask({ method: "GET", path: pathOf(cnpgApi, "clusters", name) });
     return objectsAt(object, "status", "conditions").some(
@@ -144,7 +146,8 @@ export async function requireTarget(
   const difference = await differenceFrom(session, name, target);
   if (difference === undefined) return;
   throw new RecoveryError(
-    `${source}: the recovery differs from its plan: ${difference}. Its archive is unchanged. Fix: check that the bucket serves each WAL file, and repeat the command`,
+    `${source}: the recovery differs from its plan: ${difference}. Its archive is unchanged`,
+    "check that the bucket serves each WAL file, and repeat the command",
   );
 }
 

@@ -1,6 +1,7 @@
 import type { Backup } from "../../cli/backups/data/holder";
 import { secretText } from "../../cli/stack/cluster/objects";
 import type { StackContext } from "../../cli/stack/context";
+import { FixableError } from "../../config/base/fixableError";
 import { Archive } from "./archive";
 import { bucketSecret, folderOf } from "./backups";
 import type { Cluster } from "./clusters";
@@ -39,12 +40,14 @@ export async function planSource(
   const found = await planTarget(await openArchive(context, bucket, name), { until });
   const place = `${bucket.bucket}/${bucket.prefix}/${name}`;
   if (found?.target === undefined)
-    throw new Error(
-      `${place}: has no base backup. Fix: check the folder, or run 'hybrid postgres backup'`,
+    throw new FixableError(
+      `${place}: has no base backup`,
+      "check the folder, or run 'hybrid postgres backup'",
     );
   if (until !== undefined && Date.parse(found.time) > Date.parse(until)) {
-    throw new Error(
-      `${place}: has no base backup before ${until}. Fix: choose ${found.time} or a later moment`,
+    throw new FixableError(
+      `${place}: has no base backup before ${until}`,
+      `choose ${found.time} or a later moment`,
     );
   }
   return { ...found, target: found.target, bucket, image };

@@ -1,5 +1,6 @@
 import type { Backup } from "../../cli/backups/data/holder";
 import type { Moment } from "../../cli/backups/loss/store";
+import { FixableError } from "../../config/base/fixableError";
 import type { Archive, Base, Segment, Timeline } from "./archive";
 import { lsnText, segmentBytes } from "./wal";
 
@@ -78,8 +79,9 @@ async function endOf(archive: Archive, { base, segments }: Replay) {
 function timelineTarget({ name, timelineIds }: Archive, { id, parent }: Timeline) {
   if (id === 1 || parent !== undefined) return { targetTLI: String(id) };
   if (id === timelineIds[0]) return {};
-  throw new Error(
-    `${name}: lacks the history of the timeline ${id}. Fix: copy its .history file from the former backup.prefix, or choose a later moment`,
+  throw new FixableError(
+    `${name}: lacks the history of the timeline ${id}`,
+    "copy its .history file from the former backup.prefix, or choose a later moment",
   );
 }
 
@@ -103,8 +105,9 @@ export async function planTarget(archive: Archive, moment: Moment): Promise<Back
   if (replay === undefined) {
     for (const id of archive.baseIds) {
       if ((await archive.base(id)) === undefined) continue;
-      throw new Error(
-        `${archive.name}: lacks the WAL of each base backup. Fix: put the files of its folder 'wals' back into the bucket`,
+      throw new FixableError(
+        `${archive.name}: lacks the WAL of each base backup`,
+        "put the files of its folder 'wals' back into the bucket",
       );
     }
     return undefined;

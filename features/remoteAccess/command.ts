@@ -8,6 +8,7 @@ import type { FeatureInvocation } from "../../cli/stack/featureCommand";
 import { withListEntry } from "../../cli/stack/project/stackEdit";
 import { writeAtomically } from "../../cli/base/files/atomicFile";
 import { keysFolder } from "../../cli/stack/passphrase";
+import { FixableError } from "../../config/base/fixableError";
 import { type Json, textAt } from "../../config/base/json";
 import { topologyOf } from "../../config/model/nodes/topology";
 import { formatValue } from "../../config/problems/problem";
@@ -28,7 +29,8 @@ function ownerOf({ args: [name = ""], options: { person, role }, settings }: Con
   if (person === undefined && (role === "admin" || role === "user")) return { role };
   if (person === undefined || role !== undefined) {
     throw new UsageError(
-      `device: expected either --person or --role, got ${role ? "both" : "none"}. Fix: hybrid device add ${name} --role user`,
+      `device: expected either --person or --role, got ${role ? "both" : "none"}`,
+      `hybrid device add ${name} --role user`,
     );
   }
   const people = loginIn(settings.features)?.people ?? [];
@@ -38,7 +40,8 @@ function ownerOf({ args: [name = ""], options: { person, role }, settings }: Con
   if (found !== undefined) return { person: found.username };
   const names = people.map(({ username }) => username).join(", ") || "none";
   throw new UsageError(
-    `--person: expected one of hybrid:login.people (${names}), got ${formatValue(person)}. Fix: correct the name, or use --role`,
+    `--person: expected one of hybrid:login.people (${names}), got ${formatValue(person)}`,
+    "correct the name, or use --role",
   );
 }
 
@@ -50,13 +53,15 @@ function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "ad
   } = context;
   if (!deviceSchema.shape.name.safeParse(name).success) {
     throw new UsageError(
-      `name: expected lower-case letters, digits and hyphens, got ${formatValue(name)}. Fix: use a name such as alice-phone`,
+      `name: expected lower-case letters, digits and hyphens, got ${formatValue(name)}`,
+      "use a name such as alice-phone",
     );
   }
   const removal = `from hybrid:remoteAccess.devices in Pulumi.${stack}.yaml`;
   if (own.devices.some((one) => one.name === name)) {
     throw new UsageError(
-      `name: expected a new device, got ${formatValue(name)}. Fix: choose another name. For a new key, first remove the device ${removal}`,
+      `name: expected a new device, got ${formatValue(name)}`,
+      `choose another name. For a new key, first remove the device ${removal}`,
     );
   }
   const address = deviceAddresses(own.cidr).find((free) =>
@@ -64,7 +69,8 @@ function requestedDevice(context: Context): Owner & Readonly<Record<"name" | "ad
   );
   if (address === undefined)
     throw new UsageError(
-      `hybrid:remoteAccess.cidr: has no free address. Fix: remove a device ${removal}`,
+      "hybrid:remoteAccess.cidr: has no free address",
+      `remove a device ${removal}`,
     );
   return { name, ...ownerOf(context), address };
 }
@@ -104,14 +110,16 @@ export async function addDevice(context: Context): Promise<number> {
   const outputs = resources.find(({ type }) => type === resourceType.stack)?.outputs as Json;
   const [stackFile, up] = [`Pulumi.${stack}.yaml`, `hybrid up --stack ${stack}`];
   if (textAt(outputs, "remoteAccess", "publicKey") === "") {
-    throw new Error(
-      `hybrid:remoteAccess: is not deployed, so the server has no key yet. Fix: ${up}`,
+    throw new FixableError(
+      "hybrid:remoteAccess: is not deployed, so the server has no key yet",
+      up,
     );
   }
   const text = withListEntry(readStackFile(directory, stack), "remoteAccess", "devices", device);
   if (text === undefined) {
     throw new UsageError(
-      `${stackFile}: the device cannot be added without a change of other values; nothing was written. Fix: write hybrid:remoteAccess as an indented block without anchors`,
+      `${stackFile}: the device cannot be added without a change of other values; nothing was written`,
+      "write hybrid:remoteAccess as an indented block without anchors",
     );
   }
   const files = deviceFiles(device, privateKey, own, settings, outputs);

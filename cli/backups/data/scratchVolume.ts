@@ -1,4 +1,5 @@
 import { nodeAnnotation } from "../../../components/backup/claims/search";
+import { FixableError } from "../../../config/base/fixableError";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { type Json, objectAt, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
@@ -110,8 +111,9 @@ export async function withScratchVolume(
     throw outcome.reason;
   log("deleting the scratch volume …");
   await removeScratchVolume(uninterrupted).catch((error: unknown) => {
-    throw new Error(
-      `${name}: the disk of the claim ${scratchClaim} is not deleted: ${messageOf(error)}. Fix: the next test deletes it`,
+    throw new FixableError(
+      `${name}: the disk of the claim ${scratchClaim} is not deleted: ${messageOf(error)}`,
+      "the next test deletes it",
     );
   });
   if (outcome.status === "rejected") throw outcome.reason;

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { UsageError } from "../../base/command/exitCodes";
 import { parseTime, readTime } from "../../base/time";
 import type { Backup } from "./holder";
@@ -42,8 +43,9 @@ export function selectBackup(backups: readonly Backup[], at: string): Backup {
   const expected = isId(at)
     ? "the id, the day or the time of a backup"
     : "a day or a time that has a backup";
-  throw new Error(
-    `--at: expected ${expected}, got '${at}'. Fix: choose from\n${backupTable(backups)}`,
+  throw new FixableError(
+    `--at: expected ${expected}, got '${at}'`,
+    `choose from\n${backupTable(backups)}`,
   );
 }
 

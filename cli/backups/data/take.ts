@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { sizeText } from "../../base/terminal/amounts";
 import type { Progress } from "../../base/terminal/progress";
 import { forEachHolder, type HolderOutcome, type Task } from "./each";
@@ -62,7 +63,7 @@ export async function testBackups(
     work: async ({ owner, kind, list, test, testResult = "restored and verified" }, log) => {
       const backups = await list(log);
       if (backups.length === 0)
-        throw new Error(`it has no backup yet. Fix: hybrid backup ${owner}`);
+        throw new FixableError("it has no backup yet", `hybrid backup ${owner}`);
       const backup = selectBackup(backups, at);
       const result = await test?.(backup, log);
       const details = [

@@ -1,5 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import { noRepository } from "../../../components/backup/client";
+import { FixableError } from "../../../config/base/fixableError";
 import { repositoriesFolder } from "../../../config/model/backups/server";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { messageOf } from "../../../config/base/messageOf";
@@ -37,8 +38,9 @@ export async function confirmedBackups(
   if (missing === undefined || bucket === undefined || !(await hasKey())) return backups;
   const folder = `${repositoriesFolder}/${missing}`;
   if ((await bucketFiles(context, bucket, "/config", folder)).length === 0) return backups;
-  throw new Error(
-    `${bucket.bucket} at ${bucket.endpoint}: lists ${folder}, but has not served it. Fix: check the bucket, and repeat the command`,
+  throw new FixableError(
+    `${bucket.bucket} at ${bucket.endpoint}: lists ${folder}, but has not served it`,
+    "check the bucket, and repeat the command",
   );
 }
 
@@ -68,16 +70,18 @@ export async function readSealed(
 ): Promise<string> {
   const { identity, interruption } = context;
   if (settings === undefined || identity === undefined) {
-    throw new Error(
-      `${name}: the stack has no bucket or no key for it. Fix: restore hybrid:backup in the stack file`,
+    throw new FixableError(
+      `${name}: the stack has no bucket or no key for it`,
+      "restore hybrid:backup in the stack file",
     );
   }
   const sealed = await Remote.ofBucket(context.bucket, { settings }, interruption).download(name);
   try {
     return gunzipSync(await decryptBytes(sealed, [identity])).toString();
   } catch (error) {
-    throw new Error(
-      `${settings.bucket}/${settings.prefix}/${name}: ${messageOf(error)}. Fix: move the file out of its folder, so that the one before it counts`,
+    throw new FixableError(
+      `${settings.bucket}/${settings.prefix}/${name}: ${messageOf(error)}`,
+      "move the file out of its folder, so that the one before it counts",
       { cause: error },
     );
   }

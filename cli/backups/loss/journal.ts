@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
 import { replaceFile } from "../../base/files/newFile";
@@ -31,8 +32,9 @@ export function readJournal(place: Place): RestoreJournal | undefined {
   try {
     return JSON.parse(readFileSync(fileOf(place), "utf8")) as RestoreJournal;
   } catch (error) {
-    throw new Error(
-      `${journalName(place.stack)}: cannot be read: ${messageOf(error)}. Fix: run 'hybrid restore' in an empty folder`,
+    throw new FixableError(
+      `${journalName(place.stack)}: cannot be read: ${messageOf(error)}`,
+      "run 'hybrid restore' in an empty folder",
       { cause: error },
     );
   }
@@ -45,8 +47,9 @@ export function refuseOutdated(
   stack: string,
 ): void {
   if (recorded === undefined || recorded === recovery.id || recorded === follows) return;
-  throw new Error(
-    `${journalName(stack)}: the cluster was restored again after this plan. Fix: delete the file`,
+  throw new FixableError(
+    `${journalName(stack)}: the cluster was restored again after this plan`,
+    "delete the file",
   );
 }
 

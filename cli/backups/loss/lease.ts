@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { ApiError } from "../../../components/kubernetes/connection";
+import { FixableError } from "../../../config/base/fixableError";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
 import { type Json, textAt } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
@@ -19,7 +20,7 @@ const hasStatus = (error: unknown, ...statuses: readonly number[]): boolean =>
 const holderOf = (lease: Json | undefined): string => textAt(lease, "spec", "holderIdentity");
 
 /** Another run restores the same data. */
-export class LeaseError extends Error {}
+export class LeaseError extends FixableError {}
 
 /** Lets one run at a time restore. A run that is killed or sleeps loses it after a minute. */
 export class RestoreLease {
@@ -118,7 +119,8 @@ export class RestoreLease {
         first ??= { sign, at: wait.clock.milliseconds() };
         if (sign !== first.sign) {
           throw new LeaseError(
-            `${this.subject}: another command ${this.activity}, on ${printable(`${host} (pid ${pid})`)}. Fix: wait for its end, or stop it with Ctrl-C`,
+            `${this.subject}: another command ${this.activity}, on ${printable(`${host} (pid ${pid})`)}`,
+            "wait for its end, or stop it with Ctrl-C",
           );
         }
         if (wait.clock.milliseconds() - first.at < durationSeconds * 1_000) return new NotYet();
@@ -141,7 +143,8 @@ export class RestoreLease {
       if (holderOf(lease) === this.#holder) return (await this.#write(lease)) ? undefined : renew();
       this.#renewedAt = 0;
       throw new LeaseError(
-        `${this.subject}: another command has taken over its restore. Fix: continue there, or run the command again`,
+        `${this.subject}: another command has taken over its restore`,
+        "continue there, or run the command again",
       );
     };
     return (this.#renewal ??= renew().finally(() => (this.#renewal = undefined)));

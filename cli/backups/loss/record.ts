@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import {
   endStep,
   recordName,
@@ -277,8 +278,9 @@ export class RestoreRecord {
   /** @param recovery its own, for which the owner may have chosen backups since */
   public async withChoices(recovery: Recovery): Promise<RestoreRecord> {
     if (choicesOf(this.recovery).some((id) => !choicesOf(recovery).includes(id)))
-      throw new Error(
-        "another run of this restore has chosen a backup that this plan lacks. Fix: add --plan-again, and omit --backup",
+      throw new FixableError(
+        "another run of this restore has chosen a backup that this plan lacks",
+        "add --plan-again, and omit --backup",
       );
     if (!this.waiting.some(({ parts }) => parts.some((one) => one.isUndecided))) return this;
     await patch({ cluster: this.cluster }, path, { data: { recovery: JSON.stringify(recovery) } });

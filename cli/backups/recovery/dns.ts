@@ -5,6 +5,7 @@ import {
   galeraPrimary,
 } from "../../../components/dns/names";
 import { synchronizeZones } from "../../../components/dns/synchronize";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { readSealed, timedFiles } from "../loss/files";
 import type { DataContext } from "../loss/loss";
@@ -24,8 +25,9 @@ async function kubectl(
   if (code === 0) return;
   // MariaDB prints the statement before its error, and that can have the key of a zone.
   const cause = /^ERROR \d+ \(\w+\)/m.exec(stderr)?.[0] ?? stderr.trim().split("\n").at(-1) ?? "";
-  throw new Error(
-    `kubectl ${args[0] ?? ""}: ${cause}. Fix: run the command again, or follow docs/runbooks/dns-database.md#restore-a-backup and add --skip dns`,
+  throw new FixableError(
+    `kubectl ${args[0] ?? ""}: ${cause}`,
+    "run the command again, or follow docs/runbooks/dns-database.md#restore-a-backup and add --skip dns",
   );
 }
 

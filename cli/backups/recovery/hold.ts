@@ -1,6 +1,7 @@
 import { databaseSecretSuffix } from "../../../components/backup/claims/pods";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { backupLabel } from "../../../components/backup/names";
+import { FixableError } from "../../../config/base/fixableError";
 import { recordName } from "../../../config/base/pulumi/restoreRun";
 import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/base/json";
 import { parseQuantity } from "../../../config/base/quantity";
@@ -194,8 +195,9 @@ export async function holdBack(
     found?.isDataBack === false &&
     ![recovery.id, recovery.continues].includes(found.recovery.id)
   ) {
-    throw new Error(
-      "the cluster has data of an earlier restore that is not back. Fix: end that one first with 'hybrid restore'",
+    throw new FixableError(
+      "the cluster has data of an earlier restore that is not back",
+      "end that one first with 'hybrid restore'",
     );
   }
   const record =

@@ -2,6 +2,7 @@ import { snapshotHosts } from "../../../components/apps/snapshotScripts";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../components/backup/claims/search";
+import { FixableError } from "../../../config/base/fixableError";
 import { appsIn } from "../../../config/model/apps/resolved";
 import {
   bucketJobName,
@@ -94,8 +95,9 @@ class Planner {
     const backup = anchor?.backup ? nearestBackup(backups, anchor.backup) : lastUntil(backups, at);
     if (backup === undefined) {
       if (backups.length === 0) return undefined;
-      throw new Error(
-        `${partTitle(part)} of ${this.name}: has only backups after ${at ? timeText(at) : "now"}. Fix: choose a later --at, or check the clock`,
+      throw new FixableError(
+        `${partTitle(part)} of ${this.name}: has only backups after ${at ? timeText(at) : "now"}`,
+        "choose a later --at, or check the clock",
       );
     }
     const variants = anchor?.offers?.map(

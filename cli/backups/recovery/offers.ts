@@ -97,6 +97,7 @@ export async function chooseBackups(
   const unknown = options.ids?.find((id) => !taken.some((backup) => isNamed(backup, [id])));
   if (unknown === undefined) return { ...recovery, waiting, withoutBackup };
   throw new UsageError(
-    `--backup: expected a backup that the plan still offers, got ${formatValue(unknown)}. Fix: omit it, and read the plan. 'hybrid app restore <name> --at <id>' restores any backup`,
+    `--backup: expected a backup that the plan still offers, got ${formatValue(unknown)}`,
+    "omit it, and read the plan. 'hybrid app restore <name> --at <id>' restores any backup",
   );
 }

@@ -2,6 +2,7 @@ import { snapshotHosts, volumeDirectory } from "../../../components/apps/snapsho
 import { clientCredentials } from "../../../components/backup/credentials";
 import { hasOldRepositories } from "../../../components/backup/pods";
 import { snapshotTags, undoHost } from "../../../components/backup/series";
+import { FixableError } from "../../../config/base/fixableError";
 import { repositoriesFolder } from "../../../config/model/backups/server";
 import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { bucketFiles } from "../data/bucketFiles";
@@ -70,8 +71,9 @@ export async function repositoriesOf(context: BucketContext): Promise<Repositori
     // restic skips a snapshot that it cannot load, and succeeds.
     const skipped = files.find((file) => !all.some((one) => file.id.endsWith(textAt(one, "id"))));
     if (skipped !== undefined) {
-      throw new Error(
-        `${bucket.bucket}/${bucket.prefix}/${folder}: restic cannot read ${skipped.id.slice(name.length + 1)}. Fix: repeat the command. If the error persists, move that file out of the repository`,
+      throw new FixableError(
+        `${bucket.bucket}/${bucket.prefix}/${folder}: restic cannot read ${skipped.id.slice(name.length + 1)}`,
+        "repeat the command. If the error persists, move that file out of the repository",
       );
     }
     const snapshotOf = (one: JsonObject): Snapshot => ({

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { isOnMachine, shareKey, shareName } from "../../../config/model/storage/machineShares";
 import { appsIn } from "../../../config/model/apps/resolved";
 import {
@@ -192,8 +193,9 @@ export function withShares(
   // A new cluster would wait in vain for the pods that mount it.
   const absent = unsaved.find((one) => fateOf(loss, one) === "missing" && !isPartlySaved(one));
   if (absent && loss.isNewCluster) {
-    throw new Error(
-      `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}". Fix: connect it. If it is dead, remove this key: the share then starts as an empty directory beside the volumes`,
+    throw new FixableError(
+      `hybrid:${shareKey(absent)}.filesystem: ${absent.node} lacks this disk, and the share has no backup, got "${absent.filesystem ?? ""}"`,
+      "connect it. If it is dead, remove this key: the share then starts as an empty directory beside the volumes",
     );
   }
   const withoutBackup = machineSharesOf(target)

@@ -6,6 +6,7 @@ import { accountTokenFile, jobDirectories } from "../../../components/vault/init
 import { initializationCommand } from "../../../components/vault/initializationScript";
 import { accounts, vaultClientLabel, vaultNamespace } from "../../../components/vault/names";
 import { snapshotSpec } from "../../../components/vault/snapshots";
+import { FixableError } from "../../../config/base/fixableError";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
 import { placementOf } from "../../../config/model/nodes/placement";
@@ -85,7 +86,7 @@ async function runPod(
 async function configure(context: DataContext, log: Log): Promise<void> {
   const jobs = await context.cluster.findAll(`/apis/batch/v1/namespaces/${vaultNamespace}/jobs`);
   const job = jobs.find((one) => nameOf(one).startsWith("vault-initialization-"));
-  if (job === undefined) throw new Error(`Vault has no initialization job. Fix: ${byHand}`);
+  if (job === undefined) throw new FixableError("Vault has no initialization job", byHand);
   const script = `exec ${initializationCommand({ directories: jobDirectories }).join(" ")}`;
   await runPod(
     context,
@@ -137,8 +138,9 @@ async function awaitServers(context: DataContext, log: Log): Promise<void> {
 async function restore(context: DataContext, { id }: Backup, log: Log): Promise<void> {
   const { settings } = context;
   const { snapshots, unseal } = settings.vault;
-  if (unseal.by === "shamir") throw new Error(`Vault needs its key holders. Fix: ${byHand}`);
-  if (snapshots === undefined) throw new Error("Vault has no bucket. Fix: set hybrid:backup again");
+  if (unseal.by === "shamir") throw new FixableError("Vault needs its key holders", byHand);
+  if (snapshots === undefined)
+    throw new FixableError("Vault has no bucket", "set hybrid:backup again");
   const flavor = flavors[settings.vault.flavor];
   await endJobs(context, vaultNamespace);
   // In a new cluster, the program has initialized Vault.

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { backupNamespace } from "../../../config/model/backups/server";
 import type { Json } from "../../../config/base/json";
 import { Application } from "../../stack/cluster/application";
@@ -8,8 +9,9 @@ import { maintenanceCronJob } from "./maintenance";
 export async function serverTemplate({ name, cluster }: Application): Promise<Json> {
   const template = await maintenanceCronJob(cluster);
   if (template !== undefined) return template;
-  throw new Error(
-    `${name}: expected a backup server, got none. Fix: set hybrid:backup, and run 'hybrid up'`,
+  throw new FixableError(
+    `${name}: expected a backup server, got none`,
+    "set hybrid:backup, and run 'hybrid up'",
   );
 }
 

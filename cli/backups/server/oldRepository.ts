@@ -4,6 +4,7 @@ import {
   oldPasswordVariable,
 } from "../../../components/backup/scripts";
 import { ApiError } from "../../../components/kubernetes/connection";
+import { FixableError } from "../../../config/base/fixableError";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Application } from "../../stack/cluster/application";
@@ -34,7 +35,7 @@ async function oldSnapshots(app: Application): Promise<readonly JsonObject[]> {
     const listed = JSON.parse(line) as Json;
     const error = textAt(listed, "error");
     if (error === "") return objectsAt(listed, "snapshots");
-    throw new Error(`the backups of earlier releases are not readable: ${error}. Fix: ${fix}`);
+    throw new FixableError(`the backups of earlier releases are not readable: ${error}`, fix);
   } catch (error) {
     if (error instanceof ApiError && error.status === 403) return [];
     throw error;

@@ -5,6 +5,7 @@ import {
   findLossScript,
   repairSnapshotsScript,
 } from "../../../components/backup/scripts";
+import { FixableError } from "../../../config/base/fixableError";
 import { mergeJson } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
 import type { Terminal } from "../../base/terminal/terminal";
@@ -134,8 +135,9 @@ export async function repairRepository(
   const consent: Consent = async (question) => {
     if (yes) app.log(`${question} yes`);
     if (yes || (terminal.isInteractive && (await terminal.confirm(question)))) return;
-    throw new Error(
-      `${app.name}: not confirmed, so its backups stay damaged. Fix: answer yes on a terminal, or run: hybrid app backup ${app.name} --repair --yes`,
+    throw new FixableError(
+      `${app.name}: not confirmed, so its backups stay damaged`,
+      `answer yes on a terminal, or run: hybrid app backup ${app.name} --repair --yes`,
     );
   };
   const isDamaged = await dropDamage(app, run, consent);

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
 import { decodeText } from "../../../config/file/yamlText";
 import type { Sheet } from "./sheet";
@@ -28,12 +29,13 @@ async function stackKey({ directory, stack, pulumi }: StateSource): Promise<Part
   if (salt === undefined) {
     const authenticationKey = await authenticationKeyOf(pulumi);
     if (authenticationKey !== undefined) return { authenticationKey };
-    throw new Error(`${stack}: the state has no seed yet. Fix: hybrid up --stack ${stack}`);
+    throw new FixableError(`${stack}: the state has no seed yet`, `hybrid up --stack ${stack}`);
   }
   const passphrase = matchingPassphrase(salt, passphrasesOf(directory, stack))?.passphrase;
   if (passphrase !== undefined) return { passphrase };
   throw new UsageError(
-    `PULUMI_CONFIG_PASSPHRASE: expected the passphrase of the stack '${stack}', got an empty or another one. Fix: set it. If the passphrase is empty or no text, first run: pulumi stack change-secrets-provider passphrase --stack ${stack}`,
+    `PULUMI_CONFIG_PASSPHRASE: expected the passphrase of the stack '${stack}', got an empty or another one`,
+    `set it. If the passphrase is empty or no text, first run: pulumi stack change-secrets-provider passphrase --stack ${stack}`,
   );
 }
 

@@ -41,12 +41,13 @@ export async function readSheet(terminal: Terminal, file: string | undefined): P
   if (file === undefined && terminal.isInteractive) return parseSheet(await typedSheet(terminal));
   const isPiped = file === undefined || file === "-";
   if (!isPiped && (!existsSync(file) || statSync(file).isDirectory())) {
-    throw new UsageError(`sheet: expected an existing file, got "${file}". Fix: correct the path`);
+    throw new UsageError(`sheet: expected an existing file, got "${file}"`, "correct the path");
   }
   const bytes = await terminal.read(file ?? "-", limitKiB * 1_024);
   if (bytes === undefined) {
     throw new UsageError(
-      `sheet: expected at most ${limitKiB} KiB, got more from ${isPiped ? "standard input" : `"${file}"`}. Fix: give only the text of 'hybrid sheet'`,
+      `sheet: expected at most ${limitKiB} KiB, got more from ${isPiped ? "standard input" : `"${file}"`}`,
+      "give only the text of 'hybrid sheet'",
     );
   }
   return parseSheet(decodeText(bytes), terminal.warn);

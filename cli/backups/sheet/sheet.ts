@@ -120,7 +120,7 @@ function unquoted(field: string, value: string): string {
   try {
     return value.startsWith('"') ? String(JSON.parse(value)) : value;
   } catch {
-    throw new UsageError(`sheet: ${field}: has an unclosed quote. Fix: copy the whole line`);
+    throw new UsageError(`sheet: ${field}: has an unclosed quote`, "copy the whole line");
   }
 }
 
@@ -140,7 +140,8 @@ function fieldsIn(text: string, warn: (message: string) => void) {
     const value = unquoted(field, rest.trim());
     if ((values[field] ??= value) !== value) {
       throw new UsageError(
-        `sheet: ${field}: has a second value in line ${index + 1}. Fix: keep one sheet in the file, and one line for each field`,
+        `sheet: ${field}: has a second value in line ${index + 1}`,
+        "keep one sheet in the file, and one line for each field",
       );
     }
   }
@@ -156,7 +157,8 @@ function rootsIn(text: string): string | undefined {
       // The words can also stand in a note or in a passphrase.
       if (!/(^|[\r\n])[\s\p{Pd}]*$/u.test(parts[index]?.slice(-80) ?? "")) return [];
       throw new UsageError(
-        `sheet: certificate ${index + 1}: is incomplete. Fix: copy all its lines, from BEGIN CERTIFICATE to END CERTIFICATE`,
+        `sheet: certificate ${index + 1}: is incomplete`,
+        "copy all its lines, from BEGIN CERTIFICATE to END CERTIFICATE",
       );
     }
     const lines = body.trim().split(/\s+/).join("\n");
@@ -178,7 +180,8 @@ export function parseSheet(text: string, warn: (message: string) => void = () =>
   const missing = required.filter((field) => values[field] === undefined);
   if (missing.length > 0) {
     throw new UsageError(
-      `sheet: lacks ${missing.join(", ")}. Fix: add a line '<field>: <value>' for each`,
+      `sheet: lacks ${missing.join(", ")}`,
+      "add a line '<field>: <value>' for each",
     );
   }
   const ca = rootsIn(text);

@@ -83,7 +83,8 @@ export function readArchive(text: string): Archive {
     const details =
       issue === undefined ? "" : ` (${z.core.toDotPath(issue.path)}: ${issue.message})`;
     throw new BackupError(
-      `has an unknown format${details}. Fix: use the version of this project that created the backup`,
+      `has an unknown format${details}`,
+      "use the version of this project that created the backup",
     );
   }
   const { format: _format, state, files, time, ...rest } = result.data;

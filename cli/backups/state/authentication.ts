@@ -88,13 +88,13 @@ export function authenticates(
   if (key === undefined) {
     if (saltOf(archive.state) === "") return false;
     throw new BackupError(
-      "cannot be authenticated: missing or incorrect passphrase, or the backup is forged. Nothing was changed. " +
-        "Fix: Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup. On the sheet, spaces at its ends need double quotes around it",
+      "cannot be authenticated: missing or incorrect passphrase, or the backup is forged. Nothing was changed",
+      "Set PULUMI_CONFIG_PASSPHRASE, or correct the sheet, to the passphrase from the time of the backup. On the sheet, spaces at its ends need double quotes around it",
     );
   }
   if (timingSafeEqual(Buffer.from(archive.hmac), Buffer.from(hmacOf(text, key)))) return true;
   throw new BackupError(
-    "is forged: the key of this stack has not authenticated it. Nothing was changed. " +
-      "Fix: somebody else can write to this storage, so rotate its key",
+    "is forged: the key of this stack has not authenticated it. Nothing was changed",
+    "somebody else can write to this storage, so rotate its key",
   );
 }

@@ -205,7 +205,7 @@ export async function backUpStateNow(
   const found = stacks.find(({ name }) => name === stack);
   if (found === undefined) {
     const names = stacks.map(({ name }) => name).join(", ") || "none";
-    throw new BackupError(`stack: does not exist, got "${stack}". Fix: use one of these: ${names}`);
+    throw new BackupError(`stack: does not exist, got "${stack}"`, `use one of these: ${names}`);
   }
   const outcome = await backUpStack(context, found, { ...request, settings: used });
   if (outcome === undefined) throw new BackupError(nothingBackedUp);

@@ -34,6 +34,7 @@ export async function consistentState(
     if (before === (await pulumi.stateText())) return before;
   }
   throw new BackupError(
-    `the stack '${name}' changed during each of ${attempts} attempts to export it. Fix: run the command again later`,
+    `the stack '${name}' changed during each of ${attempts} attempts to export it`,
+    "run the command again later",
   );
 }

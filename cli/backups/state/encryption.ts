@@ -80,7 +80,8 @@ export async function readIdentities(text: string): Promise<readonly string[]> {
     for (const identity of identities) decrypter.addIdentity(identity);
   } catch {
     throw new BackupError(
-      "contains no valid age identity. Fix: use a file that 'age-keygen -o <file>' wrote, with a line AGE-SECRET-KEY-1…",
+      "contains no valid age identity",
+      "use a file that 'age-keygen -o <file>' wrote, with a line AGE-SECRET-KEY-1…",
     );
   }
   return identities;

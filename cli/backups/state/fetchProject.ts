@@ -50,7 +50,8 @@ export async function fetchArchive(
   const { project, stack, authenticationKey } = sheet;
   const identities = await readIdentities(sheet.identity ?? "").catch(() => {
     throw new BackupError(
-      "identity: expected an age identity, AGE-SECRET-KEY-1 and 58 characters. Fix: correct it on the sheet",
+      "identity: expected an age identity, AGE-SECRET-KEY-1 and 58 characters",
+      "correct it on the sheet",
     );
   });
   const keys = { passphrases: passphrasesOnSheet(sheet), authenticationKey };
@@ -64,7 +65,8 @@ export async function fetchArchive(
   const archive = await readBackup(backup, request, log);
   if (isAuthentic(archive, keys)) return archive;
   throw new BackupError(
-    `${backup.path}: is not authenticated, so it has no project. Fix: get the project from Git or 'hybrid init', then run: hybrid state restore --stack ${stack}`,
+    `${backup.path}: is not authenticated, so it has no project`,
+    `get the project from Git or 'hybrid init', then run: hybrid state restore --stack ${stack}`,
   );
 }
 
@@ -115,7 +117,8 @@ export function writeFetchedProject(
     .filter(({ name, bytes }) => !readFileSync(path.join(directory, name)).equals(bytes));
   if (differing.length > 0 && !replaces) {
     throw new BackupError(
-      `${differing.map(({ name }) => name).join(", ")}: exist, and differ from the backup. Nothing was changed. Fix: use an empty folder, or add --replace`,
+      `${differing.map(({ name }) => name).join(", ")}: exist, and differ from the backup. Nothing was changed`,
+      "use an empty folder, or add --replace",
     );
   }
   if (!keepsNpmrc) restoreNpmrc(place, archive);

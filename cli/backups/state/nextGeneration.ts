@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import type { PulumiCli } from "../../../config/base/pulumi/cli";
 import { parseState, pendingOperations } from "../../../config/base/pulumi/state";
@@ -51,7 +52,7 @@ export async function nextGeneration(
   try {
     // An import would drop them.
     if (pendingOperations(state).length > 0)
-      throw new Error(`it has pending operations. Fix: hybrid recover --stack ${stack}`);
+      throw new FixableError("it has pending operations", `hybrid recover --stack ${stack}`);
     // Like a query, it starts no plugin, and needs no temporary folder that Ctrl-C would leave.
     await pulumi.with({ interrupts: "nobody", isQuery: true }).importState(text);
   } catch (error) {

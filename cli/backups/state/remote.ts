@@ -101,7 +101,7 @@ export class Remote {
     // rclone takes a file that S3 refuses for an empty folder.
     if (bytes.length > 0 || !this.isBucket) return bytes;
     const fix = "check its key and its limit of downloads";
-    throw new BackupError(`the bucket '${this.root}' returned nothing for ${path}. Fix: ${fix}`);
+    throw new BackupError(`the bucket '${this.root}' returned nothing for ${path}`, fix);
   }
 
   /** Renames a verified upload to its final name. */

@@ -101,7 +101,8 @@ export async function restoreState(
   if (!isAuthentic(archive, request.keys)) {
     if (withProject) {
       throw new BackupError(
-        `${backup.path}: is not authenticated, so it has no project. Nothing was changed. Fix: get the project from Git, and omit --with-project`,
+        `${backup.path}: is not authenticated, so it has no project. Nothing was changed`,
+        "get the project from Git, and omit --with-project",
       );
     }
     log(
@@ -112,7 +113,8 @@ export async function restoreState(
       sources.problems.length > 0 || sources.all.some(({ store }) => store.isBucket);
     if (!terminal.isInteractive && hasBucket) {
       throw new BackupError(
-        `${backup.path}: needs a confirmation. Nothing was changed. Fix: run the command on a terminal, or add --remote ${shellWord(backup.destination.store.root)}`,
+        `${backup.path}: needs a confirmation. Nothing was changed`,
+        `run the command on a terminal, or add --remote ${shellWord(backup.destination.store.root)}`,
       );
     }
     if (terminal.isInteractive && !(await terminal.confirm("Restore it?"))) {
@@ -148,7 +150,8 @@ export async function restoreState(
   await pulumi.importState(archive.state);
   if (!isDeepStrictEqual(comparableState(await pulumi.state()), expected)) {
     throw new BackupError(
-      `the state of '${stack}' differs from the backup after the import. Fix: compare them, see ` +
+      `the state of '${stack}' differs from the backup after the import`,
+      "compare them, see " +
         `"Without this program" in docs/runbooks/lost-state.md, and: pulumi stack export --stack ${stack}`,
     );
   }

@@ -120,7 +120,8 @@ export async function readBackup(
   } catch (error) {
     if (error instanceof WrongIdentityError) {
       throw new BackupError(
-        `${backup.path}: ${error.message}. Fix: use the identity file of one of the recipients ` +
+        `${backup.path}: ${error.message}`,
+        "use the identity file of one of the recipients " +
           `from the time of the backup: --identity <file>. If the backup is forged: ${command} --at ${before}`,
       );
     }

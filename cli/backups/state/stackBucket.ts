@@ -67,7 +67,8 @@ async function secretsOf({ directory, stack, secrets }: BucketSource) {
   const cipher = matchingPassphrase(salt, passphrasesOf(directory, stack))?.cipher;
   if (cipher === undefined) {
     throw new BackupError(
-      `hybrid:backup: the key of the bucket needs the passphrase of the stack '${stack}', got none or another one. Fix: set PULUMI_CONFIG_PASSPHRASE`,
+      `hybrid:backup: the key of the bucket needs the passphrase of the stack '${stack}', got none or another one`,
+      "set PULUMI_CONFIG_PASSPHRASE",
     );
   }
   const { config } = readParsedStack(directory, stack);
@@ -87,7 +88,8 @@ export async function stateBucketOf(context: BucketSource): Promise<KeyedFolder 
     const value = secretOf(key);
     if (value) return value;
     throw new BackupError(
-      `hybrid:${key}: expected a secret, got none. Fix: hybrid secret set ${key} --stack ${stack}`,
+      `hybrid:${key}: expected a secret, got none`,
+      `hybrid secret set ${key} --stack ${stack}`,
     );
   };
   return {

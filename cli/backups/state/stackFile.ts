@@ -51,7 +51,8 @@ export function restoreStackFile(
   const encryptionOf = (one: string): unknown => topLevelValues(name, one, encryptionKeys);
   if (!isDeepStrictEqual(encryptionOf(current), encryptionOf(text))) {
     throw new BackupError(
-      `${name}: its secrets are encrypted with another key than those of the backup. Fix: rename this ` +
+      `${name}: its secrets are encrypted with another key than those of the backup`,
+      "rename this " +
         `file, then run the command again to restore the file of the backup:\n  mv ${name} ${name}.other`,
     );
   }

@@ -31,7 +31,8 @@ export async function uploadVerified(
   if (!isEqual || (await decrypt(downloaded, [oneTimeIdentity])) !== text) {
     throw new BackupError(
       `'${remote.root}' returned other bytes than were uploaded to ${unverified}. ` +
-        "Earlier backups were not changed. Fix: run the command again",
+        "Earlier backups were not changed",
+      "run the command again",
     );
   }
   readArchive(text);
@@ -41,7 +42,8 @@ export async function uploadVerified(
   const stored = (await remote.list()).find((backup) => backup.path === path);
   if (stored?.sizeBytes !== ciphertext.length) {
     throw new BackupError(
-      `'${remote.root}' does not list ${path} with its full size. Fix: run the command again`,
+      `'${remote.root}' does not list ${path} with its full size`,
+      "run the command again",
     );
   }
   return `uploaded and verified ${path} (${megabytes(ciphertext.length)})`;

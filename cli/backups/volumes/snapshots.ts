@@ -1,6 +1,7 @@
 import { listScript } from "../../../components/apps/backupScripts";
 import { snapshotHosts } from "../../../components/apps/snapshotScripts";
 import { failedRun, snapshotTags } from "../../../components/backup/series";
+import { FixableError } from "../../../config/base/fixableError";
 import {
   type Json,
   type JsonObject,
@@ -55,7 +56,7 @@ export async function saveSnapshot(
   const [saved = ""] = await runStep(app, { ...step, results: /^snapshot \w+ saved/ });
   const id = saved.split(" ")[1];
   if (id !== undefined) return id;
-  throw new Error(`${app.name}: restic has reported no snapshot. Fix: run the command again`);
+  throw new FixableError(`${app.name}: restic has reported no snapshot`, "run the command again");
 }
 
 /** @param undoHost the host name under which a restore saves the current data */

@@ -1,5 +1,6 @@
 import { compareScript, testScript, verifyScript } from "../../../components/apps/backupScripts";
 import { saveScript } from "../../../components/apps/snapshotScripts";
+import { FixableError } from "../../../config/base/fixableError";
 import { volumeName } from "../../../config/model/apps/names";
 import { type Json, mergeJson, objectsAt } from "../../../config/base/json";
 import { printable } from "../../base/terminal/printable";
@@ -41,8 +42,9 @@ export async function backUpVolumes(app: Application): Promise<void> {
 function selectClaims(all: readonly string[], volume = ""): readonly string[] {
   if (volume === "") return all;
   if (all.includes(volumeName(volume))) return [volumeName(volume)];
-  throw new Error(
-    `--volume: expected a volume with a backup, got '${volume}'. Fix: choose from ${all.join(", ")}`,
+  throw new FixableError(
+    `--volume: expected a volume with a backup, got '${volume}'`,
+    `choose from ${all.join(", ")}`,
   );
 }
 

@@ -1,10 +1,11 @@
 import { restoreScript, salvageScript } from "../../../components/apps/backupScripts";
+import { FixableError } from "../../../config/base/fixableError";
 import { printable } from "../../base/terminal/printable";
 import type { Application } from "../../stack/cluster/application";
 import { type JobStep, runStep } from "../../stack/cluster/job";
 
 /** A restore has written all intact files, and none of those that the message lists. */
-export class LostFilesError extends Error {}
+export class LostFilesError extends FixableError {}
 
 /** Runs the Job that writes a backup to volumes. @throws LostFilesError only with `salvages` */
 export async function writeFiles(app: Application, step: JobStep, salvages = false): Promise<void> {

@@ -1,3 +1,5 @@
+import { FixableError } from "../../../config/base/fixableError";
+
 /** The exit codes of every command of `hybrid`. */
 export const exitCodes = {
   success: 0,
@@ -17,7 +19,7 @@ export const exitCodeMeanings: Readonly<Record<keyof typeof exitCodes, string>> 
 };
 
 /** An argument or an option that the command cannot use. */
-export class UsageError extends Error {
+export class UsageError extends FixableError {
   public readonly isInvalidInput = true;
 }
 
@@ -31,5 +33,5 @@ export function refuseSeveral(
 ): void {
   const given = Object.keys(options).filter((name) => (options[name] ?? false) !== false);
   if (given.length > 1)
-    throw new UsageError(`--${given.join(", --")}: exclude each other. Fix: give one of them`);
+    throw new UsageError(`--${given.join(", --")}: exclude each other`, "give one of them");
 }

@@ -1,6 +1,7 @@
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { readdirSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { run } from "../../../config/base/processes";
 import { checksumOf } from "../files/checksum";
 import type { Directories } from "./cache";
@@ -31,9 +32,9 @@ function stepsOf(tool: Tool, scratch: string, installation: Installation): Step 
     interruption.throwIfAborted();
     if (code === 0) return stdout;
     const end = output.trimEnd().split("\n").slice(-20).join("\n");
-    throw new Error(
-      `${end}\n${tool.name} ${tool.version}: the ${tool.wheel ? "download" : "build"} failed with exit code ${code}. Its log is ${log}. ` +
-        "Fix: correct the error above, then run the command again",
+    throw new FixableError(
+      `${end}\n${tool.name} ${tool.version}: the ${tool.wheel ? "download" : "build"} failed with exit code ${code}. Its log is ${log}`,
+      "correct the error above, then run the command again",
     );
   };
 }
@@ -92,9 +93,9 @@ export async function installWheel(
   const file = path.join(scratch, readdirSync(scratch).find((name) => name.endsWith(".whl")) ?? "");
   const found = checksumOf(readFileSync(file));
   if (found !== sha256) {
-    throw new Error(
-      `${requirement}: its SHA-256 is not the pinned one, got ${found}, expected ${sha256}. ` +
-        "Fix: check the index in 'pip config list', or set RELEASE_MIRROR for the official release",
+    throw new FixableError(
+      `${requirement}: its SHA-256 is not the pinned one, got ${found}, expected ${sha256}`,
+      "check the index in 'pip config list', or set RELEASE_MIRROR for the official release",
     );
   }
   await unpack(file, [member], content);

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "n
 import { renameSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { cacheDirectory } from "../../../config/base/cacheDirectory";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { isChart, type Tool, toolSource } from "./recipes";
 
@@ -73,8 +74,9 @@ function workDirectory(parent: string): string {
     }
     return mkdtempSync(path.join(parent, unfinished));
   } catch (error) {
-    throw new Error(
-      `the tool cache is not writable, got ${messageOf(error)}. Fix: set HYBRID_CACHE to a writable directory`,
+    throw new FixableError(
+      `the tool cache is not writable, got ${messageOf(error)}`,
+      "set HYBRID_CACHE to a writable directory",
       { cause: error },
     );
   }

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import type { Progress } from "../terminal/progress";
 
 /** What every step of an installation needs. */
@@ -10,4 +11,4 @@ export interface Installation {
 }
 
 /** The release of a tool cannot be downloaded, and this machine has no other way to it. */
-export class UnavailableToolError extends Error {}
+export class UnavailableToolError extends FixableError {}

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { type PluginName, type PluginPin, pluginNames, plugins } from "../../../catalog/plugins";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { pulumiHome } from "../../../config/base/pulumi/home";
 import { runPulumi } from "../../../config/base/pulumi/process";
@@ -22,7 +23,7 @@ export interface PluginFailure {
   readonly isDamaged: boolean;
 }
 
-class ChecksumError extends Error {}
+class ChecksumError extends FixableError {}
 
 /**
  * Downloads the file that the engine would find through GitHub's API, which limits anonymous callers.

@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "n
 import path from "node:path";
 import { unzipSync } from "fflate";
 import { extract } from "tar";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { run } from "../../../config/base/processes";
 import type { Directories } from "./cache";
@@ -59,7 +60,7 @@ export async function fetchRelease(
       ? "build from source with RELEASES=off"
       : `install ${name} yourself`;
     const fix = `run the command again. If the error persists, ${otherWay}`;
-    return new Error(`${withoutPasswords(url)}: ${problem}. Fix: ${fix}`);
+    return new FixableError(`${withoutPasswords(url)}: ${problem}`, fix);
   };
   if (found !== expected) {
     throw failure(

@@ -28,7 +28,8 @@ export function containersNamed(
   if (found.length > 0 || all.length === 0) return found;
   const names = [...new Set(all.map((one) => one.name))].join(", ");
   throw new UsageError(
-    `--container: expected a container or a setup step, got ${formatValue(name)}. Fix: choose from ${names}`,
+    `--container: expected a container or a setup step, got ${formatValue(name)}`,
+    `choose from ${names}`,
   );
 }
 

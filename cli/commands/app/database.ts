@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { FixableError } from "../../../config/base/fixableError";
 import { textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { formatValue } from "../../../config/problems/problem";
@@ -17,8 +18,9 @@ export async function findDatabase(app: DeployedApp) {
   );
   const name = textAt(database, "spec", "name");
   if (name === "") {
-    throw new Error(
-      `--database: expected an application with a database, got ${formatValue(app.name)}. Fix: add 'database: postgres' to its entry, and run 'hybrid up'`,
+    throw new FixableError(
+      `--database: expected an application with a database, got ${formatValue(app.name)}`,
+      "add 'database: postgres' to its entry, and run 'hybrid up'",
     );
   }
   const secret = await read("v1", `secrets/${textAt(role, "spec", "passwordSecret", "name")}`);
@@ -52,8 +54,9 @@ export async function preparePsql(
   const store = inPrimary(cluster, "sh", "-c", storeScript, "sh", file);
   await new Session(context).kubectl(store, password).catch((error: unknown) => {
     context.interruption.throwIfAborted();
-    throw new Error(
-      `${app.name}: the primary of its database does not answer (${messageOf(error)}). Fix: 'hybrid status' names the cause`,
+    throw new FixableError(
+      `${app.name}: the primary of its database does not answer (${messageOf(error)})`,
+      "'hybrid status' names the cause",
     );
   });
   return inPrimary(cluster, "sh", "-c", psqlScript, "sh", file, name);

@@ -1,4 +1,5 @@
 import { ApiError } from "../../../components/kubernetes/connection";
+import { FixableError } from "../../../config/base/fixableError";
 import { variablesSecret } from "../../../config/model/apps/external";
 import { stoppedAnnotation } from "../../../config/model/apps/stopped";
 import {
@@ -46,11 +47,12 @@ export const mountPathOf = (podSpec: Json, claim: string): string =>
 
 function unknownApp({ args: [name = ""], directory, stack }: Invocation): Error {
   const names = namesIn(directory, "apps", stack || undefined);
-  if (names.includes(name)) return new Error(`${name}: is not deployed. Fix: hybrid up`);
+  if (names.includes(name)) return new FixableError(`${name}: is not deployed`, "hybrid up");
   const meant = nearest(name, names);
   const choice = meant === undefined ? `choose from ${names.join(", ")}` : `write ${meant}`;
   return new UsageError(
-    `<app>: expected a deployed application, got ${formatValue(name)}. Fix: ${names.length === 0 ? "add it to hybrid:apps, and run 'hybrid up'" : choice}`,
+    `<app>: expected a deployed application, got ${formatValue(name)}`,
+    names.length === 0 ? "add it to hybrid:apps, and run 'hybrid up'" : choice,
   );
 }
 

@@ -20,7 +20,8 @@ export function sinceOf(text: string | undefined, now = Date.now()): Date | unde
   const time = new Date(millisecondsOf(text, now));
   if (!Number.isNaN(time.getTime())) return time;
   throw new UsageError(
-    `--since: expected a duration or a time, got ${formatValue(text)}. Fix: write it like 10m, 1h30m, 2d or 2026-11-21T14:30`,
+    `--since: expected a duration or a time, got ${formatValue(text)}`,
+    "write it like 10m, 1h30m, 2d or 2026-11-21T14:30",
   );
 }
 
@@ -29,6 +30,7 @@ export function tailOf(text = "all"): number | undefined {
   if (text === "all" || text === "-1") return undefined;
   if (/^\d{1,9}$/.test(text)) return Number(text);
   throw new UsageError(
-    `--tail: expected a number of lines, got ${formatValue(text)}. Fix: write it like 100, or all`,
+    `--tail: expected a number of lines, got ${formatValue(text)}`,
+    "write it like 100, or all",
   );
 }

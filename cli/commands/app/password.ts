@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import type { ResolvedApp } from "../../../config/model/apps/app";
 import { isExternal, serviceOf } from "../../../config/model/apps/external";
 import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
@@ -37,7 +38,7 @@ async function deployed(
 ): Promise<Json> {
   const found = await cluster.find(pathOf(api, namespace, object));
   if (found !== undefined) return found;
-  throw new Error(`${namespace}: expected ${object} in the cluster, got none. Fix: hybrid up`);
+  throw new FixableError(`${namespace}: expected ${object} in the cluster, got none`, "hybrid up");
 }
 
 async function secretValue(
@@ -75,7 +76,7 @@ function targetNamed(settings: Settings, name: string): ResolvedApp | PlannedAcc
   if (target !== undefined) return target;
   const names = [...apps.map((app) => app.name), ...ofFeatures.map(({ key }) => key)].join(", ");
   const fix = names === "" ? "add the application to hybrid:apps" : `choose from ${names}`;
-  throw new Error(`<app>: expected a name in hybrid:apps, got ${formatValue(name)}. Fix: ${fix}`);
+  throw new FixableError(`<app>: expected a name in hybrid:apps, got ${formatValue(name)}`, fix);
 }
 
 async function firstLoginOfApp(

@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import { FixableError } from "../../../config/base/fixableError";
 import { unfinishedJobError } from "../../../config/deployed/apps/copyMark";
 import { restoringAnnotation } from "../../../config/model/apps/stopped";
 import {
@@ -127,8 +128,9 @@ async function waitForPods(
     for (const container of containers) {
       const fault = faultOf(container);
       if (fault === undefined) continue;
-      throw new Error(
-        `${app.name}: its new container ${container.name} fails: ${printable(fault)}. Fix: read its log with: hybrid app logs ${app.name}`,
+      throw new FixableError(
+        `${app.name}: its new container ${container.name} fails: ${printable(fault)}`,
+        `read its log with: hybrid app logs ${app.name}`,
       );
     }
     const state =
@@ -141,8 +143,9 @@ async function waitForPods(
     const limit =
       baseSeconds + Math.max(1, count) * Math.max(0, stated, ...pods.map(startSecondsOf));
     if (wait.clock.milliseconds() - start <= 1_000 * limit) return new NotYet();
-    throw new Error(
-      `${app.name}: is not ready after ${limit} s: ${printable(state)}. Fix: 'hybrid status' names the cause`,
+    throw new FixableError(
+      `${app.name}: is not ready after ${limit} s: ${printable(state)}`,
+      "'hybrid status' names the cause",
     );
   };
   await wait.until(look, { what: "the new pods", seconds: Infinity, isSilent: true });

@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import { FixableError } from "../../../config/base/fixableError";
 import { externalProxy } from "../../../config/model/apps/external";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { formatValue } from "../../../config/problems/problem";
@@ -36,8 +37,9 @@ async function containerFor(app: DeployedApp, wanted?: string): Promise<PodConta
   if (running !== undefined) return running;
   const last = candidates.at(-1);
   const obstacle = printable((last && containerObstacle(last)) ?? "") || "it has ended";
-  throw new Error(
-    `${app.name}: the container ${last?.name ?? ""} does not run (${obstacle}). Fix: read its log with: hybrid app logs ${app.name}`,
+  throw new FixableError(
+    `${app.name}: the container ${last?.name ?? ""} does not run (${obstacle})`,
+    `read its log with: hybrid app logs ${app.name}`,
   );
 }
 
@@ -48,7 +50,8 @@ export async function run(
   const { args, options, cluster, terminal, wait, interruption: signal } = invocation;
   if (options.database && options.container !== undefined) {
     throw new UsageError(
-      `--container: expected none beside --database, got ${formatValue(options.container)}. Fix: remove one of them. An option of psql follows --, as in: -- -c 'SELECT 1'`,
+      `--container: expected none beside --database, got ${formatValue(options.container)}`,
+      "remove one of them. An option of psql follows --, as in: -- -c 'SELECT 1'",
     );
   }
   const app = await findApp(invocation);
@@ -67,8 +70,9 @@ export async function run(
   const bestShell = async (): Promise<string | NotYet> => {
     const found = await cluster.kubectl([...exec, "--", "sh", "-c", "command -v bash"], { signal });
     if (found.stderr.includes('"sh": executable file not found')) {
-      throw new Error(
-        `${name}: the image of the container ${container.name} has no shell. Fix: name one of its programs: hybrid app shell ${name} -- <program>`,
+      throw new FixableError(
+        `${name}: the image of the container ${container.name} has no shell`,
+        `name one of its programs: hybrid app shell ${name} -- <program>`,
       );
     }
     if (found.code === 0) return "bash";

@@ -66,7 +66,7 @@ interface BackupOptions {
 export async function runBackup(invocation: Invocation<BackupOptions>): Promise<number> {
   const { test, at } = invocation.options;
   if (at !== undefined && !test)
-    throw new UsageError("--at: selects the backup of a test. Fix: add --test, or omit --at");
+    throw new UsageError("--at: selects the backup of a test", "add --test, or omit --at");
   if (test) return runTest(invocation);
   const [scope] = await namedScope(invocation);
   return backUpScope(scope, invocation);

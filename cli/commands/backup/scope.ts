@@ -45,6 +45,7 @@ export async function scopeOf(
   const isApp = appsIn(settings).some(({ name }) => name === other);
   const meant = isApp ? undefined : nearest(other, known);
   throw new UsageError(
-    `data: expected one that holds data, got ${formatValue(other)}. Fix: ${meant === undefined ? `choose from ${known.join(", ")}` : `write ${meant}`}`,
+    `data: expected one that holds data, got ${formatValue(other)}`,
+    meant === undefined ? `choose from ${known.join(", ")}` : `write ${meant}`,
   );
 }

@@ -53,7 +53,8 @@ export function run({ args: [shell = ""], terminal }: Invocation): number {
   const script = scripts.get(shell);
   if (script === undefined) {
     throw new UsageError(
-      `<shell>: expected bash, zsh or fish, got ${JSON.stringify(shell)}. Fix: hybrid completion bash`,
+      `<shell>: expected bash, zsh or fish, got ${JSON.stringify(shell)}`,
+      "hybrid completion bash",
     );
   }
   // The file that gets it may lack its last line end.

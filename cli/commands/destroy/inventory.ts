@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Site } from "../../../config/sections/settings";
 import type { Account, Accounts } from "../../deploy/removal/accounts";
@@ -18,8 +19,9 @@ export interface Inventory {
 const unanswered =
   (site: Site) =>
   (error: unknown): never => {
-    throw new Error(
-      `${messageOf(error)}. Fix: run the command again when it responds. '--skip-site ${site}' destroys the rest now`,
+    throw new FixableError(
+      messageOf(error),
+      `run the command again when it responds. '--skip-site ${site}' destroys the rest now`,
       { cause: error },
     );
   };
@@ -40,8 +42,9 @@ export async function requireTokens({ vps, home }: Accounts): Promise<void> {
     const fix = fault.startsWith("lacks")
       ? "give its role these privileges (docs/production.md#proxmox-ve)"
       : renewal;
-    throw new Error(
-      `hybrid:${key}: the token${provider === undefined ? "" : " in the state"} ${fault}. Fix: ${fix}`,
+    throw new FixableError(
+      `hybrid:${key}: the token${provider === undefined ? "" : " in the state"} ${fault}`,
+      fix,
     );
   };
   if (vps) refuse("hcloudToken", vps, await hetznerTokenFault(vps.client).catch(unanswered("vps")));

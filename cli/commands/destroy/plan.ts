@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { numberAt, objectsAt, textAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import type { Settings } from "../../../config/sections/settings";
@@ -108,8 +109,9 @@ function atHome({ settings, fates, claims, accounts, inventory: { home } }: Inpu
       guest !== undefined &&
       (guest.name === undefined || home.offlineHosts.includes(guest.node))
     ) {
-      throw new Error(
-        `${resourceNameOf(vm)}: its Proxmox host ${guest.node} does not report it. Fix: start the host. '--skip-site home' destroys the rest now`,
+      throw new FixableError(
+        `${resourceNameOf(vm)}: its Proxmox host ${guest.node} does not report it`,
+        "start the host. '--skip-site home' destroys the rest now",
       );
     }
     const name = textAt(inputsOf(vm), "name");

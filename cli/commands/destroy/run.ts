@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { journalName } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
 import { type ExportedState, pendingOperations } from "../../../config/base/pulumi/state";
@@ -190,8 +191,9 @@ async function backUpState(invocation: DestroyInvocation): Promise<void> {
     );
     progress.say(`the state is backed up in ${destinations.join(" and ")}`);
   } catch (error) {
-    throw new Error(
-      `${messageOf(error)}\nThe state has no backup, so nothing was deleted. Fix: correct this, or add --skip-backup`,
+    throw new FixableError(
+      `${messageOf(error)}\nThe state has no backup, so nothing was deleted`,
+      "correct this, or add --skip-backup",
       { cause: error },
     );
   }
@@ -214,8 +216,9 @@ async function begin(
   const shown = [...plan.kept, ...plan.inCluster, ...plan.deleted, ...plan.gone].map(referenceOf);
   const known = new Set(shown);
   if (state.deployment.resources.some((one) => !known.has(referenceOf(one)))) {
-    throw new Error(
-      "the state: changed during this run. Nothing was deleted. Fix: run the command again",
+    throw new FixableError(
+      "the state: changed during this run. Nothing was deleted",
+      "run the command again",
     );
   }
   interruption.throwIfAborted();
@@ -246,8 +249,9 @@ async function destroy(
     return silent;
   } catch (error) {
     const cause = interruption.aborted ? "interrupted" : messageOf(error);
-    throw new Error(
-      `${cause}\nThe cluster is not destroyed completely, and what is left may cost money. Fix: 'hybrid destroy --stack ${stack}' continues`,
+    throw new FixableError(
+      `${cause}\nThe cluster is not destroyed completely, and what is left may cost money`,
+      `'hybrid destroy --stack ${stack}' continues`,
       { cause: error },
     );
   }

@@ -21,7 +21,8 @@ function selectChecks(checks: readonly Check[], only: readonly string[]): readon
     const site = coreChecks().find(({ name }) => name === unknownName)?.site;
     if (site !== undefined) {
       throw new UsageError(
-        `--only: the stack has no node at the site ${site}, got '${unknownName}'. Fix: use one of ${names.join(", ")}`,
+        `--only: the stack has no node at the site ${site}, got '${unknownName}'`,
+        `use one of ${names.join(", ")}`,
       );
     }
     const suggestion = nearest(unknownName, names);

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { formatValue } from "../../../config/problems/problem";
 import { features } from "../../../features";
 import { exitCodes, UsageError } from "../../base/command/exitCodes";
@@ -19,8 +20,9 @@ function commandOf(invocation: Invocation): Command | undefined {
   const [key = "", ...words] = invocation.args;
   if (!Object.hasOwn(features, key)) {
     const enabled = settings.features?.map((one) => one.key).join(", ") ?? "";
-    throw new Error(
-      `feature: expected one that is on (${enabled || "none"}), got ${formatValue(key)}. Fix: correct the name, or add its section to Pulumi.${stack}.yaml`,
+    throw new FixableError(
+      `feature: expected one that is on (${enabled || "none"}), got ${formatValue(key)}`,
+      `correct the name, or add its section to Pulumi.${stack}.yaml`,
     );
   }
   sectionOf(invocation, key);
@@ -30,7 +32,8 @@ function commandOf(invocation: Invocation): Command | undefined {
   const found = own.find(({ name }) => name === `${group} ${words[0] ?? ""}`);
   if (found !== undefined) return found;
   throw new UsageError(
-    `${key}: expected a command, got ${formatValue(words.join(" "))}. Fix: ${own.map(({ examples }) => examples[0]).join(", or ")}`,
+    `${key}: expected a command, got ${formatValue(words.join(" "))}`,
+    own.map(({ examples }) => examples[0]).join(", or "),
   );
 }
 

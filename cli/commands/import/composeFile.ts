@@ -34,7 +34,7 @@ export function fileOf(target: string): string {
   const file = defaultNames.map((name) => path.join(target, name)).find(isFile);
   if (file !== undefined) return file;
   const expected = `expected one of ${defaultNames.join(", ")} in it, got none`;
-  throw new UsageError(`${shown(target)}: ${expected}. Fix: name the compose file`);
+  throw new UsageError(`${shown(target)}: ${expected}`, "name the compose file");
 }
 
 /** `[A=b, C]` as a map. A name without a value has null. */

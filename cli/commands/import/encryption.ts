@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { PassphraseCipher } from "../../../config/base/secrets/passphraseCipher";
 import type { ParsedStackFile } from "../../../config/file/parsedStackFile";
 import { parseYaml } from "../../../config/file/yamlText";
@@ -19,7 +20,8 @@ async function byPassphrase(
   const cipher = new PassphraseCipher(process.env["PULUMI_CONFIG_PASSPHRASE"] ?? "", salt);
   if (!cipher.isCorrect) {
     throw new UsageError(
-      `passphrase: expected that of the stack ${stack}, got another one. Fix: read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE`,
+      `passphrase: expected that of the stack ${stack}, got another one`,
+      "read -rs PULUMI_CONFIG_PASSPHRASE && export PULUMI_CONFIG_PASSPHRASE",
     );
   }
   return new Map([...values].map(([key, value]) => [key, cipher.encrypt(value)]));
@@ -33,8 +35,9 @@ async function byPulumi(
 ): Promise<Values> {
   await prepare({ tools: ["pulumi"] });
   const refusal = (reason: string): Error =>
-    new Error(
-      `Pulumi.${stack}.yaml: cannot encrypt the secrets: ${reason}. Fix: log in to its backend with 'pulumi login', or create a stack with 'hybrid init'. For a trial, omit --write`,
+    new FixableError(
+      `Pulumi.${stack}.yaml: cannot encrypt the secrets: ${reason}`,
+      "log in to its backend with 'pulumi login', or create a stack with 'hybrid init'. For a trial, omit --write",
     );
   return withTemporaryFolder("import", async (scratch) => {
     const copy = path.join(scratch, "stack.yaml");

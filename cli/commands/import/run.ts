@@ -36,7 +36,8 @@ function domainOf(written: string): string {
   const { data } = dnsName.safeParse(cleanArguments(dnsName, written));
   if (data !== undefined) return data;
   throw new UsageError(
-    `--domain: expected a DNS name, got ${formatValue(written)}. Fix: write it as example.org`,
+    `--domain: expected a DNS name, got ${formatValue(written)}`,
+    "write it as example.org",
   );
 }
 
@@ -85,7 +86,8 @@ async function allow(
   const names = printableLines([...outside].join(", "));
   if (await terminal.confirm(`Read ${names}, outside the folder of the compose file?`)) return;
   throw new UsageError(
-    `${names}: was not read, and nothing was written. Fix: answer yes, add --yes, or remove it from the compose file`,
+    `${names}: was not read, and nothing was written`,
+    "answer yes, add --yes, or remove it from the compose file",
   );
 }
 

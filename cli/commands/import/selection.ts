@@ -30,7 +30,8 @@ export function byProfile({ services, variables }: ComposeFile, given: readonly 
   if (unknown !== undefined) {
     const fix = known.size === 0 ? "omit it" : `choose from ${[...known].join(", ")}`;
     throw new UsageError(
-      `--profile: expected a profile of the file, got ${formatValue(unknown)}. Fix: ${fix}`,
+      `--profile: expected a profile of the file, got ${formatValue(unknown)}`,
+      fix,
     );
   }
   const chosen =

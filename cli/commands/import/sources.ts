@@ -80,7 +80,8 @@ export class Sources {
       this.#variableCount += variables.size;
       if (this.#variableCount <= maximumValues) return variables;
       throw new UsageError(
-        `expected at most ${formatCount(maximumValues)} variables in the files of all services, got ${formatCount(this.#variableCount)} up to this one. Fix: remove unused variables, or import in several parts`,
+        `expected at most ${formatCount(maximumValues)} variables in the files of all services, got ${formatCount(this.#variableCount)} up to this one`,
+        "remove unused variables, or import in several parts",
       );
     } catch (error) {
       throw new UsageError(`${shown(file)}: ${messageOf(error)}`);

@@ -1,3 +1,5 @@
+import { FixableError } from "../../../config/base/fixableError";
+
 /* Interpolation and `.env` files, as the Compose Specification defines them. */
 
 export type Variables = ReadonlyMap<string, string>;
@@ -41,7 +43,7 @@ function expand(expression: string, variables: Variables, depth: number): string
   const [, name, colon, operator, operand = ""] =
     /^([A-Za-z_]\w*)(?:(:?)([-+?])(.*))?$/s.exec(expression) ?? [];
   if (name === undefined) {
-    throw new Error("expected ${NAME} or ${NAME:-default}. Fix: write $$ for a dollar sign");
+    throw new FixableError("expected ${NAME} or ${NAME:-default}", "write $$ for a dollar sign");
   }
   const value = variables.get(name);
   const isSet = value !== undefined && !(colon === ":" && withoutUnset(value) === "");
@@ -55,7 +57,7 @@ function expand(expression: string, variables: Variables, depth: number): string
 /** @throws Error without the text, which may be a password */
 export function interpolate(text: string, variables: Variables, depth = 0): string {
   if (depth > maximumDepth) {
-    throw new Error(`expected at most ${maximumDepth} levels of \${…}. Fix: remove levels`);
+    throw new FixableError(`expected at most ${maximumDepth} levels of \${…}`, "remove levels");
   }
   const reference = /\$(\$|\{|[A-Za-z_]\w*)/g;
   let [result, end] = ["", 0];
@@ -64,7 +66,8 @@ export function interpolate(text: string, variables: Variables, depth = 0): stri
     result += text.slice(end, match.index);
     if (start === "{") {
       const close = closingBrace(text, match.index + 1);
-      if (close < 0) throw new Error("${ is not closed. Fix: add }, or write $$ for a dollar sign");
+      if (close < 0)
+        throw new FixableError("${ is not closed", "add }, or write $$ for a dollar sign");
       result += expand(text.slice(match.index + 2, close), variables, depth);
       reference.lastIndex = close + 1;
     } else {
@@ -72,7 +75,7 @@ export function interpolate(text: string, variables: Variables, depth = 0): stri
     }
     end = reference.lastIndex;
     if (result.length > maximumLength) {
-      throw new Error("expected a value of at most 128 KiB. Fix: put the text in a file");
+      throw new FixableError("expected a value of at most 128 KiB", "put the text in a file");
     }
   }
   return result + text.slice(end);
@@ -104,7 +107,7 @@ export function parseVariables(text: string, outer: Variables = new Map()): Vari
     try {
       const match = linePattern.exec(text);
       if (match === null)
-        throw new Error("expected NAME=value. Fix: check the name and the quotes");
+        throw new FixableError("expected NAME=value", "check the name and the quotes");
       const [line, name, single, double, plain = ""] = match;
       if (name === undefined || !/^[^#]*[=:]/.test(line)) continue;
       const written =

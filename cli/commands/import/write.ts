@@ -34,7 +34,8 @@ export class TargetStack {
     const directory = projectDirectory();
     if (!existsSync(path.join(directory, "Pulumi.yaml"))) {
       throw new UsageError(
-        `--write: expected a project, got no Pulumi.yaml in ${process.cwd()} or above. Fix: change into your project, and name the compose file by its path`,
+        `--write: expected a project, got no Pulumi.yaml in ${process.cwd()} or above`,
+        "change into your project, and name the compose file by its path",
       );
     }
     const stack = selectStack(directory, given);
@@ -60,7 +61,7 @@ export class TargetStack {
     const file = this.#file;
     const name = `Pulumi.${stack}.yaml`;
     const refusal = (reason: string, fix: string): UsageError =>
-      new UsageError(`${name}: ${reason}; nothing was written. Fix: ${fix}`);
+      new UsageError(`${name}: ${reason}; nothing was written`, fix);
     const names = translation.apps.map(({ pod }) => pod.name);
     const taken = asList(file.sections["apps"])
       .map((entry) => textOrEmpty(valueAt(entry, "name") ?? valueAt(entry, "use")))

@@ -19,6 +19,7 @@ export function refuseIdle(
   const idle = keys.find((key) => setting.options[key]);
   if (idle === undefined) return;
   throw new UsageError(
-    `${flagOf(idle)}: has no effect without ${needed}. Fix: add that, or remove it`,
+    `${flagOf(idle)}: has no effect without ${needed}`,
+    "add that, or remove it",
   );
 }

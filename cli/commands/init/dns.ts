@@ -37,7 +37,8 @@ async function askWho(
   if ((dns === "cluster" && !canServe) || (dns === "cloudflare" && !hasDomain)) {
     const shape = dns === "cluster" ? " and the shape vps or hybrid" : "";
     throw new UsageError(
-      `--dns: expected provider, got ${dns}, which needs a domain${shape}. Fix: --dns provider`,
+      `--dns: expected provider, got ${dns}, which needs a domain${shape}`,
+      "--dns provider",
     );
   }
   if (!hasDomain) return "provider";

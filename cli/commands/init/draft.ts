@@ -51,7 +51,8 @@ export class Draft implements Memory {
     const startAgain = `, or start again after 'rm ${this.name}'`;
     if (earlier !== undefined && found === undefined) {
       throw new UsageError(
-        `${this.name}: its passphrase is missing. Fix: set PULUMI_CONFIG_PASSPHRASE as for the first 'hybrid init'${startAgain}`,
+        `${this.name}: its passphrase is missing`,
+        `set PULUMI_CONFIG_PASSPHRASE as for the first 'hybrid init'${startAgain}`,
       );
     }
     createKeysFolder(directory);
@@ -59,7 +60,8 @@ export class Draft implements Memory {
     this.cipher = keyMaker.cipherOf(this.passphrase.text, earlier?.encryptionSalt);
     if (!this.cipher.isCorrect) {
       throw new UsageError(
-        `${this.passphrase.source}: is not the passphrase of the first 'hybrid init'. Fix: use that one${startAgain}`,
+        `${this.passphrase.source}: is not the passphrase of the first 'hybrid init'`,
+        `use that one${startAgain}`,
       );
     }
     this.#answers = earlier?.answers ?? {};
@@ -85,7 +87,7 @@ export class Draft implements Memory {
     try {
       return draftSchema.parse(JSON.parse(readFileSync(this.#file, "utf8")));
     } catch {
-      throw new UsageError(`${this.name}: is corrupted. Fix: start again after 'rm ${this.name}'`);
+      throw new UsageError(`${this.name}: is corrupted`, `start again after 'rm ${this.name}'`);
     }
   }
 }

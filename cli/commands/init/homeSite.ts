@@ -55,7 +55,8 @@ async function askStorage(interview: Interview, account: Proxmox, hosts: readonl
   const canFailOver = isShared && hosts.length > 1;
   if (!canFailOver && interview.setting.options.ha === "yes") {
     throw new UsageError(
-      `--ha: expected several hosts and a shared datastore, got ${hosts.join(", ")} and ${diskDatastore}. Fix: --ha no`,
+      `--ha: expected several hosts and a shared datastore, got ${hosts.join(", ")} and ${diskDatastore}`,
+      "--ha no",
     );
   }
   const choices = [

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { settingsSchema } from "../../../config/sections/settings";
 import { parseSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";
@@ -46,7 +47,7 @@ function refuseIdleOptions(setting: Setting, document: StackDocument, isTrial: b
     const where = isIdle
       ? `in a shape without ${{ vps: "a VPS", home: "a VM", machine: "a machine of your own" }[site]}`
       : "in a trial";
-    throw new UsageError(`${flagOf(key)}: has no effect ${where}. Fix: remove it`);
+    throw new UsageError(`${flagOf(key)}: has no effect ${where}`, "remove it");
   }
 }
 
@@ -199,7 +200,8 @@ async function writeStack(
   }
   if (!readFileSync(file, "utf8").includes(draft.cipher.encryptionSalt)) {
     throw new UsageError(
-      `${stackFileOf(stack)}: exists, and no file is overwritten. Fix: move it away, or keep it and run 'rm ${draft.name}'`,
+      `${stackFileOf(stack)}: exists, and no file is overwritten`,
+      `move it away, or keep it and run 'rm ${draft.name}'`,
     );
   }
   return createStack(request, project, draft);
@@ -255,7 +257,8 @@ async function resume(request: InitRequest, draft: Draft): Promise<void> {
   const project = await openProject(interview, request);
   if (!isWritten && (await project.stacks.names()).includes(stack)) {
     throw new UsageError(
-      `--stack: the backend already has a stack ${stack}. Fix: 'rm ${draft.name}', then start again with another name`,
+      `--stack: the backend already has a stack ${stack}`,
+      `'rm ${draft.name}', then start again with another name`,
     );
   }
   return writeStack(request, project, document, draft);
@@ -283,7 +286,8 @@ async function adopt(request: InitRequest, stack: string): Promise<void> {
   const project = await openProject(new Interview(request), request);
   if ((await project.stacks.names()).includes(stack)) {
     throw new UsageError(
-      `${stackFileOf(stack)}: has no keys, but the backend already has a stack ${stack}. Fix: get the file of that stack back, or rename this one`,
+      `${stackFileOf(stack)}: has no keys, but the backend already has a stack ${stack}`,
+      "get the file of that stack back, or rename this one",
     );
   }
   dialog.say(`${stackFileOf(stack)} exists. It gets its keys and its secrets.`);
@@ -293,7 +297,10 @@ async function adopt(request: InitRequest, stack: string): Promise<void> {
   const complete = await withSecrets(new Interview(request, draft), text, asked, draft);
   interruption.throwIfAborted();
   if (textOfFile(file) !== text)
-    throw new Error(`${stackFileOf(stack)}: changed during this run. Fix: run the command again`);
+    throw new FixableError(
+      `${stackFileOf(stack)}: changed during this run`,
+      "run the command again",
+    );
   const lineEnd = text.includes("\r\n") ? "\r\n" : "\n";
   rewriteFile(file, complete.replaceAll(/\r?\n/g, lineEnd));
   return createStack(request, project, draft);

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { adminNetworks } from "../../../config/checks/network/adminNetworks";
 import { hostBits } from "../../../config/checks/network/networks";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
@@ -94,8 +95,9 @@ async function askServers(
   const offered =
     fitting.find(({ type }) => memoryOf(type) >= memoryOf(nodes[0]?.serverType)) ?? fitting.at(-1);
   if (offered === undefined) {
-    throw new Error(
-      `--location: ${location} has no server type for this shape now. Fix: run 'hybrid init --location <name>' with another one`,
+    throw new FixableError(
+      `--location: ${location} has no server type for this shape now`,
+      "run 'hybrid init --location <name>' with another one",
     );
   }
   const choices = fitting.map(({ type, monthly, currency }) => ({

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { readStackFile } from "../../../config/file/stackFile";
 import { refuseSeveral, UsageError } from "../../base/command/exitCodes";
@@ -60,7 +61,8 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   const file = path.resolve(directory, options.output ?? path.join("dist", "map", `${stack}.html`));
   if (!/\.html?$/i.test(file)) {
     throw new UsageError(
-      `--output: expected a file name that ends in .html, got '${options.output ?? ""}'. Fix: --output cluster.html`,
+      `--output: expected a file name that ends in .html, got '${options.output ?? ""}'`,
+      "--output cluster.html",
     );
   }
   const page = mapPage(await mapOf(invocation));
@@ -69,8 +71,9 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     writeFileSync(file, page);
   } catch (error) {
     const reason = (error as NodeJS.ErrnoException).code ?? messageOf(error);
-    throw new Error(
-      `${file}: cannot be written (${reason}). Fix: name another file with --output`,
+    throw new FixableError(
+      `${file}: cannot be written (${reason})`,
+      "name another file with --output",
       { cause: error },
     );
   }

@@ -3,6 +3,7 @@ import { stringify } from "yaml";
 import type { ClientCredentials } from "../../../components/certificates/clientCertificate";
 import { administratorCredentials, decoded } from "../../../components/certificates/credentials";
 import { linkRefusals, refusalText } from "../../../components/machines/own/installation";
+import { FixableError } from "../../../config/base/fixableError";
 import { dnsLabel } from "../../../config/sections/values/formats";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import { formatValue } from "../../../config/problems/problem";
@@ -63,7 +64,8 @@ function newEntry(nodes: readonly Written[], cluster: string, options: Options):
 function entryIndex(nodes: readonly Written[], address: string, { name, role }: Options): number {
   if (name !== undefined && !dnsLabel.safeParse(name).success)
     throw new UsageError(
-      `--name: expected lower-case letters, digits and '-', got ${formatValue(name)}. Fix: give another name`,
+      `--name: expected lower-case letters, digits and '-', got ${formatValue(name)}`,
+      "give another name",
     );
   const index = nodes.findIndex((node) =>
     name === undefined ? node.address === address : node.name === name,
@@ -74,15 +76,18 @@ function entryIndex(nodes: readonly Written[], address: string, { name, role }: 
   ];
   if (other !== undefined)
     throw new UsageError(
-      `${address}: is the address of the node ${other.name ?? ""}. Fix: give the machine another address, or add --name ${other.name ?? ""}`,
+      `${address}: is the address of the node ${other.name ?? ""}`,
+      `give the machine another address, or add --name ${other.name ?? ""}`,
     );
   if (entry !== undefined && (entry.site !== "home" || entry.vmId !== undefined))
     throw new UsageError(
-      `${entry.name ?? ""}: is a server or a VM, and cannot become a machine. Fix: give the machine another name and address`,
+      `${entry.name ?? ""}: is a server or a VM, and cannot become a machine`,
+      "give the machine another name and address",
     );
   if (entry !== undefined && role !== undefined && role !== entry.role)
     throw new UsageError(
-      `--role: ${entry.name ?? ""} is a ${entry.role ?? "node"}, got ${role}. Fix: remove the option`,
+      `--role: ${entry.name ?? ""} is a ${entry.role ?? "node"}, got ${role}`,
+      "remove the option",
     );
   return index;
 }
@@ -123,9 +128,7 @@ function refuseOptions(options: Options, isNode: boolean): void {
         : `--${flag}: is for a running node, got a machine in maintenance mode. Fix: remove the option, and add the disk after the deployment`,
     );
   if (filesystem !== undefined && format !== undefined)
-    throw new UsageError(
-      "--format: erases a disk, and --filesystem keeps one. Fix: give one of them",
-    );
+    throw new UsageError("--format: erases a disk, and --filesystem keeps one", "give one of them");
 }
 
 /** The cluster's credentials for Talos, from the state; undefined if the stack is not deployed. */
@@ -232,8 +235,9 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   }
   terminal.print(change.lines.join("\n"));
   if (change.edited === undefined)
-    throw new Error(
-      `${file}: has a form that this command cannot edit. Fix: write it in block style${change.prepare ? "" : ", or copy these lines into it"}`,
+    throw new FixableError(
+      `${file}: has a form that this command cannot edit`,
+      `write it in block style${change.prepare ? "" : ", or copy these lines into it"}`,
     );
   await terminal.requireConsent(change.question, {
     yes: options.yes,
@@ -241,7 +245,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   });
   const requireUnchanged = (fix = ""): void => {
     if (readStackFile(directory, stack) !== text)
-      throw new Error(`${file}: changed during this command. Fix: run it again${fix}`);
+      throw new FixableError(`${file}: changed during this command`, `run it again${fix}`);
   };
   // Meanwhile, the disk can have become a share.
   requireUnchanged();

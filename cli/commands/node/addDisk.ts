@@ -50,12 +50,14 @@ async function askShare(
   if (old && (missing.includes(old) || (old.node === node.name && !old.filesystem))) return old;
   if (old)
     throw new UsageError(
-      `--share: hybrid:${shareKey(old)} has its disk, or is not on ${node.name}. Fix: give another name${replaces}`,
+      `--share: hybrid:${shareKey(old)} has its disk, or is not on ${node.name}`,
+      `give another name${replaces}`,
     );
   if (name === "sharedStorage") return {};
   if (name !== undefined && dnsLabel.safeParse(name).success) return { name };
   throw new UsageError(
-    `--share: expected a new name of lower-case letters, digits and '-', a letter first, got ${formatValue(name)}. Fix: add --share <name>${replaces}`,
+    `--share: expected a new name of lower-case letters, digits and '-', a letter first, got ${formatValue(name)}`,
+    `add --share <name>${replaces}`,
   );
 }
 
@@ -87,7 +89,8 @@ export async function askShareDisk(
   // Talos creates no volume while a smaller one fails.
   if (erased && hasDeadDataDisk(target))
     throw new UsageError(
-      `--format: machine.dataDisk of ${node.name} is missing, and Talos formats nothing else until it is back. Fix: check its cable, or add --data-disk as in the list`,
+      `--format: machine.dataDisk of ${node.name} is missing, and Talos formats nothing else until it is back`,
+      "check its cable, or add --data-disk as in the list",
     );
   const uuid = erased
     ? "new"
@@ -97,7 +100,8 @@ export async function askShareDisk(
   const refusal = found ? joinRefusal(target, found) : "no disk has it";
   if (!erased && refusal !== undefined)
     throw new UsageError(
-      `--filesystem: ${formatValue(uuid)} cannot join: ${refusal}. Fix: take one from the list, or copy its files (${copyFiles})`,
+      `--filesystem: ${formatValue(uuid)} cannot join: ${refusal}`,
+      `take one from the list, or copy its files (${copyFiles})`,
     );
   const share = await askShare(target, options.share, prompts);
   const edit = (filesystem: string): string | undefined => {
@@ -140,13 +144,15 @@ export function newDataDisk(
   const { node, hardware } = target;
   if (!hasDeadDataDisk(target))
     throw new UsageError(
-      `--data-disk: only replaces a dead dataDisk, and ${node.name} has none. Fix: remove the option. The disk then joins as a share`,
+      `--data-disk: only replaces a dead dataDisk, and ${node.name} has none`,
+      "remove the option. The disk then joins as a share",
     );
   const disk = format === undefined ? undefined : diskWithCode(invocation, target, format);
   const identity = disk && identityOf(hardware, disk);
   if (!disk || !identity || diskSelector(identity)[1] !== id)
     throw new UsageError(
-      `--data-disk: expected the id of a disk, and its code in --format, got ${formatValue(id)}. Fix: take both from the list of: ${readAgain(invocation, target)}`,
+      `--data-disk: expected the id of a disk, and its code in --format, got ${formatValue(id)}`,
+      `take both from the list of: ${readAgain(invocation, target)}`,
     );
   const { volumesGiB: _former, ...others } = node.machine;
   const dataDisk = {

@@ -7,6 +7,7 @@ import {
   partitionOf,
   wipe,
 } from "../../../components/machines/own/hardware";
+import { FixableError } from "../../../config/base/fixableError";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { NotYet } from "../../base/wait";
@@ -31,7 +32,8 @@ export function diskWithCode(
     : "is the code of no disk. A code ends when its disk is unplugged or changed, and at a reboot";
   if (disk && cause === undefined) return disk;
   throw new UsageError(
-    `--format: ${formatValue(code)} ${cause ?? ""}. Nothing was erased. Fix: take a code from the list of: ${readAgain(context, running)}`,
+    `--format: ${formatValue(code)} ${cause ?? ""}. Nothing was erased`,
+    `take a code from the list of: ${readAgain(context, running)}`,
   );
 }
 
@@ -41,8 +43,9 @@ export const erasureText = (disk: Disk): string =>
 async function runningConfig({ node, credentials }: Target): Promise<string> {
   const config = await configWithoutOrder(node.address, credentials);
   if (config !== undefined) return config;
-  throw new Error(
-    `${node.name}: another run formats a disk. Fix: run the command again in a minute. If this stays, restart the machine`,
+  throw new FixableError(
+    `${node.name}: another run formats a disk`,
+    "run the command again in a minute. If this stays, restart the machine",
   );
 }
 
@@ -55,7 +58,7 @@ export async function wipeDisk(
   const { node, credentials } = target;
   await runningConfig(target);
   const hardware = await context.readHardware(node.address, credentials);
-  if ("cause" in hardware) throw new Error(`${hardware.cause}. Fix: ${hardware.fix}`);
+  if ("cause" in hardware) throw new FixableError(hardware.cause, hardware.fix);
   await wipe(
     node.address,
     [diskWithCode(context, { ...target, hardware }, momentCode(disk)).device],

@@ -30,7 +30,7 @@ async function load<T>(
   try {
     const content = await terminal.read(file, limitMiB * 1_048_576);
     if (content !== undefined) return parse(content);
-    throw new PlanError(`expected at most ${limitMiB} MiB, got more. Fix: name the right file`);
+    throw new PlanError(`expected at most ${limitMiB} MiB, got more`, "name the right file");
   } catch (error) {
     if (error instanceof PlanError) throw new PlanError(`${name}: ${error.message}`);
     if (!(error instanceof Error && "code" in error)) throw error;

@@ -19,7 +19,7 @@ const command = "pulumi preview … --json --show-sames --save-plan <file> > pla
 export function requireSamePreview(text: string, { resources }: Plan): void {
   const result = savedPlanSchema.safeParse(tryParseJson(text));
   if (!result.success) {
-    throw new PlanError(`is not a file that '--save-plan' wrote. Fix: ${command}`);
+    throw new PlanError("is not a file that '--save-plan' wrote", command);
   }
   const saved = new Map(
     Object.entries(result.data.resourcePlans).map(([urn, { steps }]) => [urn, actionOf(steps)]),
@@ -31,7 +31,7 @@ export function requireSamePreview(text: string, { resources }: Plan): void {
   const [first] = different;
   if (first === undefined) return;
   throw new PlanError(
-    `belongs to another preview: ${different.length} resources differ, such as ${first}. ` +
-      `Fix: create both files with one command: ${command}`,
+    `belongs to another preview: ${different.length} resources differ, such as ${first}`,
+    `create both files with one command: ${command}`,
   );
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 
 const option = "--policy-pack-config";
@@ -11,8 +12,9 @@ export function checkPolicyConfigFiles(options: readonly string[]): void {
     try {
       JSON.parse(readFileSync(file, "utf8").replace(/^\s*$/, "{}"));
     } catch (error) {
-      throw new Error(
-        `${file}: expected JSON in UTF-8 without a byte order mark: ${messageOf(error)}. Fix: correct the file, or move its settings to hybrid:policy`,
+      throw new FixableError(
+        `${file}: expected JSON in UTF-8 without a byte order mark: ${messageOf(error)}`,
+        "correct the file, or move its settings to hybrid:policy",
         { cause: error },
       );
     }

@@ -50,15 +50,11 @@ function beginSummary({
   if (summary === undefined) return;
   const other = diff ? "--diff" : json ? "--json" : args.find((one) => outputOptions.includes(one));
   if (other)
-    throw new UsageError(
-      `--summary: expected no other output, got ${other}. Fix: remove one of them`,
-    );
+    throw new UsageError(`--summary: expected no other output, got ${other}`, "remove one of them");
   try {
     writeFileSync(summary, unfinishedSummary(stack));
   } catch (error) {
-    throw new UsageError(
-      `--summary: ${messageOf(error)}. Fix: name a file in a folder that exists`,
-    );
+    throw new UsageError(`--summary: ${messageOf(error)}`, "name a file in a folder that exists");
   }
 }
 
@@ -67,7 +63,8 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   const [first = "-"] = args;
   if (!first.startsWith("-")) {
     throw new UsageError(
-      `arguments: expected options of pulumi preview, got "${first}". Fix: select a stack with --stack <name>`,
+      `arguments: expected options of pulumi preview, got "${first}"`,
+      "select a stack with --stack <name>",
     );
   }
   beginSummary(invocation);

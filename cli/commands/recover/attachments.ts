@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Reader } from "protobufjs";
 import { hasEtcdData } from "../../../components/gate/machineState";
+import { FixableError } from "../../../config/base/fixableError";
 import { textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -39,8 +40,9 @@ function readSnapshot(file: string): Buffer {
     if (snapshot.includes("/registry/")) return snapshot;
     throw new Error(`${file} has no Kubernetes objects`);
   } catch (error) {
-    throw new Error(
-      `--snapshot: expected a decrypted etcd snapshot: ${messageOf(error)}. Fix: ${runbook}`,
+    throw new FixableError(
+      `--snapshot: expected a decrypted etcd snapshot: ${messageOf(error)}`,
+      runbook,
       { cause: error },
     );
   }
@@ -60,12 +62,14 @@ async function requireReset({ controlPlanes, clients, stack }: NodeContext): Pro
   );
   const { name } = controlPlanes[answers.indexOf(true)] ?? {};
   if (name !== undefined)
-    throw new Error(
-      `${name}: has etcd data. Fix: reset it first (${runbook}). If you have bootstrapped it already: hybrid recover --attachments --stack ${stack}`,
+    throw new FixableError(
+      `${name}: has etcd data`,
+      `reset it first (${runbook}). If you have bootstrapped it already: hybrid recover --attachments --stack ${stack}`,
     );
   if (!answers.includes(false))
-    throw new Error(
-      "no control plane responds. Fix: wait until they have rebooted, and run the command again",
+    throw new FixableError(
+      "no control plane responds",
+      "wait until they have rebooted, and run the command again",
     );
 }
 
@@ -131,8 +135,9 @@ export async function detachAll(context: NodeContext, site: Site, snapshot: Buff
     await detachDisks(context, site, holder, (disk) => isOwn(disk, holder), marks);
     const other = disks.find((disk) => isCsiDisk(disk.id) && !isOwn(disk, holder));
     if (other)
-      throw new Error(
-        `${title}: neither the snapshot nor the state has ${other.id}, and a pod could mount it by its slot. Fix: it is unmounted, so detach ${other.slot} in Proxmox VE, and run the command again`,
+      throw new FixableError(
+        `${title}: neither the snapshot nor the state has ${other.id}, and a pod could mount it by its slot`,
+        `it is unmounted, so detach ${other.slot} in Proxmox VE, and run the command again`,
       );
   }
 }

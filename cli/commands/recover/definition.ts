@@ -26,7 +26,7 @@ export const recoverCommand = defineCommand({
   }),
   onLab: ({ options }) => {
     if (!options.attachments && options.snapshot === undefined) return ["lab/recover/main.ts"];
-    throw new UsageError("--attachments: the lab restores no etcd. Fix: name another stack");
+    throw new UsageError("--attachments: the lab restores no etcd", "name another stack");
   },
   stopsAtOnce: true,
   examples: ["hybrid recover", "hybrid recover --attachments"],

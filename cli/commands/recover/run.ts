@@ -18,7 +18,7 @@ export async function run(context: Invocation<Options>): Promise<number> {
   const { attachments, snapshot, yes } = context.options;
   if (attachments) return recoverAttachments(context, snapshot, yes);
   if (snapshot !== undefined)
-    throw new UsageError("--snapshot: has no effect without --attachments. Fix: add that");
+    throw new UsageError("--snapshot: has no effect without --attachments", "add that");
   const { stack, hetzner, terminal } = context;
   const stackFile = `Pulumi.${stack}.yaml`;
   if (existsSync(stackFile)) refuseMisreadValues(stackFile, stack, terminal.warn);

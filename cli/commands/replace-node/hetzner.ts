@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { type Json, textAt, valueAt } from "../../../config/base/json";
 import { unwrapSecrets } from "../../../config/base/pulumi/state";
 import type { VpsNodeSettings } from "../../../config/sections/settings";
@@ -21,8 +22,9 @@ async function keepAddress(
   const reply = jsonBody(hetzner.endpoint, response) as Json;
   if (valueAt(reply, "primary_ip", "auto_delete") === false) return;
   const reason = textAt(reply, "error", "message") || "unexpected response";
-  throw new Error(
-    `${name}: the auto delete of ${address} cannot be switched off: ${reason}. Fix: hybrid doctor --stack ${stack} --only hetzner`,
+  throw new FixableError(
+    `${name}: the auto delete of ${address} cannot be switched off: ${reason}`,
+    `hybrid doctor --stack ${stack} --only hetzner`,
   );
 }
 

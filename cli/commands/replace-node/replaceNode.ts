@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { nearest } from "../../../config/base/nearest";
 import { replaceVariable } from "../../../config/base/pulumi/replaceRun";
@@ -105,7 +106,7 @@ async function confirmedPlan(
   // The question and the backup may have taken a long time.
   const plan = await checkedPlan(context, node, options);
   if (describePlan(plan) === text) return plan;
-  throw new Error(`The cluster has changed since this plan. Fix: ${context.command}`);
+  throw new FixableError("The cluster has changed since this plan", context.command);
 }
 
 /** Replaces the server or VM of a node, or continues an unfinished replacement. */

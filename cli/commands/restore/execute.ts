@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { FixableError } from "../../../config/base/fixableError";
 import { restoreVariable, unjoinedVariable } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";
 import { refuseOutdated, removeJournal, type RestoreJournal } from "../../backups/loss/journal";
@@ -202,7 +203,7 @@ export async function carryOut(
     const cause = interruption.aborted
       ? "interrupted. A Job that has begun to write data goes on in the cluster"
       : messageOf(error);
-    throw new Error(`${cause}\nThe restore has not ended. Fix: '${again}' continues it`, {
+    throw new FixableError(`${cause}\nThe restore has not ended`, `'${again}' continues it`, {
       cause: error,
     });
   } finally {

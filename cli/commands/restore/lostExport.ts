@@ -19,7 +19,8 @@ export function refuseIdleExport(
 ): void {
   if (!options.lostExport || (journal && writesExport(journal.recovery))) return;
   throw new UsageError(
-    "--lost-export: needs a new plan of a restore, and a backup of a share that may be lost. Fix: omit it. 'hybrid app restore <name> --volume <claim>' restores a share alone",
+    "--lost-export: needs a new plan of a restore, and a backup of a share that may be lost",
+    "omit it. 'hybrid app restore <name> --volume <claim>' restores a share alone",
   );
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { program } from "../../../config/base/root";
 import { stackNames } from "../../../config/base/pulumi/stackNames";
 import { readSheet } from "../../backups/sheet/readSheet";
@@ -38,8 +39,9 @@ async function installPackages(
     }),
   );
   if (code !== 0) {
-    throw new Error(
-      `${output.trim()}\n'npm install' failed. Fix: correct this, such as a setting in .npmrc, then run the command again. With the argument ${path.relative(directory, sheetFile(directory, stack))}, it does not ask for the sheet`,
+    throw new FixableError(
+      `${output.trim()}\n'npm install' failed`,
+      `correct this, such as a setting in .npmrc, then run the command again. With the argument ${path.relative(directory, sheetFile(directory, stack))}, it does not ask for the sheet`,
     );
   }
 }
@@ -84,7 +86,8 @@ export async function ensureProject(
   const { stack } = sheet;
   if ((options.stack ?? stack) !== stack) {
     throw new UsageError(
-      `--stack: the sheet is that of "${stack}", got "${options.stack}". Fix: remove the option`,
+      `--stack: the sheet is that of "${stack}", got "${options.stack}"`,
+      "remove the option",
     );
   }
   await invocation.prepare({ tools: ["rclone"] });
@@ -101,7 +104,8 @@ export async function ensureProject(
   const { version, source, isClone } = hybridSource(directory);
   if (hasNewPackages && isOfEarlierRelease(archive) && source === "" && !isClone) {
     throw new UsageError(
-      `package.json: lacks hybrid, so the backup would install ${content.hybrid.version} in place of ${version}. Nothing was changed. Fix: install the release that you want into this folder (docs/releases.md#the-package), and run its command`,
+      `package.json: lacks hybrid, so the backup would install ${content.hybrid.version} in place of ${version}. Nothing was changed`,
+      "install the release that you want into this folder (docs/releases.md#the-package), and run its command",
     );
   }
   const beforeWriting = (): void => {

@@ -39,7 +39,8 @@ function refuseIdleOptions({ options }: RestoreInvocation): void {
   const { lost, into, proxmox, proxmoxInsecure, proxmoxTokenFile, hcloudTokenFile } = options;
   if (into !== undefined && lost.length > 0) {
     throw new UsageError(
-      "--lost: has no effect with --into, which only reads the backups. Fix: remove it",
+      "--lost: has no effect with --into, which only reads the backups",
+      "remove it",
     );
   }
   const given = [
@@ -51,7 +52,8 @@ function refuseIdleOptions({ options }: RestoreInvocation): void {
   for (const [flag, value, site] of given) {
     if (value === undefined || lost.includes(site)) continue;
     throw new UsageError(
-      `${flag}: has no effect without --lost ${site}. Fix: add that. For a site that still exists, edit the stack file`,
+      `${flag}: has no effect without --lost ${site}`,
+      "add that. For a site that still exists, edit the stack file",
     );
   }
 }
@@ -113,11 +115,12 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   const { directory, options, terminal } = located;
   const { into } = options;
   if ([stack, into].includes(labStack)) {
-    throw new UsageError(`${labStack}: has no backups. Fix: 'hybrid lab down', then 'hybrid lab'`);
+    throw new UsageError(`${labStack}: has no backups`, "'hybrid lab down', then 'hybrid lab'");
   }
   if (into === stack)
     throw new UsageError(
-      `--into: expected another stack than the old one, got "${into}". Fix: name the old one with --stack`,
+      `--into: expected another stack than the old one, got "${into}"`,
+      "name the old one with --stack",
     );
   await located.prepare({
     tools: ["pulumi", "gateway-api", "talosctl", "kubectl", "helm", "rclone"],
@@ -128,7 +131,8 @@ export async function run(typed: RestoreInvocation): Promise<number> {
   await ensureState(source);
   if (into !== undefined && !stackNames(directory).includes(into)) {
     throw new UsageError(
-      `--into: Pulumi.${into}.yaml does not exist. Fix: 'hybrid init --stack ${into}', then copy your applications and features into it`,
+      `--into: Pulumi.${into}.yaml does not exist`,
+      `'hybrid init --stack ${into}', then copy your applications and features into it`,
     );
   }
 

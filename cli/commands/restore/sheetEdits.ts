@@ -18,7 +18,8 @@ export async function adoptAccess(
   if (issue !== undefined) {
     const field = String(issue.path[0]);
     throw new UsageError(
-      `sheet: ${field}: expected ${issue.message}, got "${settings[field] ?? ""}". Fix: copy the backups to a place that hybrid:backup accepts, and name it on the sheet`,
+      `sheet: ${field}: expected ${issue.message}, got "${settings[field] ?? ""}"`,
+      "copy the backups to a place that hybrid:backup accepts, and name it on the sheet",
     );
   }
   const { sections } = readParsedStack(directory, stack);

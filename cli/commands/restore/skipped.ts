@@ -22,7 +22,8 @@ export function checkSkipped(
     if (names.includes(name)) return `--skip: ${name} starts without its data.`;
     if (rebound.includes(name)) return `--skip: ${name} starts even with another disk.`;
     throw new UsageError(
-      `--skip: expected data of this restore, got ${formatValue(name)}. Fix: ${names.length > 0 ? `choose from ${names.join(", ")}` : "omit it"}`,
+      `--skip: expected data of this restore, got ${formatValue(name)}`,
+      names.length > 0 ? `choose from ${names.join(", ")}` : "omit it",
     );
   });
 }

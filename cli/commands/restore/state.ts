@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { type PulumiError, withFix } from "../../../config/base/pulumi/error";
 import { type ExportedState, isEmpty, parseState } from "../../../config/base/pulumi/state";
@@ -81,7 +82,8 @@ async function restoreMissingState(invocation: RestoreInvocation): Promise<void>
   if (!existsSync(file)) {
     if (hasState) return;
     throw new UsageError(
-      `${stack}: the backend has no state, and keys/ no age identity. Fix: 'pulumi login' to its backend, or: hybrid restore <file with the sheet>`,
+      `${stack}: the backend has no state, and keys/ no age identity`,
+      "'pulumi login' to its backend, or: hybrid restore <file with the sheet>",
     );
   }
   const { sources, keys } = await restoreAccess(
@@ -113,9 +115,9 @@ async function restoreMissingState(invocation: RestoreInvocation): Promise<void>
     });
   const fault = archive ? stateFault(current, parseState(archive.state)) : undefined;
   if (fault === undefined) return;
-  throw new Error(
-    `${stack}: the state in the backend ${fault}. Nothing was changed. ` +
-      `Fix: name another backend with --backend. To overwrite this state: hybrid state restore --stack ${stack} --replace --with-project`,
+  throw new FixableError(
+    `${stack}: the state in the backend ${fault}. Nothing was changed`,
+    `name another backend with --backend. To overwrite this state: hybrid state restore --stack ${stack} --replace --with-project`,
   );
 }
 

@@ -287,7 +287,8 @@ function refuseUnknownLoss({ options, settings }: RestoreRun): void {
   const wrong = options.lost.find((one) => !names.includes(one));
   if (wrong !== undefined)
     throw new UsageError(
-      `--lost: expected one of ${names.join(", ")}, got ${formatValue(wrong)}. Fix: name a site, or a node with 'machine'`,
+      `--lost: expected one of ${names.join(", ")}, got ${formatValue(wrong)}`,
+      "name a site, or a node with 'machine'",
     );
 }
 

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { fullKey } from "../../../config/file/stackKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import type { Invocation } from "../../stack/command";
@@ -19,8 +20,9 @@ export async function run(invocation: Invocation<{ readonly rotate: boolean }>):
     return exitCodes.success;
   }
   if (present !== undefined && !options.rotate) {
-    throw new Error(
-      `${missing}: is missing, but ${present} is set. Fix: 'hybrid secret set ${missing} --from-file <file> --stack ${stack}'; ` +
+    throw new FixableError(
+      `${missing}: is missing, but ${present} is set`,
+      `'hybrid secret set ${missing} --from-file <file> --stack ${stack}'; ` +
         "for a new pair, add --rotate",
     );
   }

@@ -1,4 +1,5 @@
 import { charts } from "../../../catalog";
+import { FixableError } from "../../../config/base/fixableError";
 import { textAt } from "../../../config/base/json";
 import {
   certifiedFingerprint,
@@ -25,8 +26,9 @@ async function requireDeployed({ cluster, stack }: Invocation, current: SealingK
   const certificate = Buffer.from(textAt(secret, "data", "tls.crt"), "base64").toString();
   const deployed = certifiedFingerprint(certificate) ?? "none";
   if (deployed === current.fingerprint) return;
-  throw new Error(
-    `sealingCertificate: expected the key ${current.fingerprint} in the cluster, got ${deployed}. Fix: first run 'hybrid up --stack ${stack}'`,
+  throw new FixableError(
+    `sealingCertificate: expected the key ${current.fingerprint} in the cluster, got ${deployed}`,
+    `first run 'hybrid up --stack ${stack}'`,
   );
 }
 
@@ -39,8 +41,9 @@ export async function run(invocation: Invocation<{ readonly yes: boolean }>): Pr
     await requireSecret(invocation, "sealingPrivateKey"),
   );
   if (current === undefined) {
-    throw new Error(
-      `sealingCertificate: expected the certificate of a key in sealingPrivateKey, got another one. Fix: hybrid secret generate --rotate --stack ${stack}`,
+    throw new FixableError(
+      "sealingCertificate: expected the certificate of a key in sealingPrivateKey, got another one",
+      `hybrid secret generate --rotate --stack ${stack}`,
     );
   }
   if (former.length === 0) {

@@ -28,7 +28,7 @@ function specOf(word: string): SecretSpec | undefined {
   );
   const fix =
     meant === undefined ? "use a key of 'hybrid secret list'" : `hybrid secret set ${meant}`;
-  throw new UsageError(`key: expected a secret of the stack file, or apps:<key>. Fix: ${fix}`);
+  throw new UsageError("key: expected a secret of the stack file, or apps:<key>", fix);
 }
 
 async function readValue(
@@ -40,14 +40,15 @@ async function readValue(
   if (file !== "-" || !terminal.isInteractive) {
     const bytes = await terminal.read(file, 1_048_576).catch((error: unknown) => {
       if (file === "-") throw error;
-      throw new UsageError(`--from-file: ${messageOf(error)}. Fix: correct the path`);
+      throw new UsageError(`--from-file: ${messageOf(error)}`, "correct the path");
     });
     if (bytes !== undefined) return decodeText(bytes);
-    throw new UsageError(`${key}: expected at most 1 MiB, got more. Fix: give only the secret`);
+    throw new UsageError(`${key}: expected at most 1 MiB, got more`, "give only the secret");
   }
   if (spec?.file === undefined) return terminal.prompt(key, { isHidden: true });
   throw new UsageError(
-    `${key}: has several lines. Fix: hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,
+    `${key}: has several lines`,
+    `hybrid secret set ${key} --from-file ${spec.file} --stack ${stack}`,
   );
 }
 
@@ -79,7 +80,8 @@ export async function run(invocation: SetInvocation): Promise<number> {
   const value = cleanValue(await readValue(invocation, key, spec), spec);
   if (value.trim() === "") {
     throw new UsageError(
-      `${key}: expected a value, got none. Fix: type it, or use --from-file <file>`,
+      `${key}: expected a value, got none`,
+      "type it, or use --from-file <file>",
     );
   }
   refuseUnusable(key, value);

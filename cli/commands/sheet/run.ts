@@ -15,13 +15,15 @@ export async function run(
   const { directory, stack, options, terminal } = invocation;
   if (!options.save && !terminal.streams.stdout.isTTY) {
     throw new UsageError(
-      `the sheet gives full control, so it goes only to a terminal or to keys/. Fix: hybrid sheet --stack ${stack} --save`,
+      "the sheet gives full control, so it goes only to a terminal or to keys/",
+      `hybrid sheet --stack ${stack} --save`,
     );
   }
   const { identity = identityFile(directory) } = options;
   if (options.identity !== undefined && !existsSync(identity)) {
     throw new UsageError(
-      `--identity: expected an existing file, got "${identity}". Fix: correct the path`,
+      `--identity: expected an existing file, got "${identity}"`,
+      "correct the path",
     );
   }
   const { sheet, warnings } = await collectSheet(invocation, identity);

@@ -31,7 +31,8 @@ export async function run(
   const stacks = await pulumi.stacks();
   if (stacks.length === 0)
     throw new BackupError(
-      "the backend has no stack of this project. Fix: check 'pulumi whoami --verbose'",
+      "the backend has no stack of this project",
+      "check 'pulumi whoami --verbose'",
     );
   const errors: string[] = [];
   let hasBackup = false;

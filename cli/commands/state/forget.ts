@@ -10,7 +10,8 @@ export async function run(invocation: Invocation): Promise<number> {
   const { stack, settings, terminal } = invocation;
   if (hasSite(settings, "home")) {
     throw new UsageError(
-      "hybrid:nodes: still has nodes at home. Fix: remove them first (docs/runbooks/shrink.md). For a new Proxmox host: hybrid restore --lost home",
+      "hybrid:nodes: still has nodes at home",
+      "remove them first (docs/runbooks/shrink.md). For a new Proxmox host: hybrid restore --lost home",
     );
   }
   const pulumi = invocation.pulumi.with({ interrupts: "nobody" });

@@ -21,7 +21,8 @@ export function timeoutOf(text = String(defaultTimeoutSeconds)): number {
   const seconds = Number(count) * (unit?.toLowerCase() === "m" ? 60 : 1);
   if (seconds >= 1 && seconds <= maximumTimeoutSeconds) return seconds;
   throw new UsageError(
-    `--timeout: expected 1 to ${maximumTimeoutSeconds} seconds, got '${text}'. Fix: --timeout 300`,
+    `--timeout: expected 1 to ${maximumTimeoutSeconds} seconds, got '${text}'`,
+    "--timeout 300",
   );
 }
 
@@ -29,7 +30,8 @@ export async function run(context: Invocation<Options>): Promise<number> {
   const { stack, terminal, options } = context;
   if (stack === labStack) {
     throw new UsageError(
-      `--stack: the nodes of the lab run no containers, got '${stack}'. Fix: name a deployed stack`,
+      `--stack: the nodes of the lab run no containers, got '${stack}'`,
+      "name a deployed stack",
     );
   }
   const results = await verifyCluster(context, {

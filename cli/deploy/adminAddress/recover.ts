@@ -1,6 +1,7 @@
 import path from "node:path";
 import { takeFailedConnections } from "../../../components/gate/failedConnections";
 import { contains } from "../../../config/base/cidr";
+import { FixableError } from "../../../config/base/fixableError";
 import { type Json, textAt } from "../../../config/base/json";
 import type { ExportedState } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -43,8 +44,9 @@ function editStackFile(
   const name = `Pulumi.${stack}.yaml`;
   const text = withAdminCidr(readStackFile(directory, stack), cidr, replaced);
   if (text === undefined) {
-    throw new Error(
-      `hybrid:network.adminCidrs: expected a plain list without anchors. Nothing was changed. Fix: add ${cidr} to it in ${name}, and run the command again`,
+    throw new FixableError(
+      "hybrid:network.adminCidrs: expected a plain list without anchors. Nothing was changed",
+      `add ${cidr} to it in ${name}, and run the command again`,
     );
   }
   rewriteFile(path.join(directory, name), text);

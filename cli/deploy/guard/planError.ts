@@ -1,5 +1,7 @@
+import { FixableError } from "../../../config/base/fixableError";
+
 /** The input is invalid. The message contains the reason and the fix. */
-export class PlanError extends Error {
+export class PlanError extends FixableError {
   public readonly isInvalidInput = true;
 }
 

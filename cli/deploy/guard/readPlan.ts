@@ -56,12 +56,12 @@ type Step = Preview["steps"][number];
 const plaintextSecret = new RegExp(`"${signatureKey}"[^{}]*"plaintext"`);
 
 function parseJson(text: string): unknown {
-  if (text.trim() === "") throw new PlanError(`is empty. Fix: ${planCommand}`);
+  if (text.trim() === "") throw new PlanError("is empty", planCommand);
   try {
     return JSON.parse(text);
   } catch {
     const start = text.trimStart();
-    if (!start.startsWith("{")) throw new PlanError(`is not JSON. Fix: ${planCommand}`);
+    if (!start.startsWith("{")) throw new PlanError("is not JSON", planCommand);
     const isStream = /^\{.*\}\n\{/.test(start);
     throw new PlanError(
       isStream
@@ -73,7 +73,7 @@ function parseJson(text: string): unknown {
 
 /** Rejects other JSON documents of the engine. */
 function rejectOtherDocuments(value: unknown): void {
-  if (!isRecord(value)) throw new PlanError(`is not a preview. Fix: ${planCommand}`);
+  if (!isRecord(value)) throw new PlanError("is not a preview", planCommand);
   const documents = [
     [
       "resourcePlans",
@@ -93,7 +93,8 @@ function rejectSecrets(text: string, { config }: Preview): void {
   });
   if (!hasSecret && !plaintextSecret.test(text)) return;
   throw new PlanError(
-    "contains plaintext secrets. Fix: delete it, and rotate these secrets if others could read it. " +
+    "contains plaintext secrets",
+    "delete it, and rotate these secrets if others could read it. " +
       `Then create the plan without --show-secrets: ${planCommand}`,
   );
 }
@@ -103,14 +104,15 @@ function rejectIncomplete({ steps, diagnostics, changeSummary }: Preview): void 
   if (errors.length > 0) {
     const [first = ""] = errors.map(({ message = "" }) => message.trim().split("\n")[0] ?? "");
     throw new PlanError(
-      `belongs to a failed preview: ${first}. Fix: run the preview without --json, which prints all errors`,
+      `belongs to a failed preview: ${first}`,
+      "run the preview without --json, which prints all errors",
     );
   }
   const unchanged = steps.filter(({ op }) => op === "same").length;
   if (unchanged < (changeSummary["same"] ?? 0)) {
     throw new PlanError(
-      "lacks the unchanged resources, so the number of voting control planes is unknown. " +
-        `Fix: use --show-sames: ${planCommand}`,
+      "lacks the unchanged resources, so the number of voting control planes is unknown",
+      `use --show-sames: ${planCommand}`,
     );
   }
 }
@@ -198,7 +200,8 @@ export function readPlan(text: string): Plan {
     const [issue] = result.error.issues;
     const details = issue === undefined ? "" : `${z.core.toDotPath(issue.path)}: ${issue.message}`;
     throw new PlanError(
-      `is not a preview of Pulumi 3.259 or a compatible version: ${details}. Fix: ${planCommand}`,
+      `is not a preview of Pulumi 3.259 or a compatible version: ${details}`,
+      planCommand,
     );
   }
   const { data } = result;

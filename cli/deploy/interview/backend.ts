@@ -72,9 +72,7 @@ export async function askBackend(interview: Interview, directory: string): Promi
   if (fixed !== undefined) {
     if ([undefined, "current", fixed].includes(options.backend as string))
       return { url: fixed, isCurrent: true };
-    throw new UsageError(
-      `--backend: has no effect while ${source} is set. Fix: remove one of them`,
-    );
+    throw new UsageError(`--backend: has no effect while ${source} is set`, "remove one of them");
   }
   const [current, local] = [lastLogin(env), localUrl(env)];
   const choices = [

@@ -45,7 +45,8 @@ function secretIn(key: QuestionKey, file: string): string {
     // The value may be the secret itself.
     const { code = "" } = error as NodeJS.ErrnoException;
     throw new UsageError(
-      `${flagOf(key)}: expected the path of a readable file, got the error ${code}. Fix: name a file with the token, or set ${questions[key].variable ?? ""}`,
+      `${flagOf(key)}: expected the path of a readable file, got the error ${code}`,
+      `name a file with the token, or set ${questions[key].variable ?? ""}`,
     );
   }
 }

@@ -159,7 +159,8 @@ async function askConsent(
     : `${titleOf(disk)} has data that the installation erases: ${contentsText(lost)}${isLocked ? `. ${lockedText(hardware)}` : ""}`;
   if (prompts === undefined && !isUnknown)
     throw new UsageError(
-      `--erase: is missing, and ${data}. --yes does not replace it. Fix: save that data, then add --erase ${erase}`,
+      `--erase: is missing, and ${data}. --yes does not replace it`,
+      `save that data, then add --erase ${erase}`,
     );
   warn(data);
   // Scripts name a new disk without a code.
@@ -250,15 +251,15 @@ export async function askMachine(
   );
   if (link === undefined)
     throw new UsageError(
-      `${address}: is on no link of the machine that answers. Fix: give the address that its screen shows`,
+      `${address}: is on no link of the machine that answers`,
+      "give the address that its screen shows",
     );
   const former: Partial<MachineSettings> = node.machine ?? {};
   const isSame = hardware.links.some(({ mac }) => mac === former.mac);
   // Without a record, other links mean another mainboard.
   const assumed = { ...(node.machine && !isSame && { mainboard: "another" }), ...former };
   const { system, data } = await askDisks(interview, hardware, shares, assumed);
-  if (system === undefined)
-    throw new UsageError("--disk: is missing. Fix: name a disk of the list");
+  if (system === undefined) throw new UsageError("--disk: is missing", "name a disk of the list");
   const holder = data
     ? data.found
     : system.found && hasTalos(system.found)

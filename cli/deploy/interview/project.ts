@@ -29,18 +29,21 @@ export function findProject(typedIn: string): string {
   const manifest = path.join(directory, "package.json");
   if (!existsSync(manifest)) {
     throw new UsageError(
-      `package.json: not found in ${directory}. Fix: change into the folder in which you installed the package`,
+      `package.json: not found in ${directory}`,
+      "change into the folder in which you installed the package",
     );
   }
   if (valueIn(manifest, "type") === "module") {
     throw new UsageError(
-      'package.json: expected CommonJS, got "type": "module". Fix: npm pkg delete type',
+      'package.json: expected CommonJS, got "type": "module"',
+      "npm pkg delete type",
     );
   }
   const name = valueIn(path.join(directory, "Pulumi.yaml"), "name");
   if (name === undefined || name === "hybrid" || directory === packageDirectory) return directory;
   throw new UsageError(
-    `Pulumi.yaml: belongs to another project, ${JSON.stringify(name)}. Fix: install the package in an empty folder`,
+    `Pulumi.yaml: belongs to another project, ${JSON.stringify(name)}`,
+    "install the package in an empty folder",
   );
 }
 

@@ -1,4 +1,5 @@
 import { isIPv6 } from "node:net";
+import { FixableError } from "../../../config/base/fixableError";
 import { formatValue } from "../../../config/problems/problem";
 import { sendRequest, UntrustedCertificateError } from "../../base/http/request";
 import { shellWord } from "../../base/terminal/shell";
@@ -120,8 +121,9 @@ async function askEndpoint(
     kind: "guessed",
   });
   if (answer === "yes") return { endpoint, insecure };
-  throw new Error(
-    `${endpoint}: its certificate is not trusted. Fix: install a publicly trusted one and run 'hybrid init --proxmox <its host name>', or run 'hybrid init --proxmox-insecure'`,
+  throw new FixableError(
+    `${endpoint}: its certificate is not trusted`,
+    "install a publicly trusted one and run 'hybrid init --proxmox <its host name>', or run 'hybrid init --proxmox-insecure'",
   );
 }
 

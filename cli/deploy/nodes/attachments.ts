@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { FixableError } from "../../../config/base/fixableError";
 import type { Site } from "../../../config/sections/settings";
 import { siteLabelKey } from "../../../config/base/kubernetes/siteLabel";
 import { NotYet } from "../../base/wait";
@@ -70,7 +71,7 @@ export async function mountsOf(
   ended: readonly string[] = [],
 ): Promise<string> {
   const { node, title } = holder;
-  if (node === undefined) throw new Error(`${title}: is no node of this stack. Fix: ${foreignFix}`);
+  if (node === undefined) throw new FixableError(`${title}: is no node of this stack`, foreignFix);
   const look = async (): Promise<string | NotYet> => {
     // The owner can switch it on or off during the wait.
     if ((await holderNow(context, site, holder))?.isOff) return "";
@@ -155,9 +156,9 @@ function refuseAttachedCopy({ command }: NodeContext, difference: Difference): v
       "volid" in place && volumeNameOfDisk(place) === volume && !isHandleOf(handle, place),
   );
   if (attachment === undefined || holder === undefined || copy === undefined) return;
-  throw new Error(
-    `${claim}: ${copy.slot} of ${holder.title} has ${copy.id}, which only has the name of its disk ${handle}. Either can have the newer data. ` +
-      `Fix: docs/runbooks/etcd.md#a-copy-is-attached, then run '${command}' again`,
+  throw new FixableError(
+    `${claim}: ${copy.slot} of ${holder.title} has ${copy.id}, which only has the name of its disk ${handle}. Either can have the newer data`,
+    `docs/runbooks/etcd.md#a-copy-is-attached, then run '${command}' again`,
   );
 }
 
@@ -168,9 +169,9 @@ async function refuseUnlistedNode(context: NodeContext, difference: Difference):
   const record = await context.cluster.find(`${attachmentsPath}/${attachment}`);
   const node = context.nodes.find(({ name }) => name === nodeNameOf(record ?? {}));
   if (node === undefined || !(await runsTalos(context, node))) return;
-  throw new Error(
-    `${claim}: ${node.name} runs, but its vendor does not list it, so its disks are unknown. ` +
-      `Fix: give the vendor's token in the stack file access to that machine, and run '${context.command}' again`,
+  throw new FixableError(
+    `${claim}: ${node.name} runs, but its vendor does not list it, so its disks are unknown`,
+    `give the vendor's token in the stack file access to that machine, and run '${context.command}' again`,
   );
 }
 
@@ -181,7 +182,7 @@ export async function settleAttachments(
   differences: readonly Difference[],
 ): Promise<void> {
   const foreign = differences.find(isForeign);
-  if (foreign) throw new Error(`${foreign.claim}: ${foreign.seen}. Fix: ${foreignFix}`);
+  if (foreign) throw new FixableError(`${foreign.claim}: ${foreign.seen}`, foreignFix);
   for (const difference of differences) {
     refuseAttachedCopy(context, difference);
     await refuseUnlistedNode(context, difference);

@@ -1,4 +1,5 @@
 import { isReady } from "../../../components/kubernetes/readiness";
+import { FixableError } from "../../../config/base/fixableError";
 import { textAt } from "../../../config/base/json";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { findNamed } from "../../stack/cluster/objects";
@@ -37,8 +38,8 @@ export async function isResponding(context: NodeContext, node: DeployedNode): Pr
       : [],
   );
   if (!(await isNodeReady())) return false;
-  throw new Error(
-    `${node.name} is running, but its Talos API at ${node.address} does not respond. ` +
-      `Fix: check the connection from this machine. If the node is at fault, run: ${context.command} --lost`,
+  throw new FixableError(
+    `${node.name} is running, but its Talos API at ${node.address} does not respond`,
+    `check the connection from this machine. If the node is at fault, run: ${context.command} --lost`,
   );
 }

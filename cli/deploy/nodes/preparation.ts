@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import type { Json } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { topologyOf } from "../../../config/model/nodes/topology";
@@ -137,8 +138,9 @@ async function movePrimary(
   }
   const successor = await standbyOutside(context, standbys, nodeNames);
   if ("obstacle" in successor)
-    throw new Error(
-      `PostgreSQL ${name}: its primary cannot leave ${nodeNameOf(primary)}, because ${successor.obstacle}. Fix: 'hybrid status --stack ${context.stack}' names the cause`,
+    throw new FixableError(
+      `PostgreSQL ${name}: its primary cannot leave ${nodeNameOf(primary)}, because ${successor.obstacle}`,
+      `'hybrid status --stack ${context.stack}' names the cause`,
     );
   await switchOver(
     context,

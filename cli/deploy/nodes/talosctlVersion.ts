@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { deployedVersions } from "../../../config/deployed/state/versions";
 import { isOlder, versionIn } from "../../../config/base/versions";
 import { requiredTalosctl } from "../../base/tools/clusterTools";
@@ -17,7 +18,8 @@ export async function requireTalosctl(context: NodeContext): Promise<void> {
   );
   if (installed !== undefined && !isOlder(installed, required)) return;
   const got = installed === undefined ? "no version" : `v${installed}`;
-  throw new Error(
-    `talosctl: expected ${required} or newer, got ${got}. Fix: rm -f .tools/bin/talosctl && ${context.command}`,
+  throw new FixableError(
+    `talosctl: expected ${required} or newer, got ${got}`,
+    `rm -f .tools/bin/talosctl && ${context.command}`,
   );
 }

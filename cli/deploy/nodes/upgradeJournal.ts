@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import { ApiError } from "../../../components/kubernetes/connection";
+import { FixableError } from "../../../config/base/fixableError";
 import { textAt } from "../../../config/base/json";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { UpgradeStep, UpgradeTarget } from "./upgradeSteps";
@@ -54,7 +55,7 @@ export class Journal {
       );
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 409)) throw error;
-      throw new Error("another upgrade has started meanwhile. Fix: wait for its end", {
+      throw new FixableError("another upgrade has started meanwhile", "wait for its end", {
         cause: error,
       });
     }

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { isReady } from "../../../components/kubernetes/readiness";
+import { FixableError } from "../../../config/base/fixableError";
 import { type Json, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { valueAt } from "../../../config/base/values";
@@ -116,8 +117,9 @@ export async function finish(
   } catch (error) {
     if (backup.remote === undefined) progress.say(backup.tasks?.join("\n") ?? "");
     if (!interruption.aborted) throw error;
-    throw new Error(
-      `interrupted: the stack is deployed. Fix: 'hybrid up --stack ${stack}' does the rest`,
+    throw new FixableError(
+      "interrupted: the stack is deployed",
+      `'hybrid up --stack ${stack}' does the rest`,
       { cause: error },
     );
   }

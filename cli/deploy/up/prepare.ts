@@ -1,6 +1,7 @@
 // @lazyImports
 import { mkdirSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../config/base/fixableError";
 import { placeholderProblems } from "../../../config/checks/input/placeholders";
 import { ConfigError } from "../../../config/problems/configError";
 import { messageOf } from "../../../config/base/messageOf";
@@ -68,8 +69,9 @@ async function requireSameInputs(
     ...(isSameState ? [] : ["the state"]),
   ];
   if (changed.length === 0) return;
-  throw new Error(
-    `${firstNames(changed)}: changed during this run. Nothing was deployed. Fix: run the command again`,
+  throw new FixableError(
+    `${firstNames(changed)}: changed during this run. Nothing was deployed`,
+    "run the command again",
   );
 }
 

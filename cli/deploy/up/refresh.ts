@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { withKeptVersions } from "../../../config/deployed/apps/keptVersions";
 import { ConfigError } from "../../../config/problems/configError";
 import { settingFix } from "../../../config/problems/fix";
@@ -23,8 +24,9 @@ export async function refreshTargets(
     runEngine(context, refreshArguments(urns)),
   );
   if (result.code !== 0) {
-    throw new Error(
-      `${engineFailure("refresh", result, context)}. Nothing was deployed. Fix: ${fix}`,
+    throw new FixableError(
+      `${engineFailure("refresh", result, context)}. Nothing was deployed`,
+      fix,
     );
   }
 }
@@ -47,8 +49,9 @@ function refuseLostVersions(
 async function repeatUpdates(pulumi: PulumiCli, urns: readonly string[]): Promise<void> {
   const state = await pulumi.state();
   if (pendingOperations(state).length > 0) {
-    throw new Error(
-      "the state: another command is changing it. Nothing was deployed. Fix: wait until it ends, and run this one again",
+    throw new FixableError(
+      "the state: another command is changing it. Nothing was deployed",
+      "wait until it ends, and run this one again",
     );
   }
   await pulumi.importState(withRepeatedUpdates(state, urns));

@@ -8,6 +8,7 @@ import {
   type Schematic,
   snapshotSelector,
 } from "../../../components/talos/schematic";
+import { FixableError } from "../../../config/base/fixableError";
 import { type Json, textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { hasSite } from "../../../config/model/nodes/topology";
@@ -48,9 +49,9 @@ async function register({ document, id }: Schematic): Promise<void> {
     const registered = textAt(jsonBody(address, response) as Json, "id");
     if (registered !== id) throw new Error(`expected the id ${id}, got "${registered}"`);
   } catch (error) {
-    throw new Error(
-      `the Image Factory did not register the schematic: ${messageOf(error)}. ` +
-        `Fix: run the command again once this works: ${curlCommand(address)}`,
+    throw new FixableError(
+      `the Image Factory did not register the schematic: ${messageOf(error)}`,
+      `run the command again once this works: ${curlCommand(address)}`,
       { cause: error },
     );
   }
@@ -115,9 +116,9 @@ async function create(context: UpContext): Promise<void> {
     if (!reason.includes("resource_unavailable")) break;
   }
   const [, fix] = Object.entries(fixes).find(([part]) => reason.includes(part)) ?? [];
-  throw new Error(
-    `${uploader}: ${reason.replace(/^Error: /, "")}. It left no server. Its log is ${path.relative(".", context.logFile)}. ` +
-      `Fix: ${fix ?? "run the command again"}`,
+  throw new FixableError(
+    `${uploader}: ${reason.replace(/^Error: /, "")}. It left no server. Its log is ${path.relative(".", context.logFile)}`,
+    fix ?? "run the command again",
   );
 }
 

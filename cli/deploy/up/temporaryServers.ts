@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { numberAt, objectsAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { NotYet } from "../../base/wait";
@@ -5,7 +6,7 @@ import type { StackContext } from "../../stack/context";
 import type { Hetzner } from "../../stack/vendors/hetzner";
 
 /** A server that costs money may still exist. The message must reach the owner, also after Ctrl-C. */
-export class LeftoverError extends Error {}
+export class LeftoverError extends FixableError {}
 
 /** Hetzner locks a server during an action. The longest one is the creation of the snapshot. */
 const lockedMinutes = 20;
@@ -56,8 +57,8 @@ export async function removeTemporaryServers(
     await remove("ssh_keys");
   } catch (error) {
     throw new LeftoverError(
-      `a temporary server may still exist at Hetzner, and costs money: ${messageOf(error)}. ` +
-        "Fix: run 'hybrid up' again, or delete the server hcloud-upload-image-… in the Hetzner Console",
+      `a temporary server may still exist at Hetzner, and costs money: ${messageOf(error)}`,
+      "run 'hybrid up' again, or delete the server hcloud-upload-image-… in the Hetzner Console",
     );
   }
 }

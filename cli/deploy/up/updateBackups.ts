@@ -1,4 +1,5 @@
 // @lazyImports
+import { FixableError } from "../../../config/base/fixableError";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
 import { dataPlaceOf, hasBackup, lostPlaceOf } from "../../../config/model/backups/databaseServers";
@@ -166,8 +167,9 @@ async function requireConsentWithout(
     return context.terminal.requireConsent(`${cause}. Deploy without it?`, context.consent);
   const servers = withServers(context, calls, apps).filter((name) => !apps.includes(name));
   const also = servers.length > 0 ? `, and without that of ${servers.join(", ")}` : "";
-  throw new Error(
-    `${cause}. Nothing was deployed. Fix: correct the cause above, or deploy without it${also}: hybrid up --stack ${context.stack}${flags.join("")}`,
+  throw new FixableError(
+    `${cause}. Nothing was deployed`,
+    `correct the cause above, or deploy without it${also}: hybrid up --stack ${context.stack}${flags.join("")}`,
   );
 }
 

@@ -37,7 +37,8 @@ export async function findVersions(
   if (unknown !== undefined) {
     const fix = names.length === 0 ? "add it to hybrid:apps" : `choose from ${names.join(", ")}`;
     throw new UsageError(
-      `[app...]: expected a name in hybrid:apps, got ${formatValue(unknown)}. Fix: ${fix}`,
+      `[app...]: expected a name in hybrid:apps, got ${formatValue(unknown)}`,
+      fix,
     );
   }
   const subjects = apps

@@ -1,4 +1,5 @@
 import { registryLogin } from "../../../catalog/registry";
+import { FixableError } from "../../../config/base/fixableError";
 import { imageNameOf } from "../../../config/model/images/imageName";
 import type { RegistryLogin } from "../../base/http/registryClient";
 import { once } from "../../base/once";
@@ -32,8 +33,9 @@ export function registryLogins({
       : secrets());
     const password = values[isGenerated ? "registryPassword" : `apps:${config}`];
     if (typeof password === "string") return { username, password };
-    throw new Error(
-      `its password is not set. Fix: hybrid ${isGenerated ? "up" : `secret set apps:${config}`} --stack ${stack}`,
+    throw new FixableError(
+      "its password is not set",
+      `hybrid ${isGenerated ? "up" : `secret set apps:${config}`} --stack ${stack}`,
     );
   };
 }

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import { imageNameOf, repositoryOf } from "../../../config/model/images/imageName";
 import { imageVersion } from "../../../config/model/images/version";
 import { messageOf } from "../../../config/base/messageOf";
@@ -33,7 +34,7 @@ export function realRegistries(logins: Logins, interruption: AbortSignal): Regis
         pullSecret && hasLogin(pullSecret, image) ? await logins(pullSecret) : undefined;
       return read(imageNameOf(image), login, interruption).catch((error: unknown) => {
         if (error instanceof RegistryError && error.status === 429)
-          throw new Error(`${error.message}, its limit of requests. Fix: try again later`, {
+          throw new FixableError(`${error.message}, its limit of requests`, "try again later", {
             cause: error,
           });
         if (!(error instanceof RegistryError) || ![401, 403, 404].includes(error.status))
@@ -41,7 +42,7 @@ export function realRegistries(logins: Logins, interruption: AbortSignal): Regis
         const fix = login
           ? `check the image's name, and the login in 'pullSecret'`
           : "check the image's name; a private image needs 'pullSecret'";
-        throw new Error(`${error.message}. Fix: ${fix}`, { cause: error });
+        throw new FixableError(error.message, fix, { cause: error });
       });
     };
   return {
@@ -62,7 +63,7 @@ function reasonOf(error: unknown): string {
 }
 
 /** No registry answers. */
-export class OfflineError extends Error {}
+export class OfflineError extends FixableError {}
 
 const imagesOf = ({ image, together }: Pin): readonly string[] => [image, ...together];
 const registryOf = (image: string): string => imageNameOf(image).registry;
@@ -79,7 +80,8 @@ async function unreachable(
   );
   if (hosts.length === 0 || failures.length < hosts.length) return new Map(failures);
   throw new OfflineError(
-    `no registry is reachable: ${failures.map((pair) => pair.join(": ")).join("; ")}. Fix: check the network of this machine, and the names of the images`,
+    `no registry is reachable: ${failures.map((pair) => pair.join(": ")).join("; ")}`,
+    "check the network of this machine, and the names of the images",
   );
 }
 

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../config/base/fixableError";
 import type { Json, JsonObject } from "../../../config/base/json";
 import type { StackContext } from "../context";
 
@@ -27,8 +28,9 @@ export class Application implements ClusterWork {
   public async cronJob(name: "backup" | "restore"): Promise<Json> {
     const cronJob = await this.cluster.find(this.path("batch", `cronjobs/${name}`));
     if (cronJob !== undefined) return cronJob;
-    throw new Error(
-      `${this.name}: has no volume backup. Fix: name an application with volumes, and set hybrid:backup`,
+    throw new FixableError(
+      `${this.name}: has no volume backup`,
+      "name an application with volumes, and set hybrid:backup",
     );
   }
 

@@ -4,6 +4,7 @@ import {
   administratorFiles,
 } from "../../../components/certificates/administratorFiles";
 import type { ClientAuthorities } from "../../../components/certificates/credentials";
+import { FixableError } from "../../../config/base/fixableError";
 import {
   type ExportedState,
   type StateResource,
@@ -30,8 +31,9 @@ export const authoritiesIn = (resources: readonly StateResource[]): ClientAuthor
     ?.machineSecrets.certs;
 
 const notDeployed = (stack: string, missing: string): Error =>
-  new Error(
-    `${stack}: the state has ${missing}. Fix: hybrid up --stack ${stack}. ` +
+  new FixableError(
+    `${stack}: the state has ${missing}`,
+    `hybrid up --stack ${stack}. ` +
       "If the stack was deployed before: docs/runbooks/lost-state.md",
   );
 

@@ -46,8 +46,8 @@ const isSamePem = (one = "", other = ""): boolean =>
 function refusal({ files, stack }: Suspect, got: string, fix?: string): UsageError {
   const unset = process.env["KUBECONFIG"] ? "unset KUBECONFIG and " : "";
   return new UsageError(
-    `${files}: expected the cluster of the stack ${stack}, got ${got}. ` +
-      `Fix: ${fix ?? `name its stack with --stack, or ${unset}run 'hybrid credentials --stack ${stack}'`}`,
+    `${files}: expected the cluster of the stack ${stack}, got ${got}`,
+    fix ?? `name its stack with --stack, or ${unset}run 'hybrid credentials --stack ${stack}'`,
   );
 }
 
@@ -140,7 +140,7 @@ async function withoutStack(suspect: Suspect): Promise<Identity> {
   const names = stacksWithCluster(suspect.directory);
   if (names.length === 0) return { name };
   const fix = `--stack <name>, with one of ${names.join(", ")}`;
-  return { name, doubt: new UsageError(`--stack: missing, and no stack is selected. Fix: ${fix}`) };
+  return { name, doubt: new UsageError("--stack: missing, and no stack is selected", fix) };
 }
 
 /** The route through the owner's files. It needs no state and no passphrase. */

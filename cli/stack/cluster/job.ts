@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { refusalCode } from "../../../components/backup/names";
 import { isNotFound } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
+import { FixableError } from "../../../config/base/fixableError";
 import {
   type Json,
   type JsonObject,
@@ -188,9 +189,9 @@ const failedContainer = (pod: Json | undefined): string | undefined =>
   ) || undefined;
 
 /** The command has lost sight of a Job, and has left it alone. */
-export class JobGoesOnError extends Error {}
+export class JobGoesOnError extends FixableError {}
 
-class StartError extends Error {}
+class StartError extends FixableError {}
 
 /** Of restic, or of rclone. */
 const isProgress = (line: string): boolean => /^\[[\d:]+\] |%, .*, ETA /.test(line);
@@ -246,7 +247,7 @@ async function watch(
     if (!succeeded && !failed) printProgress(lines);
     if (succeeded) return lines.filter(isResult);
     if (failed)
-      return new Error(`${app.name}: ${step.title} failed, see the log above. Fix: ${step.fix}`);
+      return new FixableError(`${app.name}: ${step.title} failed, see the log above`, step.fix);
     return hasStarted(pod) ? running : new NotYet(obstacleOf(pod));
   };
   const look = async () => {
@@ -260,7 +261,8 @@ async function watch(
       if (seen === running) return undefined;
       if (!(seen instanceof NotYet) || wait.clock.milliseconds() < limit) return seen;
       return new StartError(
-        `${app.name}: ${step.title} has not started after ${startLimitSeconds} s. Fix: 'hybrid status' shows a node that is down; otherwise see: kubectl -n ${app.name} get events`,
+        `${app.name}: ${step.title} has not started after ${startLimitSeconds} s`,
+        `'hybrid status' shows a node that is down; otherwise see: kubectl -n ${app.name} get events`,
       );
     },
     { what: `the pod of the Job ${name}`, seconds: Infinity },
@@ -366,10 +368,9 @@ export async function runStep(app: Application, step: JobStep): Promise<readonly
       const fix = isAdoptable
         ? toContinue
         : `when '${kubectl} get job ${name}' shows that it has ended, repeat the command`;
-      throw new JobGoesOnError(
-        `${app.name}: ${step.title}: ${messageOf(error)}\n${state}. Fix: ${fix}`,
-        { cause: error },
-      );
+      throw new JobGoesOnError(`${app.name}: ${step.title}: ${messageOf(error)}\n${state}`, fix, {
+        cause: error,
+      });
     });
   if (step.script !== undefined || result instanceof StartError) await app.removeJob(name);
   if (result instanceof Error) throw result;

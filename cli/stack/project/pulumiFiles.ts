@@ -19,11 +19,11 @@ export const stackFileOf = (directory: string, stack: string): string =>
 export function projectName(directory: string): string {
   const file = path.join(directory, projectFile(directory));
   if (!existsSync(file)) {
-    throw new BackupError(`${file}: does not exist. Fix: run the command in the project directory`);
+    throw new BackupError(`${file}: does not exist`, "run the command in the project directory");
   }
   const { value, problems } = readYaml(readFileSync(file));
   if (problems.length > 0) throw new BackupError(`${file}: ${problems.join("\n")}`);
   const result = projectSchema.safeParse(value);
-  if (!result.success) throw new BackupError(`${file}: has no name. Fix: add 'name: hybrid'`);
+  if (!result.success) throw new BackupError(`${file}: has no name`, "add 'name: hybrid'");
   return result.data.name;
 }

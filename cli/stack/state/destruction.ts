@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { FixableError } from "../../../config/base/fixableError";
 import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { withNewLine } from "./generation";
@@ -71,8 +72,9 @@ export function withDestruction(
 /** The state no longer has the content of the cluster, so a deployment would bootstrap nodes that still run. */
 export function refuseDuringDestruction(state: ExportedState, stack: string): void {
   if (destructionIn(state) === undefined) return;
-  throw new Error(
-    `${stack}: its destruction has not ended. Nothing was deployed. Fix: hybrid destroy --stack ${stack}. ` +
+  throw new FixableError(
+    `${stack}: its destruction has not ended. Nothing was deployed`,
+    `hybrid destroy --stack ${stack}. ` +
       "To keep the cluster instead: docs/runbooks/leave.md#after-an-interruption",
   );
 }

@@ -1,5 +1,7 @@
+import { FixableError } from "../../../config/base/fixableError";
+
 /** The recovery failed. The message contains the reason and the fix. */
-export class RecoveryError extends Error {}
+export class RecoveryError extends FixableError {}
 
 /** The JSON document in the output of a command. Warnings can precede or follow it. */
 export function jsonOf(output: string): unknown {

@@ -62,7 +62,8 @@ async function removeLock(
   const holders = holdersIn(message);
   if (holders.length === 0 || !holders.every((holder) => isDead(holder))) {
     throw new RecoveryError(
-      "the stack is locked by a run that may still be active. Fix: make sure that no deployment is running, " +
+      "the stack is locked by a run that may still be active",
+      "make sure that no deployment is running, " +
         `run 'pulumi cancel', then this command again. The engine's message:\n${message.trim()}`,
     );
   }

@@ -5,6 +5,7 @@ import {
   claimPath,
   listGroupsScript,
 } from "../../../../components/backup/claims/podScripts";
+import { FixableError } from "../../../../config/base/fixableError";
 import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
 import {
   type Json,
@@ -117,8 +118,9 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     const claim = await context.cluster.find(path);
     if (claim !== undefined) return claim;
     const size = /^[\w.]+$/.exec(valueIn(await newestTags(log), "size") ?? "")?.[0];
-    throw new Error(
-      `${namespace}: the claim ${name} does not exist. Fix: create it again${size ? `, with ${size}` : ""}`,
+    throw new FixableError(
+      `${namespace}: the claim ${name} does not exist`,
+      `create it again${size ? `, with ${size}` : ""}`,
     );
   }
 

@@ -5,6 +5,7 @@ import {
   databaseVerifyScript,
   dumpPath,
 } from "../../../../components/backup/claims/podScripts";
+import { FixableError } from "../../../../config/base/fixableError";
 import { databaseLabel } from "../../../../config/model/cluster/claimBackups";
 import { objectsAt, textAt } from "../../../../config/base/json";
 import { runStep, type JobStep } from "../../../stack/cluster/job";
@@ -30,8 +31,9 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
       .flatMap((pod) => objectsAt(pod, "spec", "containers"))
       .find((container) => container["name"] === "postgres");
     if (instance === undefined) {
-      throw new Error(
-        `${namespace}: no instance of ${name} runs. Fix: create the database again, or see: kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
+      throw new FixableError(
+        `${namespace}: no instance of ${name} runs`,
+        `create the database again, or see: kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
       );
     }
     const template = jobs.template(databasePod(found, textAt(instance, "image")));

@@ -1,5 +1,6 @@
 import { nightlyCommand } from "../../../../components/backup/claims/nightlyScript";
 import { claimClientName } from "../../../../components/backup/claims/pods";
+import { FixableError } from "../../../../config/base/fixableError";
 import { claimsJobName } from "../../../../config/model/cluster/claimBackups";
 import { backupNamespace } from "../../../../config/model/backups/server";
 import { type Json, type JsonObject, mergeJson } from "../../../../config/base/json";
@@ -69,8 +70,9 @@ export class ClaimJobs {
     const path = app.path("batch", `cronjobs/${claimsJobName(this.found.site)}`);
     const template = await app.cluster.find(path);
     if (template === undefined) {
-      throw new Error(
-        `${nameOf(this.namespace)}: its site has no job for backups yet. Fix: hybrid up`,
+      throw new FixableError(
+        `${nameOf(this.namespace)}: its site has no job for backups yet`,
+        "hybrid up",
       );
     }
     // With a script of its own, the Job stays out of the CronJob's history: its result is that of one claim.

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { momentOf, nearestBackup, regularOf, selectBackup } from "../../../backups/data/selection";
 import {
@@ -68,13 +69,14 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
       all.find(({ name }) => name === volume) ?? all.find(({ name }) => name === undefined);
     if (found !== undefined) return [found];
     const fix = all.length > 0 ? `choose from ${all.map(wordOf).join(", ")}` : "omit it";
-    throw new UsageError(`--volume: expected a volume with a backup, got '${volume}'. Fix: ${fix}`);
+    throw new UsageError(`--volume: expected a volume with a backup, got '${volume}'`, fix);
   }
   const words = [...new Set(holders.flatMap((one) => [one.kind, exactWord(one, holders)]))];
   const other = only.find((word) => !holders.flatMap(wordsOf).includes(word));
   if (other !== undefined) {
     throw new UsageError(
-      `--only: expected a part with a backup, got '${other}'. Fix: choose from ${words.join(", ")}`,
+      `--only: expected a part with a backup, got '${other}'`,
+      `choose from ${words.join(", ")}`,
     );
   }
   if (only.length === 0) return undefined;
@@ -87,7 +89,10 @@ const atMoment = (time: string): Backup => ({ id: time, time });
 export async function shownBackup(holder: Holder, at: string, log: Log) {
   const backups = await holder.list(log);
   if (backups.length === 0) {
-    throw new Error(`${titleOf(holder)}: has no backup yet. Fix: hybrid backup ${holder.owner}`);
+    throw new FixableError(
+      `${titleOf(holder)}: has no backup yet`,
+      `hybrid backup ${holder.owner}`,
+    );
   }
   const backup = selectBackup(backups, at);
   log(backupTable([backup]));
@@ -115,7 +120,7 @@ async function firstBackup(holder: Holder, at: string, log: Log): Promise<Backup
   const moment = momentOf(at);
   if (holder.isContinuous && moment !== undefined) {
     if (moment.getTime() <= Date.now()) return atMoment(moment.toISOString());
-    throw new UsageError(`--at: expected a time in the past, got '${at}'. Fix: check the zone`);
+    throw new UsageError(`--at: expected a time in the past, got '${at}'`, "check the zone");
   }
   const { backup, backups } = await shownBackup(holder, at, log);
   warnIfIncomplete(holder, backup, backups, log);
@@ -153,8 +158,9 @@ export async function choose(
     ![wish.volume, ...wish.only].some((word) => word?.replace("volumes/", "") === name);
   const [single] = holders;
   if (single && holders.every(isLeft)) {
-    throw new Error(
-      `${single.owner}: has only the shared directories, which other applications can use too. Fix: to restore the whole share, give --volume ${shellWord(single.name ?? "")}`,
+    throw new FixableError(
+      `${single.owner}: has only the shared directories, which other applications can use too`,
+      `to restore the whole share, give --volume ${shellWord(single.name ?? "")}`,
     );
   }
   const shares = holders.filter(isLeft);
@@ -169,8 +175,9 @@ export async function choose(
   const [first] = candidates;
   if (first === undefined) {
     const owner = all[0]?.owner ?? "";
-    throw new Error(
-      `${owner}: has no volume backup. Fix: for its ${all.map(partOf).join(" and ")}, run: hybrid app restore ${owner} --all`,
+    throw new FixableError(
+      `${owner}: has no volume backup`,
+      `for its ${all.map(partOf).join(" and ")}, run: hybrid app restore ${owner} --all`,
     );
   }
   const anchor = await firstBackup(first, wish.at, log);
@@ -188,7 +195,7 @@ export async function choose(
     const backup = await backupOf(holder);
     if (backup === undefined) {
       const lack = `${titleOf(holder)}: has no backup yet`;
-      if (wanted) throw new Error(`${lack}. Fix: name the other parts with --only`);
+      if (wanted) throw new FixableError(lack, "name the other parts with --only");
       log(`${lack}, and stays as it is`);
       continue;
     }

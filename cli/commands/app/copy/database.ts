@@ -3,6 +3,7 @@ import { createReadStream, existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { FixableError } from "../../../../config/base/fixableError";
 import { messageOf } from "../../../../config/base/messageOf";
 import { formatValue } from "../../../../config/problems/problem";
 import { inPrimary } from "../../../../features/postgres/backups";
@@ -46,7 +47,8 @@ export function dumpOf({ terminal }: StackContext, source: string): () => Chunks
     return () => createReadStream(file);
   }
   throw new UsageError(
-    `<source>: expected a file of pg_dump, got ${formatValue(source)}. Fix: name the output of 'pg_dump --format=custom <database>', or - for standard input`,
+    `<source>: expected a file of pg_dump, got ${formatValue(source)}`,
+    "name the output of 'pg_dump --format=custom <database>', or - for standard input",
   );
 }
 
@@ -71,8 +73,9 @@ async function* unzipped(chunks: Chunks): Chunks {
     for await (const chunk of Readable.from(chunks).compose<Readable>(createGunzip()))
       yield chunk as Buffer;
   } catch (error) {
-    throw new Error(
-      `<source>: cannot be decompressed: ${messageOf(error)}; nothing was loaded. Fix: write the dump again`,
+    throw new FixableError(
+      `<source>: cannot be decompressed: ${messageOf(error)}; nothing was loaded`,
+      "write the dump again",
       { cause: error },
     );
   }
@@ -125,8 +128,9 @@ export async function loadDump(
   if (existing.length > 0) {
     if (undo) progress.say(`The present tables are saved. To return to them: ${undo}`);
     const empty = inPrimary(cluster, "psql", "-d", name, "-c", `'DROP OWNED BY ${name}'`).join(" ");
-    throw new Error(
-      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}. Fix: if their data can be lost, deploy the application with 'stopped: true', and delete them with: kubectl ${empty}`,
+    throw new FixableError(
+      `${app.name}: expected an empty database, got tables such as ${printable(existing.join(", "))}`,
+      `if their data can be lost, deploy the application with 'stopped: true', and delete them with: kubectl ${empty}`,
     );
   }
   const inCluster = (fix: (reason: string) => string, ...command: readonly string[]) =>
@@ -173,8 +177,9 @@ export async function loadDump(
     .phase("loading", () => confirmedOutput(context, loader, script()))
     .catch((error: unknown) => {
       if (!(error instanceof BrokenStreamError)) throw error;
-      throw new Error(
-        `${app.name}: the connection ended before the end of the dump (${error.message}), so the database has all of it or nothing. Fix: repeat the command, which refuses a database with tables`,
+      throw new FixableError(
+        `${app.name}: the connection ended before the end of the dump (${error.message}), so the database has all of it or nothing`,
+        "repeat the command, which refuses a database with tables",
       );
     });
   progress.say(`${app.name}: loaded the dump into ${name}`);

@@ -47,7 +47,8 @@ async function* linesOf(chunks: Chunks): AsyncIterable<readonly string[]> {
 export async function* asTransaction(dump: Chunks): Chunks {
   const refusal = (got: string, fix: string): UsageError =>
     new UsageError(
-      `<source>: expected a complete dump of one PostgreSQL database, got ${got}; nothing was loaded. Fix: ${fix}`,
+      `<source>: expected a complete dump of one PostgreSQL database, got ${got}; nothing was loaded`,
+      fix,
     );
   let [quote, isData, isSkipping, hasHeader, isComplete] = ["", false, false, false, false];
   let hasTables = false;

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { ApiError } from "../../../../components/kubernetes/connection";
+import { FixableError } from "../../../../config/base/fixableError";
 import {
   copyAnnotation,
   type CopyMark,
@@ -55,8 +56,9 @@ export class CopyLock {
     const former = await this.#change((found) => {
       const isFree = [undefined, this.#run].includes(found?.run);
       if (!isFree && !isForced && (found?.run !== seen?.run || found?.beat !== seen?.beat)) {
-        throw new Error(
-          `${app.name}: a copy into it is running. Fix: wait for its end, or stop it with Ctrl-C`,
+        throw new FixableError(
+          `${app.name}: a copy into it is running`,
+          "wait for its end, or stop it with Ctrl-C",
         );
       }
       if (found?.incomplete !== undefined && !mayContinue(found.incomplete))
@@ -73,8 +75,9 @@ export class CopyLock {
     const beat = ++this.#beats;
     await this.#change((found) => {
       if (found?.run === this.#run) return { ...found, ...more, beat };
-      throw new Error(
-        `${this.app.name}: another command has ended this copy. Fix: if you still need it, repeat it`,
+      throw new FixableError(
+        `${this.app.name}: another command has ended this copy`,
+        "if you still need it, repeat it",
       );
     });
   }

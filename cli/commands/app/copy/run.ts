@@ -19,7 +19,8 @@ function ownerOf(written: string): number {
   const [, id] = /^(\d{1,5})(:\1)?$/.exec(written) ?? [];
   if (id !== undefined) return Number(id);
   throw new UsageError(
-    `--owner: expected the number of a user, got ${formatValue(written)}. Fix: write it as 1000`,
+    `--owner: expected the number of a user, got ${formatValue(written)}`,
+    "write it as 1000",
   );
 }
 

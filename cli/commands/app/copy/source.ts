@@ -11,7 +11,8 @@ const tar = (directory: string) =>
 /** A disk that is not mounted leaves only its mount point. */
 export const emptySource = (source: string): UsageError =>
   new UsageError(
-    `<source>: expected a directory with files, got ${formatValue(source)}, which has none. Nothing has changed. Fix: correct the path, or mount its disk`,
+    `<source>: expected a directory with files, got ${formatValue(source)}, which has none. Nothing has changed`,
+    "correct the path, or mount its disk",
   );
 
 function mayHaveFiles(directory: string): boolean {
@@ -47,6 +48,7 @@ export function archiverOf(source: string): PipedProgram {
     ? "unpack an archive first; for a dump, add --database"
     : "correct the path";
   throw new UsageError(
-    `<source>: expected a directory or host:directory, got ${formatValue(source)}. Fix: ${fix}`,
+    `<source>: expected a directory or host:directory, got ${formatValue(source)}`,
+    fix,
   );
 }

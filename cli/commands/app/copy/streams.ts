@@ -1,5 +1,6 @@
 import { PassThrough, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { FixableError } from "../../../../config/base/fixableError";
 import { printableLines } from "../../../base/terminal/printable";
 import type { Progress } from "../../../base/terminal/progress";
 import type { StackContext } from "../../../stack/context";
@@ -12,7 +13,7 @@ export type Chunks = AsyncIterable<Buffer>;
 export type PipeContext = Pick<StackContext, "run" | "interruption">;
 
 /** The connection to a pod has ended before its command has confirmed its end. */
-export class BrokenStreamError extends Error {}
+export class BrokenStreamError extends FixableError {}
 
 export interface PipedProgram {
   readonly command: readonly [string, ...string[]];

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { images } from "../../../../catalog/images";
 import { isReady } from "../../../../components/kubernetes/readiness";
+import { FixableError } from "../../../../config/base/fixableError";
 import { undoCopyCommand, unfinishedJob } from "../../../../config/deployed/apps/copyMark";
 import {
   type Json,
@@ -106,7 +107,8 @@ export function copyTargetOf(
         ? "add 'volumes' to its entry, and run 'hybrid up'"
         : `choose from ${paths.join(", ")}`;
     throw new UsageError(
-      `--volume: expected a volume of ${app.name}, got ${formatValue(volume)}. Fix: ${fix}`,
+      `--volume: expected a volume of ${app.name}, got ${formatValue(volume)}`,
+      fix,
     );
   }
   const users = containers
@@ -171,7 +173,7 @@ async function startPod(
     const obstacle = printable(containersIn(pod).map(containerObstacle).join(""));
     progress.status(obstacle);
     if (phaseOf(pod) !== "Failed") return new NotYet(obstacle);
-    throw new Error(`${name}: the pod of the copy does not start: ${obstacle}. Fix: ${fix}`);
+    throw new FixableError(`${name}: the pod of the copy does not start: ${obstacle}`, fix);
   };
   await wait.until(look, {
     what: `the pod of the copy into ${name}`,
@@ -199,7 +201,8 @@ export async function copyIntoVolume(
   const allowsRoot = valueAt(podSpecOf(app.workload), "securityContext", "runAsNonRoot") !== true;
   if (owner === 0 && !allowsRoot) {
     throw new UsageError(
-      `--owner: expected a user other than root for ${app.name}, got 0. Fix: omit it`,
+      `--owner: expected a user other than root for ${app.name}, got 0`,
+      "omit it",
     );
   }
   const writer = allowsRoot ? 0 : (owner ?? user);
@@ -238,8 +241,9 @@ export async function copyIntoVolume(
     const existing = isChecked ? "" : await inPod(listScript, "repeat the command");
     if (existing !== "") {
       const names = printable(existing.replaceAll(/^\.\//gm, "").replaceAll("\n", ", "));
-      throw new Error(
-        `${app.name}: expected an empty volume, got files such as ${names}. Fix: add --replace, which deletes them`,
+      throw new FixableError(
+        `${app.name}: expected an empty volume, got files such as ${names}`,
+        "add --replace, which deletes them",
       );
     }
     isChecked = true;
@@ -282,7 +286,8 @@ export async function copyIntoVolume(
   try {
     if (isShare(claim) && isIntact && options.replace && !options.skipBackup) {
       throw new UsageError(
-        "--replace: would delete files of a share, which this command does not save. Fix: add --skip-backup. They are then gone for good, unless the share has a backup",
+        "--replace: would delete files of a share, which this command does not save",
+        "add --skip-backup. They are then gone for good, unless the share has a backup",
       );
     }
     await lock.removePods();

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import { featureFile } from "../../../../config/model/features/featureFile";
 import { messageOf } from "../../../../config/base/messageOf";
 import { features } from "../../../../features";
@@ -58,7 +59,7 @@ export async function purge(context: PurgeContext, options: PurgeOptions): Promi
       await progress.phase(`deleting the ${leftover.what}`, leftover.delete);
     } catch (error) {
       const cause = interruption.aborted ? "interrupted" : `${leftover.what}: ${messageOf(error)}`;
-      throw new Error(`${cause}. Fix: '${again}' deletes the rest`, { cause: error });
+      throw new FixableError(cause, `'${again}' deletes the rest`, { cause: error });
     }
   }
   if (unchecked.length > 0) {

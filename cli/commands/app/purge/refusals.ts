@@ -19,9 +19,7 @@ import { namesIn } from "../../../stack/stackEntries";
 /* Only what a removed application has left may be deleted. Each function throws a UsageError otherwise. */
 
 const refusal = (name: string, what: string, fix: string): UsageError =>
-  new UsageError(
-    `<name>: expected a removed application, got ${formatValue(name)}, ${what}. Fix: ${fix}`,
-  );
+  new UsageError(`<name>: expected a removed application, got ${formatValue(name)}, ${what}`, fix);
 
 const otherName = "give the name that the application had in hybrid:apps";
 
@@ -71,7 +69,8 @@ export function requireAbsentFromState(name: string, state: ExportedState, stack
   }
   if (pendingOperations(state).length > 0) {
     throw new UsageError(
-      `${stack}: a deployment is running or was interrupted. Fix: wait for its end, or run 'hybrid recover --stack ${stack}'`,
+      `${stack}: a deployment is running or was interrupted`,
+      `wait for its end, or run 'hybrid recover --stack ${stack}'`,
     );
   }
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { FixableError } from "../../../../config/base/fixableError";
 import { imagesIn } from "../../../../config/deployed/apps/images";
 import { imageVersion } from "../../../../config/model/images/version";
 import { messageOf } from "../../../../config/base/messageOf";
@@ -39,15 +40,16 @@ function write(
 ) {
   const name = `Pulumi.${stack}.yaml`;
   if (readStackFile(directory, stack) !== text)
-    throw new Error(`${name}: changed during this run. Fix: run the command again`);
+    throw new FixableError(`${name}: changed during this run`, "run the command again");
   const edited = withValues(
     text,
     updates.map((update) => [keysOf(update.pin), valueOf(update)]),
   );
   if (edited === undefined) {
     const edits = updates.map((one) => `hybrid:${one.pin.path} to "${valueOf(one)}"`).join(", ");
-    throw new Error(
-      `${name}: expected plain entries in hybrid:apps, got an anchor that others share, or JSON in a text. Nothing was changed. Fix: set ${edits}, and run 'hybrid up'`,
+    throw new FixableError(
+      `${name}: expected plain entries in hybrid:apps, got an anchor that others share, or JSON in a text. Nothing was changed`,
+      `set ${edits}, and run 'hybrid up'`,
     );
   }
   const file = path.join(directory, name);
@@ -75,7 +77,7 @@ function write(
 export async function run(invocation: UpInvocation): Promise<number> {
   const { args, directory, stack, state, progress } = invocation;
   if (stack === labStack)
-    throw new UsageError("--stack: the lab has a copy of a stack file. Fix: name that stack");
+    throw new UsageError("--stack: the lab has a copy of a stack file", "name that stack");
   const text = readStackFile(directory, stack);
   const { apps } = invocation.settings;
   const deployed = imagesIn((await state.overview()).deployment.resources);

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import { objectsAt, textAt } from "../../../../config/base/json";
 import { messageOf } from "../../../../config/base/messageOf";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
@@ -29,7 +30,8 @@ export async function compareWithLive(
   const isOfRun = ({ time }: Backup): boolean =>
     Date.parse(time) >= Date.parse(start) - skewMilliseconds;
   if (!hasSucceeded || isOfRun(tested) || (await list(log)).some(isOfRun)) return undefined;
-  throw new Error(
-    `expected the backup that the cluster has taken at ${timeText(start)}, got that of ${timeText(tested.time)}. Fix: find out what deletes files in the bucket, and run: hybrid backup ${owner}`,
+  throw new FixableError(
+    `expected the backup that the cluster has taken at ${timeText(start)}, got that of ${timeText(tested.time)}`,
+    `find out what deletes files in the bucket, and run: hybrid backup ${owner}`,
   );
 }

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import { inventoryOf } from "../../../../config/model/backups/inventory";
 import type { Backup, Holder } from "../../../backups/data/holder";
 import { timeText } from "../../../backups/data/text";
@@ -107,8 +108,9 @@ function backupsOf(
     const due = users
       .filter(({ name, parts }) => name === holder.owner || parts.some(({ backup }) => backup?.gap))
       .flatMap(({ name, exportsOf = [] }) => [name, ...exportsOf]);
-    throw new Error(
-      `a restore ends at ${timeText(broken.time)}, because ${broken.gap}. Fix: hybrid backup ${[...new Set([holder.owner, ...due])].join(" ")}`,
+    throw new FixableError(
+      `a restore ends at ${timeText(broken.time)}, because ${broken.gap}`,
+      `hybrid backup ${[...new Set([holder.owner, ...due])].join(" ")}`,
     );
   }
   return [...new Set([...copies, store.backup, store.end ?? store.backup].map(({ time }) => time))]
@@ -125,8 +127,9 @@ export const asPlanned = (plan: TestPlan, holder: Holder, owners: readonly strin
     const all = await holder.list(log);
     // Several claims can have a backup of one export, and the plan takes one of them.
     if (all.length === 0 || holder.isOptedOut || holder.isExport) return all;
-    throw new Error(
-      `it has a backup, which a restore would not use. Fix: hybrid backup ${holder.owner} objects`,
+    throw new FixableError(
+      "it has a backup, which a restore would not use",
+      `hybrid backup ${holder.owner} objects`,
     );
   },
   test: async (backup, log) => {

@@ -1,4 +1,5 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
+import { FixableError } from "../../../../config/base/fixableError";
 import { type JsonObject, textAt } from "../../../../config/base/json";
 import { proxmoxHosts } from "../../../../config/model/nodes/proxmoxHosts";
 import { topologyOf } from "../../../../config/model/nodes/topology";
@@ -72,13 +73,15 @@ export async function requireRoom(context: Context, needs: TestNeeds): Promise<r
   const disk = `${sizeText(needs.sizeBytes)} on ${needs.storageClass || "the system disks"}`;
   const fits = await hasMemory(context, needs).catch(() => undefined);
   if (fits === false)
-    throw new Error(
-      `the test needs ${memory}, which no node has free. Fix: stop an application during the test, or enlarge a node`,
+    throw new FixableError(
+      `the test needs ${memory}, which no node has free`,
+      "stop an application during the test, or enlarge a node",
     );
   const free = await freeBytes(context, needs).catch(() => []);
   if (Math.min(...free) < needs.sizeBytes)
-    throw new Error(
-      `the test needs ${disk}, got ${sizeText(Math.max(0, Math.min(...free)))} above a reserve of ${100 * reserve} %. Fix: free or add space there`,
+    throw new FixableError(
+      `the test needs ${disk}, got ${sizeText(Math.max(0, Math.min(...free)))} above a reserve of ${100 * reserve} %`,
+      "free or add space there",
     );
   return [...(fits ? [] : [memory]), ...(free.length > 0 ? [] : [disk])];
 }

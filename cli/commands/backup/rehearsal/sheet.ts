@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import { messageOf } from "../../../../config/base/messageOf";
 import { parseState } from "../../../../config/base/pulumi/state";
 import type { Holder } from "../../../backups/data/holder";
@@ -31,13 +32,15 @@ export async function sheetTest(context: StackContext): Promise<Partial<Holder> 
       ).catch((error: unknown) => {
         context.interruption.throwIfAborted();
         // The fixes of a restore do not apply to a cluster that runs.
-        throw new Error(
-          `${source}: ${messageOf(error).replace(/\.?\s+(Fix\b|To restore |Nothing was changed)[^]*/, "")}. Fix: if the key is revoked, set hybrid:backupAccessKeyId and hybrid:backupSecretKey, and run 'hybrid up'. Then: hybrid backup state && hybrid sheet --save`,
+        throw new FixableError(
+          `${source}: ${messageOf(error).replace(/\.?\s+(Fix\b|To restore |Nothing was changed)[^]*/, "")}`,
+          "if the key is revoked, set hybrid:backupAccessKeyId and hybrid:backupSecretKey, and run 'hybrid up'. Then: hybrid backup state && hybrid sheet --save",
         );
       });
       if (typeof live === "number" && generationOf(parseState(state)) < live)
-        throw new Error(
-          `${source}: leads to the backup of ${time.toISOString()}, and the state has had a later one. Fix: hybrid backup state && hybrid sheet --save`,
+        throw new FixableError(
+          `${source}: leads to the backup of ${time.toISOString()}, and the state has had a later one`,
+          "hybrid backup state && hybrid sheet --save",
         );
       return [{ id: "", time: time.toISOString() }];
     },

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import { placeOf } from "../../../../config/model/apps/shares";
 import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
 import type { JsonObject } from "../../../../config/base/json";
@@ -16,8 +17,9 @@ export async function claimNewPlace(
 ): Promise<{ readonly claimName: string; readonly release: () => Promise<void> }> {
   const share = shareAt(context.settings, place);
   if (share === undefined)
-    throw new Error(
-      `${place}: the stack file no longer has this share of the plan. Fix: add it again`,
+    throw new FixableError(
+      `${place}: the stack file no longer has this share of the plan`,
+      "add it again",
     );
   const claimRef = { namespace, name: `${prefix}-${sharedClaimName(share)}` };
   const [volumeName, size] = [`${namespace}-${claimRef.name}`, { storage: "1Gi" }];

@@ -1,5 +1,6 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { isReady } from "../../../../components/kubernetes/readiness";
+import { FixableError } from "../../../../config/base/fixableError";
 import { type Json, textAt } from "../../../../config/base/json";
 import { messageOf } from "../../../../config/base/messageOf";
 import { claimHolder } from "../../../backups/data/claims/claimHolder";
@@ -176,8 +177,9 @@ export class NamespaceRestore {
     const backup = anchor ? nearestBackup(backups, anchor) : lastUntil(backups, at);
     if (backup !== undefined || (holder.kind === "bucket" && holder.name && backups.length === 0))
       return backup;
-    throw new Error(
-      `${titleOf(holder)}: expected the backup of ${timeText(part.time)}, got none. Fix: check the bucket, or restore another: hybrid app restore ${holder.owner} --at <id> --replace --all`,
+    throw new FixableError(
+      `${titleOf(holder)}: expected the backup of ${timeText(part.time)}, got none`,
+      `check the bucket, or restore another: hybrid app restore ${holder.owner} --at <id> --replace --all`,
     );
   }
 
@@ -195,8 +197,9 @@ export class NamespaceRestore {
     // The former disk may have returned, and is not written.
     if (share && share.filesystem === missingDisk) {
       const node = context.settings.nodes.find((one) => one.name === share.node);
-      throw new Error(
-        `${partTitle(part)}: has no new disk yet. Fix: connect one, and run 'hybrid node add ${node?.site === "home" ? node.address : "<address>"}'. If the former disk is back, skip ${owner}`,
+      throw new FixableError(
+        `${partTitle(part)}: has no new disk yet`,
+        `connect one, and run 'hybrid node add ${node?.site === "home" ? node.address : "<address>"}'. If the former disk is back, skip ${owner}`,
       );
     }
     if (part.moved) {
@@ -219,7 +222,7 @@ export class NamespaceRestore {
         const wanted = { name, at: this.record.recovery.at };
         const holders = await bucketsOf(context.settings)?.holders(context, owner, wanted, log);
         if (holders) return holders.map((holder) => ({ holder }));
-        throw new Error(`${owner}: has no bucket in the stack file. Fix: give it one again`);
+        throw new FixableError(`${owner}: has no bucket in the stack file`, "give it one again");
       }
       case "database": {
         const searches = searchesOf(context.settings).filter(({ what }) => what === "databases");
@@ -241,8 +244,9 @@ export class NamespaceRestore {
       `/apis/batch/v1/namespaces/${name}/cronjobs/restore`,
     );
     if (template === undefined) {
-      throw new Error(
-        `${name}: the program has not created its job 'restore'. Fix: correct the other failures first`,
+      throw new FixableError(
+        `${name}: the program has not created its job 'restore'`,
+        "correct the other failures first",
       );
     }
     const lost = recovery.claims.map(({ object }) => qualifiedName(object));
@@ -250,8 +254,9 @@ export class NamespaceRestore {
     const volumes = planned ?? all.filter((claim) => lost.includes(`${name}/${claim}`));
     const dropped = volumes.filter((claim) => !all.includes(claim));
     if (dropped.length > 0) {
-      throw new Error(
-        `${name}: the plan restores ${dropped.join(", ")}, but only ${all.join(", ")} can be written. Fix: undo the change of its 'volumes' or 'skipBackup'`,
+      throw new FixableError(
+        `${name}: the plan restores ${dropped.join(", ")}, but only ${all.join(", ")} can be written`,
+        "undo the change of its 'volumes' or 'skipBackup'",
       );
     }
     // A plan that knows none of the claims restores all volumes.

@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import { messageOf } from "../../../../config/base/messageOf";
 import { forEachHolder, type Task } from "../../../backups/data/each";
 import type { Log } from "../../../backups/data/holder";
@@ -258,8 +259,9 @@ class DataRestore {
     this.#parked.delete(waiting);
     const missing = record.stores.find((store) => waiting.stores.includes(store.name));
     if (missing !== undefined) {
-      throw new Error(
-        `${name}: needs ${missing.title}. Fix: restore or skip ${missing.name} first`,
+      throw new FixableError(
+        `${name}: needs ${missing.title}`,
+        `restore or skip ${missing.name} first`,
       );
     }
     // The claims of a removed application stay in the cluster.
@@ -289,8 +291,9 @@ class DataRestore {
     if (!isSkipped && awaited.length > 0) {
       const failed = awaited.find((one) => this.#isStopped(one));
       if (failed === undefined) return void this.#parked.add(waiting);
-      throw new Error(
-        `${name}: needs the shared directories. Fix: restore or skip ${failed} first`,
+      throw new FixableError(
+        `${name}: needs the shared directories`,
+        `restore or skip ${failed} first`,
       );
     }
     await this.#compare();
@@ -370,7 +373,7 @@ export async function restoreData(
 ): Promise<DataResult> {
   const record = await RestoreRecord.read(context.cluster);
   if (record?.has(steps.claims) !== true) {
-    throw new Error("the cluster has no record of this restore. Fix: run the command again");
+    throw new FixableError("the cluster has no record of this restore", "run the command again");
   }
   return new DataRestore(context, deployer, record, options).run();
 }

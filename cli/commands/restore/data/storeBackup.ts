@@ -1,3 +1,4 @@
+import { FixableError } from "../../../../config/base/fixableError";
 import type { Backup } from "../../../backups/data/holder";
 import { secondsText, timeText } from "../../../backups/data/text";
 import { lastUntil } from "../../../backups/loss/files";
@@ -32,7 +33,7 @@ export async function currentBackup(
   const all = await store.list(context, { until, baseUntil: record.recovery.at });
   const backup = store.isContinuous ? all[0] : (lastUntil(all, planned.time) ?? planned);
   if (backup === undefined)
-    throw new Error(`${name}: has no base backup any more. Fix: put one back into the bucket`);
+    throw new FixableError(`${name}: has no base backup any more`, "put one back into the bucket");
   const { id, time, gap } = backup;
   if (id === planned.id || (time === planned.time && gap === undefined))
     return { store, backup, notes: [] };

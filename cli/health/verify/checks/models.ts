@@ -1,6 +1,7 @@
 import * as names from "../../../../components/inference/names";
 import { keyDirectories, minKeyLength } from "../../../../components/inference/proxy/keyScript";
 import { directories } from "../../../../components/inference/proxyFiles";
+import { FixableError } from "../../../../config/base/fixableError";
 import { type Json, numberAt, objectsAt, textAt } from "../../../../config/base/json";
 import { type Finding, ok } from "../../checks/check";
 import { safeMessage } from "../../pods/podText";
@@ -16,7 +17,7 @@ port=${names.proxyPort}; [ -n "$key" ] || { port=${names.modelServerPort}; echo 
 client='curl -sS --fail-with-body' data=-d; command -v curl >/dev/null || client='wget -qO-' data=--post-data
 $client --header "x-api-key: $key" \${2:+$data "$2"} "http://127.0.0.1:$port/api/$1"`;
 
-class RequestError extends Error {}
+class RequestError extends FixableError {}
 
 async function askModel({
   sandbox,

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { FixableError } from "../../../../../config/base/fixableError";
 import { type Json, objectAt, objectsAt, textAt } from "../../../../../config/base/json";
 import { NotYet } from "../../../../base/wait";
 import type { Application } from "../../../../stack/cluster/application";
@@ -99,8 +100,9 @@ export async function withReader(
     });
   } catch (error) {
     if (!(error instanceof BrokenStreamError)) throw error;
-    throw new Error(
-      `${app.name}: the connection has broken: ${error.message}\nNothing was saved. Fix: repeat the command`,
+    throw new FixableError(
+      `${app.name}: the connection has broken: ${error.message}\nNothing was saved`,
+      "repeat the command",
       { cause: error },
     );
   } finally {

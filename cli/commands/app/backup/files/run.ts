@@ -1,5 +1,6 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import path, { posix } from "node:path";
+import { FixableError } from "../../../../../config/base/fixableError";
 import { formatValue } from "../../../../../config/problems/problem";
 import type { FoundHolders } from "../../../../backups/data/searches";
 import { timeText } from "../../../../backups/data/text";
@@ -28,7 +29,8 @@ type FileInvocation = Invocation<AppRestoreOptions>;
 function refuseOtherOptions({ list, download, to, all, only, replace }: AppRestoreOptions): void {
   if ((download === undefined) !== (to === undefined))
     throw new UsageError(
-      "--download, --to: need each other. Fix: give both, such as --download /data/a.txt --to .",
+      "--download, --to: need each other",
+      "give both, such as --download /data/a.txt --to .",
     );
   refuseSeveral({ list, download, all, only: only[0], replace });
 }
@@ -36,7 +38,8 @@ function refuseOtherOptions({ list, download, to, all, only, replace }: AppResto
 function refuseTaken(target: string): void {
   if (isTaken(target))
     throw new UsageError(
-      `${target}: exists, and is not overwritten. Fix: name another place with --to`,
+      `${target}: exists, and is not overwritten`,
+      "name another place with --to",
     );
 }
 
@@ -47,7 +50,8 @@ function targetOf(to: string, name: string): string {
   refuseTaken(target);
   if ((!isFolder && to.endsWith("/")) || !existsSync(path.dirname(target)))
     throw new UsageError(
-      `--to: expected a place in a folder that exists, got ${formatValue(to)}. Fix: create the folder`,
+      `--to: expected a place in a folder that exists, got ${formatValue(to)}`,
+      "create the folder",
     );
   return target;
 }
@@ -81,7 +85,8 @@ async function sourceOf(
         ? `choose from ${claims.map((one) => one.name).join(", ")}`
         : "omit it: the path selects a volume of an application";
     throw new UsageError(
-      `--volume: expected a claim with a backup, got ${formatValue(volume)}. Fix: ${fix}`,
+      `--volume: expected a claim with a backup, got ${formatValue(volume)}`,
+      fix,
     );
   }
   throw new Error(
@@ -127,8 +132,9 @@ async function download(
   await progress.phase("downloading", () =>
     withTemporaryFolder("download", write, path.dirname(target)).catch((error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
-      throw new Error(
-        `--to: expected room for ${sizeText(total)}, got a full disk at ${formatValue(target)}. Nothing was saved. Fix: choose another disk`,
+      throw new FixableError(
+        `--to: expected room for ${sizeText(total)}, got a full disk at ${formatValue(target)}. Nothing was saved`,
+        "choose another disk",
         { cause: error },
       );
     }),
@@ -154,7 +160,8 @@ export async function readFiles(
   );
   if (!volumes.some((one) => isWithin(wanted, one.path) || isWithin(one.path, wanted))) {
     throw new UsageError(
-      `${wanted}: is in no volume with a backup. Fix: name a path in ${volumes.map((one) => one.path).join(" or ")}`,
+      `${wanted}: is in no volume with a backup`,
+      `name a path in ${volumes.map((one) => one.path).join(" or ")}`,
     );
   }
   const { backup } = await shownBackup(holder, options.at ?? "latest", app.log);

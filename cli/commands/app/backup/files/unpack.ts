@@ -2,14 +2,16 @@ import { createWriteStream, mkdirSync, symlinkSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { pipeline } from "node:stream/promises";
 import { type ReadEntry, UnpackSync } from "tar";
+import { FixableError } from "../../../../../config/base/fixableError";
 import { isTaken } from "../../../../base/files/newFile";
 import { printable } from "../../../../base/terminal/printable";
 import type { Chunks } from "../../copy/streams";
 import type { SnapshotEntry } from "./tree";
 
 const unusable = (name: string): Error =>
-  new Error(
-    `${printable(name)}: the name leaves the folder, or occurs twice on this file system. Nothing was saved. Fix: download a path without it`,
+  new FixableError(
+    `${printable(name)}: the name leaves the folder, or occurs twice on this file system. Nothing was saved`,
+    "download a path without it",
   );
 
 /** Writes output of `restic dump` into a new folder. An application can put any name into its backup. */

@@ -1,0 +1,24 @@
+import { messageOf } from "./messageOf";
+
+/** An error that keeps its problem and its fix apart, so that no caller has to parse its message. */
+export class FixableError extends Error {
+  /**
+   * @param problem what is wrong, without a final period
+   * @param fix what to change, or the exact command. Without it, the message is the problem alone
+   */
+  public constructor(
+    public readonly problem: string,
+    public readonly fix?: string,
+    options?: ErrorOptions,
+  ) {
+    super(fix === undefined ? problem : `${problem}. Fix: ${fix}`, options);
+  }
+}
+
+/** What a caught error reports, without its fix. */
+export const problemOf = (error: unknown): string =>
+  error instanceof FixableError ? error.problem : messageOf(error);
+
+/** The fix of a caught error, if it has one. */
+export const fixOf = (error: unknown): string | undefined =>
+  error instanceof FixableError ? error.fix : undefined;
