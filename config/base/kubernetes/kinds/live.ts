@@ -28,3 +28,6 @@ export type CustomObject<Fields> = Live<
 
 /** An object of any kind, of which only the metadata is read. */
 export type KubernetesObject = CustomObject<unknown>;
+
+/** An object of any kind, of which only the metadata and the conditions are read. */
+export type ObjectWithConditions = CustomObject<{ status: { conditions: Condition[] } }>;
