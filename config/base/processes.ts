@@ -3,6 +3,7 @@ import { type ChildProcess, spawn, spawnSync, type StdioOptions } from "node:chi
 import { existsSync } from "node:fs";
 import { constants } from "node:os";
 import { StringDecoder } from "node:string_decoder";
+import { FixableError } from "./fixableError";
 
 export interface SyncOptions {
   readonly cwd?: string | undefined;
@@ -53,13 +54,13 @@ const installation: Readonly<Record<string, string>> = {
   talosctl: "hybrid tools",
 };
 
-export class MissingProgramError extends Error {
-  public readonly fix: string;
+export class MissingProgramError extends FixableError {
+  public override readonly fix: string;
   public readonly program: string;
 
   public constructor(program: string) {
     const fix = installation[program] ?? `install ${program}`;
-    super(`${program} is not installed. Fix: ${fix}`);
+    super(`${program} is not installed`, fix);
     this.fix = fix;
     this.program = program;
   }

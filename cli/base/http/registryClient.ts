@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { FixableError } from "../../../config/base/fixableError";
 import type { ImageName } from "../../../config/model/images/imageName";
 import { bytesUpTo } from "../files/bytesUpTo";
 import { type Challenge, challengesIn } from "./challenge";
@@ -12,7 +13,7 @@ export interface RegistryLogin {
 }
 
 /** The registry has answered with an error. */
-export class RegistryError extends Error {
+export class RegistryError extends FixableError {
   public constructor(
     message: string,
     public readonly status: number,

@@ -5,6 +5,7 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import tls from "node:tls";
 import { SocksProxyAgent } from "socks-proxy-agent";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { redirectLimit, redirectTarget } from "../http/redirect";
 import type { Installation } from "./installation";
@@ -16,7 +17,7 @@ const silentSeconds = 10;
 export const withoutPasswords = (text: string): string => text.replaceAll(/\/\/[^/\s]*@/g, "//");
 
 /** The host or the network failed. */
-export class DownloadError extends Error {
+export class DownloadError extends FixableError {
   public constructor(
     message: string,
     public readonly status?: number,

@@ -1,3 +1,5 @@
+import { FixableError } from "../fixableError";
+
 /** Fixes by a part of the engine's error message. */
 const fixes = (stack: string): Readonly<Record<string, string>> => ({
   PULUMI_ACCESS_TOKEN:
@@ -7,11 +9,11 @@ const fixes = (stack: string): Readonly<Record<string, string>> => ({
   passphrase: "export PULUMI_CONFIG_PASSPHRASE=<passphrase of the stack>",
 });
 
-/** A Pulumi command failed. The message has the command and the whole reason. */
-export class PulumiError extends Error {
+/** A Pulumi command failed. The message has the command and the whole reason, but not the fix: `withFix` adds it. */
+export class PulumiError extends FixableError {
   /** One line, with the end of the reason. */
   public readonly summary: string;
-  public readonly fix: string;
+  public override readonly fix: string;
 
   public constructor(
     public readonly args: readonly string[],
@@ -28,4 +30,4 @@ export class PulumiError extends Error {
 
 /** For `explain` in a command that may run without a login, a stack or its passphrase. */
 export const withFix = (error: PulumiError, fix = error.fix): Error =>
-  new Error(`${error.summary}. Fix: ${fix}`, { cause: error });
+  new FixableError(error.summary, fix, { cause: error });
