@@ -167,6 +167,48 @@ const configRules = configFolders
     ]);
   });
 
+/** The folders and the top files of `components/`. Each may import only those before it, also for types. */
+const componentOrder = `
+  run/ kubernetes/ overrides/ helm/ workloads/ keys/ certificates/ uploads/
+  etcd/ talos/ gate/ machines/
+  gateway/ features/ dns/ vault/ secrets/ inference/ routing/ home/ backup/ platform/ apps/
+  deletions/ guards/
+  cluster/ talosNode.ts members/ hybridCluster.ts
+  services/ vault.ts galeraDns.ts gpuInference.ts app.ts
+  stack/ program.ts`
+  .trim()
+  .split(/\s+/);
+
+/** A pattern for each top file of `components/`, and one for the files of each folder at any depth. */
+const componentFiles = new Set(
+  globSync("**/*.ts", { cwd: path.join(import.meta.dirname, "components") }).map((file) =>
+    file.includes("/") ? `${path.dirname(file)}/*` : file,
+  ),
+);
+
+const componentRules = [...componentFiles].map((files) => {
+  const part = componentOrder.find((name) => files.startsWith(name));
+  if (part === undefined) {
+    throw new Error(
+      `components/${files}: has no place in the order. Fix: add it to 'componentOrder' of oxlint.config.mts`,
+    );
+  }
+  const later = componentOrder
+    .slice(componentOrder.indexOf(part) + 1)
+    .map((name) => name.replace(/\.ts$/, "$"));
+  const depth = files.split("/").length;
+  const toTop = depth === 1 ? "\\./" : `(\\.\\./){${depth - 1}}`;
+  const onlyEarlier: Pattern = {
+    regex: `^${toTop}(${later.join("|")})`,
+    message: `'${part}' may import only what is before it in 'componentOrder' of oxlint.config.mts.`,
+  };
+  return forbidImports(`components/${files}`, [
+    otherFolders("components", depth, arrows.components),
+    { regex: "^(\\.\\./)+components/", message: "Use the shortest path." },
+    ...(later.length > 0 ? [onlyEarlier] : []),
+  ]);
+});
+
 /** The layers of `cli/`. Each may import those before it. The other folders start the commands. */
 const cliLayers = ["base", "stack", "backups", "health", "deploy", "commands"];
 
@@ -325,6 +367,7 @@ export default defineConfig({
     { files: ["**/*.js"], rules: { "typescript/unbound-method": "off" } },
     ...layerRules,
     ...configRules,
+    ...componentRules,
     ...cliRules,
     ...featureRules,
     forbidImports("./{index,api}.ts", [

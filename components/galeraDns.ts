@@ -20,9 +20,9 @@ import {
   joinCluster,
   requireSetting,
   type WithInputs,
-} from "./cluster/inCluster";
-import { installChart } from "./platform/charts";
-import { openDigest } from "./platform/storageSecrets";
+} from "./services/inCluster";
+import { installChart } from "./helm/charts";
+import { openDigest } from "./workloads/configHash";
 
 export interface GaleraDnsArgs extends Dependencies {
   /** A validated stack file with at least one zone. */

@@ -7,7 +7,7 @@ import { ciliumPolicy } from "../config/base/kubernetes/ciliumPolicy";
 import type { Settings } from "../config/sections/settings";
 import { clientSecretIn } from "./features/clientSecret";
 import type { SharedSecret } from "./features/context";
-import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./cluster/inCluster";
+import { type InCluster, joinCluster, requireSetting, type WithInputs } from "./services/inCluster";
 import { createClientSecrets, createLoginSecret } from "./inference/clientSecrets";
 import { createGpuStack } from "./inference/gpuStack";
 import { deploymentSpec, pullSpec } from "./inference/modelServer";
@@ -24,7 +24,7 @@ import {
 import { gatewayEgress, loginEgress, networkPolicies } from "./inference/networkPolicies";
 import { proxyFileTexts } from "./inference/proxyFiles";
 import { routeSpec } from "./inference/route";
-import { operatorObject } from "./platform/operatorObject";
+import { operatorObject } from "./kubernetes/operatorObject";
 import { readsSecretsLabel } from "./secrets/serviceSecret";
 import type { Vault } from "./vault";
 import { ownNameRules } from "../config/base/kubernetes/networkRules";

@@ -7,7 +7,7 @@ import { orRefuse } from "../config/problems/refusal";
 import type { Role, Settings, Site } from "../config/sections/settings";
 import { isValidated } from "../config/settingsInCode";
 import { namespace } from "../config/file/stackKeys";
-import { clusterAccess } from "./cluster/access";
+import { clusterAccess } from "./members/access";
 import {
   type ClusterSecrets,
   completeCluster,
@@ -15,7 +15,7 @@ import {
   type HybridClusterInputs,
   secretsFrom,
 } from "./cluster/defaults";
-import { clusterMembers, type MembersWithWorkers } from "./cluster/members";
+import { clusterMembers, type MembersWithWorkers } from "./members/members";
 import { planZones } from "../config/model/dns/plan";
 import { clusterMtu, type MtuChain } from "../config/model/network/mtuChain";
 import { placementOf } from "../config/model/nodes/placement";
@@ -24,14 +24,14 @@ import { ClusterProvider } from "./kubernetes/clusterProvider";
 import { transformKubernetesResources } from "./kubernetes/transformations";
 import { requireCheckpoints } from "./run/checkpoints";
 import { warnOfOldEngine } from "./run/oldEngine";
-import { PersistentAuth } from "./persistentAuth";
+import { PersistentAuth } from "./cluster/persistentAuth";
 import { CertManager } from "./platform/certManager";
 import { featureCiliumValues } from "./platform/ciliumValues";
 import { ClusterNetwork } from "./platform/clusterNetwork";
 import { ClusterStorage } from "./platform/clusterStorage";
 import { gvisorRuntime } from "./platform/gvisorRuntime";
 import { sharedGateway } from "./platform/sharedGateway";
-import { publishedPorts } from "./cluster/publishedPorts";
+import { publishedPorts } from "./gateway/publishedPorts";
 import { reportPendingSchematics } from "./talos/pendingSchematics";
 
 // A component inherits only the transformations that exist at its creation. One of the owner's components may

@@ -11,7 +11,7 @@ import type {
   VpsNodeSettings,
 } from "../config/sections/settings";
 import { checkedWorkerArgs, type Worker, workerOptions } from "./cluster/addedWorker";
-import { rejectedRebootHook, talosWaitHooks } from "./talos/configurationErrors";
+import { rejectedRebootHook, talosWaitHooks } from "./machines/configurationErrors";
 import { type HetznerMachineArgs, hetznerMachine } from "./machines/hetznerMachine";
 import type { Machine, MachineOptions } from "./machines/machine";
 import { ownMachine, ownMachineHooks } from "./machines/own/ownMachine";

@@ -9,7 +9,7 @@ import {
   literal,
   snapshotHosts,
   volumeDirectory,
-} from "./snapshotScripts";
+} from "../backup/snapshotScripts";
 
 /* Scripts that list, compare and restore an application's volumes, for the restic image, whose shell is BusyBox. */
 
@@ -20,7 +20,7 @@ export {
   saveScript,
   snapshotHosts,
   volumeDirectory,
-} from "./snapshotScripts";
+} from "../backup/snapshotScripts";
 
 /** Prints no JSON if no backup has run yet. The repository also has the other data of the namespace. */
 export const listScript = listSnapshotsScript(

@@ -10,12 +10,12 @@ import { volumeOf } from "../../config/model/backups/volumeOf";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
 import type { App } from "../../config/model/apps/apps";
 import { visibleVariables, withReferenced } from "../../config/model/apps/variables";
-import { copyDirectory, volumeDirectory } from "./snapshotScripts";
+import { copyDirectory, volumeDirectory } from "../backup/snapshotScripts";
 import { environment } from "./container";
 import { copyService, hostVariable, variablesInScript } from "./copyAccess";
 import { escapeDollars } from "./expansion";
 import { appVolumes, filledVolume, volumeMounts } from "./mounts";
-import { pullSecret } from "./names";
+import { pullSecret } from "../workloads/appNames";
 import { volumeName } from "../../config/model/apps/names";
 import { templateStep } from "./templates";
 

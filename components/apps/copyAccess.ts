@@ -6,8 +6,8 @@ import { podsOf, tcp } from "../../config/base/kubernetes/networkRules";
 import { portsOf } from "../../config/model/apps/ports";
 import type { App } from "../../config/model/apps/apps";
 import { backupLabel } from "../backup/names";
-import { operatorObject } from "../platform/operatorObject";
-import { labelsOf } from "./names";
+import { operatorObject } from "../kubernetes/operatorObject";
+import { labelsOf } from "../workloads/appNames";
 
 /* How the pod of a backup reaches the running application, for its consistent copies. */
 

@@ -18,13 +18,13 @@ import type { Settings } from "../../config/sections/settings";
 import { schemaProblems } from "../../config/checks/input/schemaProblems";
 import { exportedResources } from "../../config/base/pulumi/stackState";
 import { valueAt } from "../../config/base/values";
-import { operatorObject } from "../platform/operatorObject";
-import { allDeclared, declarationsOf, withAppsInCode } from "./declarations";
+import { operatorObject } from "../kubernetes/operatorObject";
+import { allDeclared, declarationsOf, withAppsInCode } from "../routing/declarations";
 import { allowedRequests } from "../../config/sections/values/appCalls";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { kourierPolicySpec } from "./knativeService";
 import { lackProblems, lackText } from "./lacks";
-import { callerRule, limitedCallerRules } from "./network";
+import { callerRule, limitedCallerRules } from "./networkPolicy";
 import { registryOutsideStackFile } from "./registry";
 
 type ClusterSettings = Pick<Settings, "apps" | "gateway" | "features">;

@@ -8,7 +8,7 @@ import {
   neededAtHome,
 } from "../../config/model/network/homeAccess";
 import type { Settings } from "../../config/sections/settings";
-import { declarationsOf } from "./declarations";
+import { declarationsOf } from "../routing/declarations";
 
 type ClusterSettings = Pick<Settings, "apps" | "gateway"> & Parameters<typeof homeAccessOf>[0];
 

@@ -6,7 +6,7 @@ import { replacedNode } from "../../config/base/pulumi/replaceRun";
 import type { Settings } from "../../config/sections/settings";
 import { deployedResources, retainedUrns } from "../../config/base/pulumi/stackState";
 import { readsSecretsLabel } from "../secrets/serviceSecret";
-import { allDeclared } from "./declarations";
+import { allDeclared } from "../routing/declarations";
 
 const appNamespace = "hybrid:app:App$kubernetes:core/v1:Namespace::";
 

@@ -10,13 +10,13 @@ import {
   servingApi,
   servingNamespace,
 } from "../../config/model/apps/scaleToZero";
-import { operatorObject } from "../platform/operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 import { type PublicRouteArgs, publicRoute } from "./publicRoute";
 import type { AppConfiguration } from "./configuration";
 import { deploymentOptions, pullSeconds } from "./deployment";
 import { knativePodSpec } from "./knativePod";
-import { labelsOf } from "./names";
-import { namespaced } from "./network";
+import { labelsOf } from "../workloads/appNames";
+import { namespaced } from "../routing/routeRules";
 
 /* An application with `scaleToZero`. Its Service and its route lead to Kourier. */
 

@@ -5,7 +5,7 @@ import { gpuRuntimeName } from "../../config/model/apps/names";
 import type { App } from "../../config/model/apps/apps";
 import { hybridPlacement } from "../../config/model/nodes/placement";
 import { gpuNodeToleration, runtimeClassName } from "../inference/gpuChartValues";
-import { onNodesOf, onWorkloadNodes } from "../platform/placement";
+import { onNodesOf, onWorkloadNodes } from "../workloads/placement";
 
 /** Affinity of the pods of an application. */
 export const affinityOf = (app: App): object =>

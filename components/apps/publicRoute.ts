@@ -4,9 +4,9 @@ import { cleanArguments } from "../../config/sections/values/cleanForm";
 import { dnsName } from "../../config/sections/values/formats";
 import { listenersFor } from "../../config/model/apps/apps";
 import type { Settings } from "../../config/sections/settings";
-import { type RoutePods, declarationsOf } from "./declarations";
-import { type PathBackend, routeSpec } from "./network";
-import { operatorObject } from "../platform/operatorObject";
+import { type RoutePods, declarationsOf } from "../routing/declarations";
+import { type PathBackend, routeSpec } from "../gateway/routeSpec";
+import { operatorObject } from "../kubernetes/operatorObject";
 
 export interface PublicRouteArgs {
   readonly settings: Pick<Settings, "dns" | "gateway">;

@@ -5,8 +5,8 @@ import { registryCaches, registryLogin } from "../../catalog/registry";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { registryOf } from "../../config/model/apps/readyMade";
 import type { Settings } from "../../config/sections/settings";
-import { operatorObject } from "../platform/operatorObject";
-import { labelsOf } from "./names";
+import { operatorObject } from "../kubernetes/operatorObject";
+import { labelsOf } from "../workloads/appNames";
 
 export const registryOutsideStackFile = (): pulumi.RunError =>
   new pulumi.RunError(

@@ -4,7 +4,7 @@ import type { App } from "../../config/model/apps/apps";
 import { type AppSecret, secretsOf } from "../../config/model/apps/secrets";
 import type { Settings } from "../../config/sections/settings";
 import { type LastingSecret, lastingSecret } from "../keys/lastingSecrets";
-import { allDeclared, declarationsOf } from "./declarations";
+import { allDeclared, declarationsOf } from "../routing/declarations";
 import { deployedApps } from "./deployedApps";
 import { programSecret } from "../../config/model/apps/names";
 

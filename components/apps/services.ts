@@ -18,9 +18,9 @@ import { type App, frontPort } from "../../config/model/apps/apps";
 import { isHomeOnly } from "../../config/model/network/homeAccess";
 import { onHomeAddresses } from "../home/proxy";
 import { type PublicRouteArgs, publicRoute } from "./publicRoute";
-import { allDeclared } from "./declarations";
+import { allDeclared } from "../routing/declarations";
 import { homeOf } from "./home";
-import { routesService } from "./names";
+import { routesService } from "../workloads/appNames";
 
 const servicePort = ({ port: targetPort, protocol }: AppPort, port: number) => ({
   name: `${protocol}-${port}`,

@@ -11,14 +11,14 @@ import { withoutEmptyValues } from "../../config/base/kubernetes/emptyValues";
 import type { App } from "../../config/model/apps/apps";
 import { clientPolicy, clientVariables } from "../backup/client";
 import { backupLabel, clientSecret } from "../backup/names";
-import { snapshotJob } from "../platform/snapshotJob";
-import { unprivileged } from "../platform/unprivileged";
+import { snapshotJob } from "../uploads/snapshotJob";
+import { unprivileged } from "../workloads/unprivileged";
 import { affinityOf, chosenNodes } from "./nodes";
 import { runsAs } from "./pod";
 import { manualRestoreScript } from "./backupScripts";
-import { backupScript, volumeDirectory } from "./snapshotScripts";
+import { backupScript, volumeDirectory } from "../backup/snapshotScripts";
 import { copySteps } from "./consistentCopies";
-import { labelsOf } from "./names";
+import { labelsOf } from "../workloads/appNames";
 import { volumeName } from "../../config/model/apps/names";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;

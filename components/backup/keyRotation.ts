@@ -8,7 +8,7 @@ import { isSeed } from "../../config/deployed/state/seed";
 import type { Problem } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";
 import { statedValues } from "../keys/storedValues";
-import { bucketFolder } from "../platform/bucketUpload";
+import { bucketFolder } from "../uploads/bucketUpload";
 import { repositoryKey } from "./key";
 import { platformSecret } from "./names";
 

@@ -1,9 +1,9 @@
 import { backupNamespace, serverPort } from "../../config/model/backups/server";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { dns, podsOf, tcp } from "../../config/base/kubernetes/networkRules";
-import type { Route } from "../apps/declarations";
-import { backendRules } from "../apps/network";
-import { routesFor } from "../apps/routes";
+import type { Route } from "../routing/declarations";
+import { backendRules } from "../routing/routeRules";
+import { routesFor } from "../routing/routes";
 import { clientRule } from "./client";
 import { backupLabel, serverLabels } from "./names";
 

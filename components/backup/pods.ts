@@ -16,10 +16,10 @@ import {
   bucketFolder,
   bucketSecretKeys,
   trustScript,
-} from "../platform/bucketUpload";
-import { controllerTolerations, onNodesOf, onWorkloadNodes } from "../platform/placement";
-import { snapshotJob } from "../platform/snapshotJob";
-import { unprivileged } from "../platform/unprivileged";
+} from "../uploads/bucketUpload";
+import { controllerTolerations, onNodesOf, onWorkloadNodes } from "../workloads/placement";
+import { snapshotJob } from "../uploads/snapshotJob";
+import { unprivileged } from "../workloads/unprivileged";
 import { serverLabelsAt } from "./client";
 import { keyVariable } from "./credentials";
 import { admittedConfigMap, loginsSecret, platformSecret } from "./names";

@@ -9,11 +9,16 @@ import {
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import type { Settings, Site } from "../../config/sections/settings";
 import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";
-import { allDeclared, type Declarations, declarationsOf, type Route } from "../apps/declarations";
-import { allRoutes, type RouteSettings } from "../apps/routes";
-import { bucketSecretKeys } from "../platform/bucketUpload";
-import { operatorObject } from "../platform/operatorObject";
-import { configHashKey, openDigest } from "../platform/storageSecrets";
+import {
+  allDeclared,
+  type Declarations,
+  declarationsOf,
+  type Route,
+} from "../routing/declarations";
+import { allRoutes, type RouteSettings } from "../routing/routes";
+import { bucketSecretKeys } from "../uploads/bucketUpload";
+import { operatorObject } from "../kubernetes/operatorObject";
+import { configHashKey, openDigest } from "../workloads/configHash";
 import { clientPolicy, serverLabelsAt } from "./client";
 import { type ClientCredentials, clientCredentials, htpasswdLine } from "./credentials";
 import { admittedConfigMap, clientSecret, loginsSecret, platformSecret } from "./names";

@@ -28,14 +28,14 @@ import {
   upgradeVariable,
 } from "../../config/deployed/state/upgradeRun";
 import { valueAtPath } from "../../config/base/values";
-import { declarationsOf } from "../apps/declarations";
+import { declarationsOf } from "../routing/declarations";
 import { guardAppData } from "../apps/guard";
 import { authUrnOf } from "../deletions/findings";
-import { guardCluster, guardedComponents } from "../gate/changeGuard";
+import { guardCluster, guardedComponents } from "../guards/changeGuard";
 import { mapInput } from "../kubernetes/inputs";
 import { annotateObjects } from "../kubernetes/transformations";
-import { PersistentAuth } from "../persistentAuth";
-import { withHelmValues } from "../platform/charts";
+import { PersistentAuth } from "./persistentAuth";
+import { withHelmValues } from "../helm/charts";
 import { providerAt } from "../machines/vendorProviders";
 
 type Key = SecretKey | BackupSecretKey | VaultSecretKey;

@@ -14,7 +14,7 @@ import { editFix, type Fix, settingFix, textFix } from "../../config/problems/fi
 import type { Problem } from "../../config/problems/problem";
 import type { Settings } from "../../config/sections/settings";
 import { Connection } from "../kubernetes/connection";
-import { nowhere, placementKeys, podsLosingDriver } from "../secrets/csiUsers";
+import { nowhere, placementKeys, podsLosingDriver } from "./csiUsers";
 import { detailsOf } from "./details";
 import type { Deployed } from "./findings";
 

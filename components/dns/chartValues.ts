@@ -7,8 +7,8 @@ import {
   hybridPlacement,
   withReplicas,
 } from "../../config/model/nodes/placement";
-import { onNodesOf, spreadAcross } from "../platform/placement";
-import { configHashKey } from "../platform/storageSecrets";
+import { onNodesOf, spreadAcross } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 import { webhookGroup } from "./dns01";
 import { apiKeySecret, apiUrl } from "./names";
 

@@ -5,8 +5,8 @@ import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
-import { installChart } from "../platform/charts";
-import { createRecipient } from "../platform/sealBackup";
+import { installChart } from "../helm/charts";
+import { createRecipient } from "../uploads/sealBackup";
 import { dnsBackupSpec } from "./backupJob";
 import { databaseAccounts, type DnsCredentials } from "./credentials";
 import {
@@ -31,8 +31,8 @@ import {
   passwordKey,
   passwordSecret,
 } from "./names";
-import { operatorObject } from "../platform/operatorObject";
-import { configHashKey } from "../platform/storageSecrets";
+import { operatorObject } from "../kubernetes/operatorObject";
+import { configHashKey } from "../workloads/configHash";
 
 /** Access keys of the backup bucket. */
 export interface BackupKeys {

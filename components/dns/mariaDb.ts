@@ -9,8 +9,8 @@ import { galeraProviderOptions } from "../../config/model/dns/galeraOptions";
 import { serverConfiguration, serverSettings } from "./galera/serverConfiguration";
 import { startCommand } from "./galera/start";
 import { passwordKey, passwordSecret } from "./names";
-import { noEvictionTolerations, onNodes } from "../platform/placement";
-import { configHashKey } from "../platform/storageSecrets";
+import { noEvictionTolerations, onNodes } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 
 interface Probe {
   readonly timeoutSeconds: 5;

@@ -6,8 +6,8 @@ import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { parseVersion } from "../../config/base/versions";
 import { placementOf } from "../../config/model/nodes/placement";
-import { noEvictionTolerations } from "../platform/placement";
-import { configHashKey } from "../platform/storageSecrets";
+import { noEvictionTolerations } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 import { apiPort, databaseClientLabel, dnsPort, type NameServerRole, pdnsLabels } from "./names";
 import {
   configMapName,

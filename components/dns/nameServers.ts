@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/sections/settings";
-import { openDigest } from "../platform/storageSecrets";
+import { openDigest } from "../workloads/configHash";
 import type { DnsCredentials } from "./credentials";
 import {
   apiKeySecret,

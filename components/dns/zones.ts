@@ -5,9 +5,9 @@ import { type Json, objectsAt, textAt } from "../../config/base/json";
 import { dnsNamespace } from "./names";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
-import { configHashKey } from "../platform/storageSecrets";
+import { configHashKey } from "../workloads/configHash";
 import { synchronizeZones, type ZoneSettings } from "./synchronize";
-import { operatorObject } from "../platform/operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 import {
   clusterZoneSpec,
   glueTtlSeconds,

@@ -1,13 +1,13 @@
 import { images } from "../../catalog/images";
 import type * as k8s from "@pulumi/kubernetes";
 import type { Settings } from "../../config/sections/settings";
-import { bucketUpload, sourceFile } from "../platform/bucketUpload";
+import { bucketUpload, sourceFile } from "../uploads/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { controlPlaneToleration } from "../platform/placement";
-import { derivedRecipient, recipientVariable, sealScript } from "../platform/sealBackup";
-import { snapshotJob, snapshotUser } from "../platform/snapshotJob";
-import { unprivileged } from "../platform/unprivileged";
+import { controlPlaneToleration } from "../workloads/placement";
+import { derivedRecipient, recipientVariable, sealScript } from "../uploads/sealBackup";
+import { snapshotJob, snapshotUser } from "../uploads/snapshotJob";
+import { unprivileged } from "../workloads/unprivileged";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { runsWorkloads, type Topology, type TopologyNode } from "../../config/model/nodes/topology";
 import { snapshotPattern } from "./names";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
-import { configHashKey, openDigest } from "../platform/storageSecrets";
+import { configHashKey, openDigest } from "../workloads/configHash";
 import type { FeatureContext } from "./context";
 
 /** A pod annotation that changes with a secret. Its salt keeps a short secret from being guessed. */

@@ -10,8 +10,8 @@ import type {
 import { namespacesOf, qualifiedName } from "../../config/model/features/planObjects";
 import { type Json, valueAt } from "../../config/base/json";
 import { routeObject } from "./routeObject";
-import { awaitRollouts } from "../platform/chartRollout";
-import { installChart, withHelmValues } from "../platform/charts";
+import { awaitRollouts } from "../helm/chartRollout";
+import { installChart, withHelmValues } from "../helm/charts";
 import type { FeatureComponent, FeatureContext, SharedSecret } from "./context";
 import { PlannedResource } from "./plannedResource";
 

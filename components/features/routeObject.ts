@@ -2,7 +2,7 @@ import type { PlannedObject, PlannedRoute } from "../../config/model/features/pl
 import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
 import { listenersFor } from "../../config/model/apps/apps";
 import type { Settings } from "../../config/sections/settings";
-import { routeSpec } from "../apps/network";
+import { routeSpec } from "../gateway/routeSpec";
 
 /** The HTTPRoute of a feature's route. */
 export function routeObject(

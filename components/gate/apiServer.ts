@@ -1,6 +1,6 @@
 import * as https from "node:https";
 import type { ClientCredentials } from "../certificates/clientCertificate";
-import { noteFailedConnection } from "./failedConnections";
+import { noteFailedConnection } from "../kubernetes/failedConnections";
 
 /** Health of one API server. */
 export interface ApiServerStatus {

@@ -1,6 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import type { ClientCredentials } from "../certificates/clientCertificate";
-import { noteFailedConnection } from "./failedConnections";
+import { noteFailedConnection } from "../kubernetes/failedConnections";
 import { callGrpc } from "./grpcCall";
 
 const apiPort = 50_000;

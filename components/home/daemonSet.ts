@@ -4,9 +4,9 @@ import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity, nonRootPod } from "../../config/base/kubernetes/containerSecurity";
 import { homeNamespace } from "../../config/model/network/homeAccess";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
-import { labelsOf } from "../apps/names";
-import { onWorkloadNodes } from "../platform/placement";
-import { configHashKey } from "../platform/storageSecrets";
+import { labelsOf } from "../workloads/appNames";
+import { onWorkloadNodes } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;

@@ -12,8 +12,9 @@ import {
 } from "../../config/model/network/homeAccess";
 import { placementOf } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
-import { labelsOf } from "../apps/names";
-import { backendRules, dnsRules, tunnelRules } from "../apps/network";
+import { labelsOf } from "../workloads/appNames";
+import { backendRules } from "../routing/routeRules";
+import { dnsRules, tunnelRules } from "./clientRules";
 import { homeDaemon, homeObject } from "./daemonSet";
 import { proxyName, proxyPort, proxyTunnelPort } from "./names";
 import {

@@ -1,6 +1,6 @@
 import type { PathRoute } from "../../config/model/apps/ports";
 import type { HomeAccess } from "../../config/model/network/homeAccess";
-import { routesService } from "../apps/names";
+import { routesService } from "../workloads/appNames";
 import { logEncoder } from "../inference/proxy/caddy";
 import type { CaddyRoute } from "../inference/proxy/caddyDocument";
 import { proxyPort, proxyTunnelPort } from "./names";

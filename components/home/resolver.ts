@@ -6,7 +6,7 @@ import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { boundRole } from "../../config/base/kubernetes/roles";
 import { type HomeAccess, homeNamespace } from "../../config/model/network/homeAccess";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
-import { labelsOf } from "../apps/names";
+import { labelsOf } from "../workloads/appNames";
 import { homeDaemon, homeObject } from "./daemonSet";
 import { homePods, resolverName, resolverPort } from "./names";
 

@@ -4,7 +4,7 @@ import * as random from "@pulumi/random";
 import type { CoreLogin } from "../../config/model/features/coreLogin";
 import { modelKeySecret } from "../../config/model/apps/secrets";
 import type { Settings } from "../../config/sections/settings";
-import { operatorObject } from "../platform/operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 import {
   createGeneratedSecret,
   createServiceSecret,

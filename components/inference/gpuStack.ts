@@ -3,7 +3,7 @@ import { charts } from "../../catalog";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/sections/settings";
-import { installChart } from "../platform/charts";
+import { installChart } from "../helm/charts";
 import { resourcesOf } from "../../catalog/values";
 import { gpuLabelKey } from "../../config/model/nodes/labels";
 import {

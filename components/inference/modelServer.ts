@@ -3,7 +3,7 @@ import type { CoreLogin } from "../../config/model/features/coreLogin";
 import type { Settings } from "../../config/sections/settings";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { noEvictionTolerations } from "../platform/placement";
+import { noEvictionTolerations } from "../workloads/placement";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { gpuLabelKey } from "../../config/model/nodes/labels";
 import { gpuNodeToleration, runtimeClassName } from "./gpuChartValues";

@@ -1,10 +1,5 @@
 import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
-import {
-  gatewayName,
-  gatewayNamespace,
-  listenerFor,
-  type ProxySettings,
-} from "../platform/gateway";
+import { gatewayName, gatewayNamespace, listenerFor, type ProxySettings } from "../gateway/gateway";
 import { inferenceName } from "./names";
 
 /** HTTPRoute from the shared Gateway to the proxy. It uses HTTPS, unless the owner's proxy terminates TLS. */

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FixableError } from "../../config/base/fixableError";
 import { type Json, textAt } from "../../config/base/json";
-import { noteFailedConnection } from "../gate/failedConnections";
+import { noteFailedConnection } from "./failedConnections";
 import { accessOfFiles, accessOfText, type ClientCredentials } from "./clusterAccess";
 import { ExecCredentials, type IssuedCredentials } from "./execPlugin";
 

@@ -4,9 +4,9 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { type Dependencies, dependenciesOf } from "../run/dependencies";
 import { certManagerValues } from "./certManagerValues";
-import { installChart } from "./charts";
+import { installChart } from "../helm/charts";
 import { type ClusterIssuerArgs, clusterIssuerSpec } from "./clusterIssuer";
-import { environments } from "./gateway";
+import { environments } from "../gateway/gateway";
 import { clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
 
 export interface CertManagerArgs extends Dependencies {

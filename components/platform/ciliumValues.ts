@@ -9,7 +9,7 @@ import {
 } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
 import { kubePrismUrl } from "../talos/cluster";
-import { gatewayIdleTimeoutSeconds } from "./gateway";
+import { gatewayIdleTimeoutSeconds } from "../gateway/gateway";
 
 const kubePrism = new URL(kubePrismUrl);
 /** The chart's default is two, which could be both VPS. */

@@ -11,7 +11,7 @@ import { privateRoots } from "../../config/model/network/trustedRoots";
 import { authorityOf } from "../../config/base/kubernetes/clusterIssuer";
 import type { DnsProvider } from "../../config/sections/dns";
 import { planZones } from "../../config/model/dns/plan";
-import { type Environment, gatewayName, gatewayNamespace } from "./gateway";
+import { type Environment, gatewayName, gatewayNamespace } from "../gateway/gateway";
 
 interface GatewaySolver {
   readonly http01: {

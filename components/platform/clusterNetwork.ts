@@ -12,14 +12,14 @@ import type { MtuChain } from "../../config/model/network/mtuChain";
 import type { ClusterPlacement } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
 import { valueAt } from "../../config/base/values";
-import { awaitRollouts } from "./chartRollout";
-import { installChart } from "./charts";
+import { awaitRollouts } from "../helm/chartRollout";
+import { installChart } from "../helm/charts";
 import { ciliumValues } from "./ciliumValues";
-import type { Environment } from "./gateway";
+import type { Environment } from "../gateway/gateway";
 import { gatewayAddressObjects } from "./gatewayAddress";
 import { createGatewayObjects } from "./gatewayObjects";
 import { metadataDeny } from "./metadataPolicy";
-import { operatorObject } from "./operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 
 export interface ClusterNetworkArgs extends Dependencies {
   readonly mtu: MtuChain;

@@ -16,8 +16,8 @@ import { hasOtherLocations } from "../../config/model/nodes/labels";
 import type { Settings } from "../../config/sections/settings";
 import { placementOf } from "../../config/model/nodes/placement";
 import { hasVendor } from "../../config/model/nodes/topology";
-import { awaitRollout } from "./chartRollout";
-import { installChart } from "./charts";
+import { awaitRollout } from "../helm/chartRollout";
+import { installChart } from "../helm/charts";
 import { defaultStorageClass } from "./defaultStorageClass";
 import { rejectDatastoreChange } from "./fixedDatastores";
 import { hcloudCsiValues, hcloudSecret } from "./hcloudCsiValues";
@@ -25,7 +25,7 @@ import { localPathNodes, localPathValues, machineVolumesValues } from "./localPa
 import { proxmoxCsiAccount } from "./proxmoxCsiAccount";
 import { proxmoxCsiSecret, proxmoxCsiValuesOf } from "./proxmoxCsiValues";
 import { shareLinker } from "./shareLinks";
-import { openDigest } from "./storageSecrets";
+import { openDigest } from "../workloads/configHash";
 
 export interface ClusterStorageArgs extends Dependencies {
   readonly settings: Pick<Settings, "nodes" | "sites"> &

@@ -1,7 +1,7 @@
 import type { PlannedObject } from "../../config/model/features/plan";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { homeInterface } from "../talos/interfaces";
-import { gatewayNamespace } from "./gateway";
+import { gatewayNamespace } from "../gateway/gateway";
 
 const metadata = { name: "gateway" } as const;
 /** Selects the Service that Cilium creates for the Gateway. No other Service can take the address. */

@@ -14,8 +14,8 @@ import {
   gatewaySpec,
   httpsRedirectSpec,
   type ProxySettings,
-} from "./gateway";
-import { operatorObject } from "./operatorObject";
+} from "../gateway/gateway";
+import { operatorObject } from "../kubernetes/operatorObject";
 
 interface GatewayObjectsArgs {
   /** Host names of the listeners. */

@@ -3,8 +3,8 @@ import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import type { TopologyNode } from "../../config/model/nodes/topology";
 import { hcloudStorageClass } from "../../config/model/storage/volumeClasses";
-import { controllerTolerations } from "./placement";
-import { configHashKey } from "./storageSecrets";
+import { controllerTolerations } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 
 export { hcloudStorageClass };
 

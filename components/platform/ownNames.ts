@@ -6,12 +6,12 @@ import { tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import { extendsCoreDns, ownNameAddresses } from "../../config/model/cluster/ownNames";
 import { warn } from "../../config/problems/wording";
 import type { Settings } from "../../config/sections/settings";
-import { allRoutes, type RouteSettings } from "../apps/routes";
+import { allRoutes, type RouteSettings } from "../routing/routes";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { type Connection, isNotFound } from "../kubernetes/connection";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
-import { operatorObject } from "./operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 
 /*
  * Talos owns the Corefile: `talosctl upgrade-k8s` writes it again, and the removal of a patch of it would delete it.

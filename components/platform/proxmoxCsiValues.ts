@@ -5,8 +5,8 @@ import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { homeRegion, instanceTypeKey, instanceTypes } from "../../config/model/nodes/labels";
 import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
-import { controllerTolerations } from "./placement";
-import { configHashKey } from "./storageSecrets";
+import { controllerTolerations } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 
 export { proxmoxStorageClass };
 

@@ -6,7 +6,7 @@ import { listenerHostnames } from "../../config/model/apps/apps";
 import { hasTenants, tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import type { Settings, Site } from "../../config/sections/settings";
 import { type TopologyNode, topologyOf } from "../../config/model/nodes/topology";
-import { allDeclared, declarationsOf } from "../apps/declarations";
+import { allDeclared, declarationsOf } from "../routing/declarations";
 import type { ClusterNetwork } from "./clusterNetwork";
 import { createGatewayObjects } from "./gatewayObjects";
 import { resolveOwnNames } from "./ownNames";

@@ -8,8 +8,8 @@ import {
   hybridPlacement,
   withReplicas,
 } from "../../config/model/nodes/placement";
-import { type AtHome, type OnVps, onWorkloadNodes, spreadAcross } from "../platform/placement";
-import { configHashKey } from "../platform/storageSecrets";
+import { type AtHome, type OnVps, onWorkloadNodes, spreadAcross } from "../workloads/placement";
+import { configHashKey } from "../workloads/configHash";
 
 /** Values of the external-secrets chart, which copies secrets from Vault to Kubernetes Secrets. */
 export function externalSecretsValues(placement: ClusterPlacement = hybridPlacement) {

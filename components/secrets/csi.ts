@@ -7,7 +7,7 @@ import type { PlannedObject } from "../../config/model/features/plan";
 import { containerSecurity } from "../../config/base/kubernetes/containerSecurity";
 import { boundRole } from "../../config/base/kubernetes/roles";
 import { PlannedResource } from "../features/plannedResource";
-import { installChart } from "../platform/charts";
+import { installChart } from "../helm/charts";
 import { tlsSecret } from "../vault/certificates";
 import type { ExternalVault } from "../vault/external";
 import { activeUrl, type Flavor } from "../vault/flavors";

@@ -11,8 +11,8 @@ import { ConfigError, formatProblem } from "../../config/problems/configError";
 import { isError } from "../../config/problems/problem";
 import { asGuardRefusal, refuse } from "../../config/problems/refusal";
 import { warn } from "../../config/problems/wording";
-import { installChart } from "../platform/charts";
-import { openDigest } from "../platform/storageSecrets";
+import { installChart } from "../helm/charts";
+import { openDigest } from "../workloads/configHash";
 import { sealedSecretsValues } from "./chartValues";
 import { deployedSealing, sealingKeyProblems, type SealingTexts } from "./sealingKeyProblems";
 

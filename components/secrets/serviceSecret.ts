@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Settings } from "../../config/sections/settings";
-import { operatorObject } from "../platform/operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 
 /*
  * Secrets of services from Vault. Each service has one entry in Vault and one ExternalSecret, which

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { operatorObject } from "../platform/operatorObject";
+import { operatorObject } from "../kubernetes/operatorObject";
 import { activeHost, type Flavor, vaultHosts } from "./flavors";
 import { vaultNamespace } from "./names";
 

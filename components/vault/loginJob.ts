@@ -5,7 +5,7 @@ import { placementOf } from "../../config/model/nodes/placement";
 import type { Settings } from "../../config/sections/settings";
 import { clientSecretIn } from "../features/clientSecret";
 import type { SharedSecret } from "../features/context";
-import { openDigest } from "../platform/storageSecrets";
+import { openDigest } from "../workloads/configHash";
 import { type ConfigurationStep, oidcSecretFile, oidcSteps } from "./configurationSteps";
 import { type Flavor, flavors } from "./flavors";
 import { accountTokenFile, jobDirectories, jobSpec } from "./initializationJob";

@@ -7,7 +7,7 @@ import type { Settings } from "../../config/sections/settings";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
 import { isNotFound } from "../kubernetes/connection";
-import { configHashKey } from "../platform/storageSecrets";
+import { configHashKey } from "../workloads/configHash";
 import { flavors } from "./flavors";
 import { vaultNamespace } from "./names";
 import { restartOutdatedPods } from "./restart";

@@ -1,10 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type { Settings } from "../../config/sections/settings";
-import { bucketUpload, sourceFile } from "../platform/bucketUpload";
+import { bucketUpload, sourceFile } from "../uploads/bucketUpload";
 import { jobs } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
-import { snapshotJob } from "../platform/snapshotJob";
-import { unprivileged } from "../platform/unprivileged";
+import { snapshotJob } from "../uploads/snapshotJob";
+import { unprivileged } from "../workloads/unprivileged";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type ClusterPlacement, hybridPlacement } from "../../config/model/nodes/placement";
 import { type Flavor, imageOf, vaultServerCount } from "./flavors";

@@ -3,7 +3,7 @@ import { containers } from "../../catalog/containers";
 import { resourcesOf } from "../../catalog/values";
 import type { Settings } from "../../config/sections/settings";
 import type { VaultSecretKey } from "../../config/base/secrets/coreSecrets";
-import { noEvictionTolerations, onNodes } from "../platform/placement";
+import { noEvictionTolerations, onNodes } from "../workloads/placement";
 import { topologyOf } from "../../config/model/nodes/topology";
 import { tlsSecret } from "./certificates";
 import { type Flavor, flavors } from "./flavors";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { encryptionScript } from "../../components/etcd/snapshots";
-import { sourceFile } from "../../components/platform/bucketUpload";
+import { sourceFile } from "../../components/uploads/bucketUpload";
 import { ageKeyPair } from "../../config/base/secrets/ageIdentity";
 import { textAt } from "../../config/base/json";
 import { startAlone } from "../grounds/controlPlane/alone";

@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { backendRules, tenantRules } from "../../components/apps/network";
-import { allRoutes } from "../../components/apps/routes";
+import { backendRules, tenantRules } from "../../components/routing/routeRules";
+import { allRoutes } from "../../components/routing/routes";
 import type { FeatureComponent } from "../../components/features/context";
-import { operatorObject } from "../../components/platform/operatorObject";
+import { operatorObject } from "../../components/kubernetes/operatorObject";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { placementOf } from "../../config/model/nodes/placement";
 import { runnerAppOf } from "./plan";

@@ -9,9 +9,9 @@ import {
   bucketEnvironment,
   bucketFolder,
   trustScript,
-} from "../../components/platform/bucketUpload";
-import { snapshotJob, snapshotUser } from "../../components/platform/snapshotJob";
-import { unprivileged } from "../../components/platform/unprivileged";
+} from "../../components/uploads/bucketUpload";
+import { snapshotJob, snapshotUser } from "../../components/uploads/snapshotJob";
+import { unprivileged } from "../../components/workloads/unprivileged";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { canonicalRoots } from "../../config/model/network/trustedRoots";
 import { topologyOf } from "../../config/model/nodes/topology";

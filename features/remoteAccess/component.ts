@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { allDeclared, withAppsInCode } from "../../components/apps/declarations";
+import { allDeclared, withAppsInCode } from "../../components/routing/declarations";
 import type { FeatureComponent } from "../../components/features/context";
-import { configHashKey, openDigest } from "../../components/platform/storageSecrets";
-import { publishedPorts } from "../../components/cluster/publishedPorts";
+import { configHashKey, openDigest } from "../../components/workloads/configHash";
+import { publishedPorts } from "../../components/gateway/publishedPorts";
 import { publicKeyOf } from "./keys";
 import { namespace, type RemoteAccess, serverName } from "./schema";
 import { ports, serverFiles } from "./serverFiles";

@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
-import { withAppsInCode } from "../../components/apps/declarations";
-import { backendRules } from "../../components/apps/network";
-import { allRoutes } from "../../components/apps/routes";
+import { withAppsInCode } from "../../components/routing/declarations";
+import { backendRules } from "../../components/routing/routeRules";
+import { allRoutes } from "../../components/routing/routes";
 import type { FeatureComponent } from "../../components/features/context";
-import { operatorObject } from "../../components/platform/operatorObject";
+import { operatorObject } from "../../components/kubernetes/operatorObject";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import { isStopped } from "../../config/model/apps/stopped";
 import { publicHostnames } from "../../config/model/network/homeAccess";

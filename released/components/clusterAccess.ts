@@ -1,1 +1,1 @@
-export * from "../../components/cluster/access";
+export * from "../../components/members/access";

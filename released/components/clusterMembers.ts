@@ -1,1 +1,1 @@
-export * from "../../components/cluster/members";
+export * from "../../components/members/members";

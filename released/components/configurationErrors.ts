@@ -1,1 +1,1 @@
-export * from "../../components/talos/configurationErrors";
+export * from "../../components/machines/configurationErrors";

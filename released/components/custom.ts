@@ -1,1 +1,1 @@
-export * from "../../components/run/custom";
+export * from "../../components/stack/custom";

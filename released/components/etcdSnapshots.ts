@@ -1,1 +1,1 @@
-export * from "../../components/etcdSnapshots";
+export * from "../../components/services/etcdSnapshots";

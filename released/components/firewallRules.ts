@@ -1,1 +1,1 @@
-export * from "../../components/cluster/firewallRules";
+export * from "../../components/machines/firewallRules";

@@ -1,1 +1,1 @@
-export * from "../../components/homeAccess";
+export * from "../../components/home/homeAccess";

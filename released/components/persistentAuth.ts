@@ -1,1 +1,1 @@
-export * from "../../components/persistentAuth";
+export * from "../../components/cluster/persistentAuth";

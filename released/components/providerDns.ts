@@ -1,1 +1,1 @@
-export * from "../../components/providerDns";
+export * from "../../components/services/providerDns";

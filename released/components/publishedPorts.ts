@@ -1,1 +1,1 @@
-export * from "../../components/cluster/publishedPorts";
+export * from "../../components/gateway/publishedPorts";

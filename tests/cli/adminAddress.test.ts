@@ -18,9 +18,9 @@ import {
   type ClientCredentials,
 } from "../../components/certificates/clientCertificate";
 import { validFor } from "../../components/certificates/validity";
-import { vpsFirewallRules } from "../../components/cluster/firewallRules";
+import { vpsFirewallRules } from "../../components/machines/firewallRules";
 import { probeApiServer } from "../../components/gate/apiServer";
-import { takeFailedConnections } from "../../components/gate/failedConnections";
+import { takeFailedConnections } from "../../components/kubernetes/failedConnections";
 import { callTalos } from "../../components/gate/talosApi";
 import { Connection } from "../../components/kubernetes/connection";
 import { simulatedVariable } from "../../config/base/pulumi/simulatedRun";

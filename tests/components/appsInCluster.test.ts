@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
-import { declarationsOf } from "../../components/apps/declarations";
+import { declarationsOf } from "../../components/routing/declarations";
 import { declareApp } from "../../components/apps/fromTypeScript";
 import { guardApps } from "../../components/apps/guard";
 import { setMocks } from "../../components/run/mocks";
 import { ClusterNetwork } from "../../components/platform/clusterNetwork";
 import { sharedGateway } from "../../components/platform/sharedGateway";
 import { publicRoute } from "../../components/apps/publicRoute";
-import { publishedPorts } from "../../components/cluster/publishedPorts";
+import { publishedPorts } from "../../components/gateway/publishedPorts";
 import type { AppInput } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { clusterMtu } from "../../config/model/network/mtuChain";

@@ -1,5 +1,5 @@
 import type { EtcdMembersResult } from "../../components/gate/etcdMembers";
-import { leavingMemberProblems } from "../../components/gate/leavingMembers";
+import { leavingMemberProblems } from "../../components/guards/leavingMembers";
 
 const node = (name: string) => ({ name, address: `address-of-${name}` });
 const members = (...names: readonly string[]): EtcdMembersResult => ({

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { databaseAccounts } from "../../components/dns/credentials";
-import { PersistentAuth } from "../../components/persistentAuth";
+import { PersistentAuth } from "../../components/cluster/persistentAuth";
 import { machineSecrets } from "../support/machineSecrets";
 import { record, type Recorded } from "../support/record";
 

@@ -1,4 +1,4 @@
-import { atHome } from "../../components/platform/placement";
+import { atHome } from "../../components/workloads/placement";
 import type { Plan, PlannedObject } from "../../config/model/features/plan";
 import { ciliumPolicy } from "../../config/base/kubernetes/ciliumPolicy";
 import {

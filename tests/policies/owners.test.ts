@@ -323,7 +323,7 @@ describe("a danger that an owner adds", () => {
       rule: "host-access-is-allowlisted",
     },
     {
-      // components/run/custom.ts contains this text.
+      // components/stack/custom.ts contains this text.
       of: "a Secret with a literal of the source in a component of the owner",
       add: [
         {

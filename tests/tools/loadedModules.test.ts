@@ -41,9 +41,13 @@ function loadedFiles(sections: object): readonly string[] {
 /** What the schema of the stack file needs of a feature. The chart of Authentik needs the last two. */
 const definition = /\/(index|schema|chart|images|privileges|login\/requests|login\/provider)\.ts$/;
 
-const optionalParts = ["app", "galeraDns", "gpuInference", "home/proxy", "providerDns"].map(
-  (name) => path.relative(root, require.resolve(`../../components/${name}`)),
-);
+const optionalParts = [
+  "app",
+  "galeraDns",
+  "gpuInference",
+  "home/proxy",
+  "services/providerDns",
+].map((name) => path.relative(root, require.resolve(`../../components/${name}`)));
 
 it.each([
   ["one-vps", "@pulumi/hcloud"],

@@ -65,7 +65,7 @@ it("no new folder has the path of a released module", () => {
 
 it.each([
   ["config", 10],
-  ["components", 11],
+  ["components", 7],
 ])("the top of %s/ has at most %i sources: a helper belongs in a folder", (folder, limit) => {
   expect(globSync("*.ts", { cwd: path.join(root, folder) }).length).toBeLessThanOrEqual(limit);
 });

@@ -1,4 +1,4 @@
-import { snapshotHosts } from "../../../components/apps/snapshotScripts";
+import { snapshotHosts } from "../../../components/backup/snapshotScripts";
 import { backedUpPaths } from "../../../components/apps/volumeBackup";
 import { claimPath, dumpPath } from "../../../components/backup/claims/podScripts";
 import { searchSettings } from "../../../components/backup/claims/search";

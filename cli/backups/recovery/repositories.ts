@@ -1,4 +1,4 @@
-import { snapshotHosts, volumeDirectory } from "../../../components/apps/snapshotScripts";
+import { snapshotHosts, volumeDirectory } from "../../../components/backup/snapshotScripts";
 import { clientCredentials } from "../../../components/backup/credentials";
 import { hasOldRepositories } from "../../../components/backup/pods";
 import { snapshotTags, undoHost } from "../../../components/backup/series";

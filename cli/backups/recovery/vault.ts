@@ -1,6 +1,6 @@
 import { backupLabel } from "../../../components/backup/names";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { bucketFolder, trustScript } from "../../../components/platform/bucketUpload";
+import { bucketFolder, trustScript } from "../../../components/uploads/bucketUpload";
 import { type Flavor, flavors } from "../../../components/vault/flavors";
 import { accountTokenFile, jobDirectories } from "../../../components/vault/initializationJob";
 import { initializationCommand } from "../../../components/vault/initializationScript";

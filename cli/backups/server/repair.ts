@@ -1,4 +1,4 @@
-import { repairScript, repairStoppedScript } from "../../../components/apps/snapshotScripts";
+import { repairScript, repairStoppedScript } from "../../../components/backup/snapshotScripts";
 import {
   dropDamageScript,
   findDamageScript,

@@ -1,5 +1,5 @@
 import { listScript } from "../../../components/apps/backupScripts";
-import { snapshotHosts } from "../../../components/apps/snapshotScripts";
+import { snapshotHosts } from "../../../components/backup/snapshotScripts";
 import { failedRun, snapshotTags } from "../../../components/backup/series";
 import { FixableError } from "../../../config/base/fixableError";
 import {

@@ -1,5 +1,5 @@
 import { compareScript, testScript, verifyScript } from "../../../components/apps/backupScripts";
-import { saveScript } from "../../../components/apps/snapshotScripts";
+import { saveScript } from "../../../components/backup/snapshotScripts";
 import { FixableError } from "../../../config/base/fixableError";
 import { volumeName } from "../../../config/model/apps/names";
 import { type Json, mergeJson, objectsAt } from "../../../config/base/json";

@@ -1,5 +1,5 @@
-import { firewallRules } from "../../../components/cluster/firewallRules";
-import { publishedPorts } from "../../../components/cluster/publishedPorts";
+import { firewallRules } from "../../../components/machines/firewallRules";
+import { publishedPorts } from "../../../components/gateway/publishedPorts";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { featurePortsOf, portText, publishedPortsOf } from "../../../config/model/apps/ports";
 import { isHomeOnly } from "../../../config/model/network/homeAccess";

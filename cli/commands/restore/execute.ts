@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
 import { FixableError } from "../../../config/base/fixableError";
 import { restoreVariable, unjoinedVariable } from "../../../config/base/pulumi/restoreRun";
 import { messageOf } from "../../../config/base/messageOf";

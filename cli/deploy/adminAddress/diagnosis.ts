@@ -1,5 +1,5 @@
 import ipaddr from "ipaddr.js";
-import type { FailedConnection } from "../../../components/gate/failedConnections";
+import type { FailedConnection } from "../../../components/kubernetes/failedConnections";
 import { contains } from "../../../config/base/cidr";
 import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";

@@ -1,5 +1,5 @@
 // @lazyImports
-import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
 import type { StackContext } from "../../stack/context";
 import { selectStack } from "../../stack/selectStack";
 import { wantedOf } from "../../stack/wantedSettings";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { takeFailedConnections } from "../../../components/gate/failedConnections";
+import { takeFailedConnections } from "../../../components/kubernetes/failedConnections";
 import { contains } from "../../../config/base/cidr";
 import { FixableError } from "../../../config/base/fixableError";
 import { type Json, textAt } from "../../../config/base/json";

@@ -12,8 +12,8 @@ import { mariaDbSpec } from "../../../components/dns/mariaDb";
 import { configurationFiles } from "../../../components/dns/nameServerConfiguration";
 import { networkPolicies } from "../../../components/dns/networkPolicies";
 import { providerDnsValues } from "../../../components/dns/provider";
-import { vpsFirewallRules } from "../../../components/cluster/firewallRules";
-import { homeObjects } from "../../../components/homeAccess";
+import { vpsFirewallRules } from "../../../components/machines/firewallRules";
+import { homeObjects } from "../../../components/home/homeAccess";
 import {
   devicePluginValues,
   gpuOperatorValues,
@@ -22,7 +22,7 @@ import { certManagerValues } from "../../../components/platform/certManagerValue
 import { ciliumValues, featureCiliumValues } from "../../../components/platform/ciliumValues";
 import { issuerSpecOf } from "../../../components/platform/clusterIssuer";
 import { defaultStorageClass } from "../../../components/platform/defaultStorageClass";
-import { gatewaySpec } from "../../../components/platform/gateway";
+import { gatewaySpec } from "../../../components/gateway/gateway";
 import { gatewayAddressObjects } from "../../../components/platform/gatewayAddress";
 import { hcloudCsiValues } from "../../../components/platform/hcloudCsiValues";
 import {
@@ -32,7 +32,7 @@ import {
 } from "../../../components/platform/localPathValues";
 import { metadataDeny } from "../../../components/platform/metadataPolicy";
 import { proxmoxCsiValuesOf } from "../../../components/platform/proxmoxCsiValues";
-import { publishedPorts } from "../../../components/cluster/publishedPorts";
+import { publishedPorts } from "../../../components/gateway/publishedPorts";
 import { imageKind, nodeSchematic } from "../../../components/talos/schematic";
 import {
   externalSecretsValues,

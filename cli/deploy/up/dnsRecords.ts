@@ -5,7 +5,7 @@ import {
   synchronizeZones,
   zonesPath,
 } from "../../../components/dns/synchronize";
-import { gatewayName, gatewayNamespace } from "../../../components/platform/gateway";
+import { gatewayName, gatewayNamespace } from "../../../components/gateway/gateway";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";

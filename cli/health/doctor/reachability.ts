@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { noteFailedConnection } from "../../../components/gate/failedConnections";
+import { noteFailedConnection } from "../../../components/kubernetes/failedConnections";
 import { machineStage } from "../../../components/gate/machineState";
 import { messageOf } from "../../../config/base/messageOf";
 import { isOwnMachine } from "../../../config/model/nodes/topology";

@@ -1,5 +1,5 @@
 import { images } from "../../../catalog/images";
-import { unprivileged } from "../../../components/platform/unprivileged";
+import { unprivileged } from "../../../components/workloads/unprivileged";
 import {
   type Json,
   type JsonObject,

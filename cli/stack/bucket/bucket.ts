@@ -1,6 +1,6 @@
 import { rootCertificates } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import { bucketFolder, bucketVariables } from "../../../components/platform/bucketUpload";
+import { bucketFolder, bucketVariables } from "../../../components/uploads/bucketUpload";
 import type { BucketSettings } from "../../../config/sections/bucket";
 import { canonicalRoots } from "../../../config/model/network/trustedRoots";
 import { type Json, numberAt, objectsAt, textAt } from "../../../config/base/json";

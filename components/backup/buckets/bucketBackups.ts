@@ -4,7 +4,7 @@ import { bucketJobName, bucketRepository, ownerLabel } from "../../../config/mod
 import { ciliumPolicy } from "../../../config/base/kubernetes/ciliumPolicy";
 import { podsOf, tcp } from "../../../config/base/kubernetes/networkRules";
 import type { FeatureContext } from "../../features/context";
-import { operatorObject } from "../../platform/operatorObject";
+import { operatorObject } from "../../kubernetes/operatorObject";
 import { clientPolicy } from "../client";
 import { clientSecret } from "../names";
 import { backupServerOf } from "../server";

@@ -7,8 +7,8 @@ import { backupDeadlineSeconds, spreadCron } from "../../../config/model/backups
 import { nonRootPod } from "../../../config/base/kubernetes/containerSecurity";
 import type { Site } from "../../../config/sections/settings";
 import { onSite } from "../../../config/base/kubernetes/siteLabel";
-import { snapshotJob } from "../../platform/snapshotJob";
-import { unprivileged } from "../../platform/unprivileged";
+import { snapshotJob } from "../../uploads/snapshotJob";
+import { unprivileged } from "../../workloads/unprivileged";
 import { clientVariables } from "../client";
 import { backupLabel } from "../names";
 import { copyProgram } from "../series";

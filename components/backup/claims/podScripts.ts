@@ -1,4 +1,4 @@
-import { volumeDirectory } from "../../apps/snapshotScripts";
+import { volumeDirectory } from "../snapshotScripts";
 import { restoreMarker } from "../names";
 import { failedRun, openSeries, takeSeriesSnapshot, useCopiedPrograms } from "../series";
 

@@ -6,7 +6,7 @@ import type { Connection } from "../../kubernetes/connection";
 import { containerStatuses, ImagePulls } from "../../kubernetes/imagePulls";
 import { isReady } from "../../kubernetes/readiness";
 import { statefulSetPods } from "../../kubernetes/statefulSets";
-import { configHashKey } from "../../platform/storageSecrets";
+import { configHashKey } from "../../workloads/configHash";
 import { dnsNamespace, galeraLabels, galeraName } from "../names";
 
 /** The three Galera nodes join one after the other. Each may need a full state transfer. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { snapshotPattern } from "../../../components/etcd/names";
 import { encryptionScript } from "../../../components/etcd/snapshots";
-import { bucketFolder, uploadScript } from "../../../components/platform/bucketUpload";
+import { bucketFolder, uploadScript } from "../../../components/uploads/bucketUpload";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { textAt } from "../../../config/base/json";
 import { toolDirectory } from "../../../simulation/installation";

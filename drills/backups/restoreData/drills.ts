@@ -14,7 +14,7 @@ import { recountQuotas } from "../../../cli/commands/restore/data/tenantObjects"
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { nameOf, namespaceOf, qualifiedName } from "../../../cli/stack/cluster/objects";
 import { extended } from "../../../cli/stack/context";
-import { bucketFolder, bucketVariables } from "../../../components/platform/bucketUpload";
+import { bucketFolder, bucketVariables } from "../../../components/uploads/bucketUpload";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
 import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName } from "../../../config/base/pulumi/restoreRun";

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { backupScript } from "../../../components/apps/snapshotScripts";
+import { backupScript } from "../../../components/backup/snapshotScripts";
 import { serverPod } from "../../../components/backup/pods";
 import { backupNamespace, serverPort } from "../../../config/model/backups/server";
 import { type JsonObject, numberAt, objectAt, objectsAt, textAt } from "../../../config/base/json";

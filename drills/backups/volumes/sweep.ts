@@ -4,7 +4,7 @@ import {
   bucketVariables,
   sourceFile,
   uploadScript,
-} from "../../../components/platform/bucketUpload";
+} from "../../../components/uploads/bucketUpload";
 import { attempt } from "../../grounds/daemons/command";
 import { options } from "../../grounds/daemons/run";
 import type { Drill } from "../../harness/drill";

@@ -4,7 +4,7 @@ import { mariaDbSpec } from "../../../components/dns/mariaDb";
 import { dnsNamespace, galeraPrimary } from "../../../components/dns/names";
 import { Connection } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { configHashKey } from "../../../components/platform/storageSecrets";
+import { configHashKey } from "../../../components/workloads/configHash";
 import { textAt, valueAt } from "../../../config/base/json";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { type ApiObject, uidOf } from "../../../lab/kubernetes/apiObject";

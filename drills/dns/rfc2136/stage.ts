@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse, stringify } from "yaml";
 import { annotationPrefix } from "../../../components/dns/chartValues";
-import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/platform/gateway";
+import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/gateway/gateway";
 import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
 import { type Json, type JsonObject, mergeJson } from "../../../config/base/json";
 import { root } from "../../../config/base/root";

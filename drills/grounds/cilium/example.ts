@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
-import type { FirewallRule } from "../../../components/cluster/firewallRules";
+import type { FirewallRule } from "../../../components/machines/firewallRules";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
 import { root } from "../../../config/base/root";
 import type { Settings } from "../../../config/sections/settings";

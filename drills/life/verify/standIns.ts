@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from "node:http";
 import path from "node:path";
 import { parse } from "yaml";
 import { image } from "../../../cli/health/verify/pods";
-import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/platform/gateway";
+import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/gateway/gateway";
 import {
   externalSecretsApi,
   pushSecretsApi,

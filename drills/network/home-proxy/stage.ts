@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingHttpHeaders } from "node:http";
-import { homeObjects } from "../../../components/homeAccess";
+import { homeObjects } from "../../../components/home/homeAccess";
 import {
   type JsonObject,
   numberAt,

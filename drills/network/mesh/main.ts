@@ -1,5 +1,5 @@
-import { firewallRules } from "../../../components/cluster/firewallRules";
-import { publishedPorts } from "../../../components/cluster/publishedPorts";
+import { firewallRules } from "../../../components/machines/firewallRules";
+import { publishedPorts } from "../../../components/gateway/publishedPorts";
 import { root } from "../../../config/base/root";
 import { loadSettings } from "../../../config/stackSettings";
 import { features } from "../../../features";

@@ -1,6 +1,6 @@
 import { vaultNamespace } from "../../../components/vault/names";
 import { Connection } from "../../../components/kubernetes/connection";
-import { nowhere, podsLosingDriver } from "../../../components/secrets/csiUsers";
+import { nowhere, podsLosingDriver } from "../../../components/deletions/csiUsers";
 import { type JsonObject, objectAt } from "../../../config/base/json";
 import { outputOf } from "../../../config/base/processes";
 import { exampleInput } from "../../../tests/support/examples";

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { accounts } from "../../../components/vault/names";
-import { sourceFile } from "../../../components/platform/bucketUpload";
+import { sourceFile } from "../../../components/uploads/bucketUpload";
 import { saveScript } from "../../../components/vault/snapshots";
 import { textAt } from "../../../config/base/json";
 import { vaultPodLost, vaultRestore } from "../../harness/runbooks/services";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { PersistentAuth } from "../../../components/persistentAuth";
+import { PersistentAuth } from "../../../components/cluster/persistentAuth";
 import {
   backupSecretKeys,
   secretKeys,

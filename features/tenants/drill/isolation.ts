@@ -1,4 +1,4 @@
-import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/platform/gateway";
+import { gatewayName, gatewayNamespace, gatewaySpec } from "../../../components/gateway/gateway";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { listenerHostnames } from "../../../config/model/apps/apps";

@@ -1,4 +1,4 @@
-import { gatewaySpec } from "../../../components/platform/gateway";
+import { gatewaySpec } from "../../../components/gateway/gateway";
 import { featureType, switchedOffNotes } from "../../../config/deployed/state/features";
 import type { Plan } from "../../../config/model/features/plan";
 import { isKept, objectsOf } from "../../../config/model/features/planObjects";

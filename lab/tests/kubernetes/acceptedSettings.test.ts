@@ -3,7 +3,7 @@ import path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { App } from "../../../components/app";
-import { gatewaySpec } from "../../../components/platform/gateway";
+import { gatewaySpec } from "../../../components/gateway/gateway";
 import { gatewayApiChart } from "../../../config/base/kubernetes/gatewayApiChart";
 import {
   isList,

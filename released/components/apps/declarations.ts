@@ -1,1 +1,1 @@
-export * from "../../../components/apps/declarations";
+export * from "../../../components/routing/declarations";

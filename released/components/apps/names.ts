@@ -1,1 +1,1 @@
-export * from "../../../components/apps/names";
+export * from "../../../components/workloads/appNames";

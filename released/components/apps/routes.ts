@@ -1,1 +1,1 @@
-export * from "../../../components/apps/routes";
+export * from "../../../components/routing/routes";

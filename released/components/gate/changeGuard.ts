@@ -1,1 +1,1 @@
-export * from "../../../components/gate/changeGuard";
+export * from "../../../components/guards/changeGuard";

@@ -1,1 +1,1 @@
-export * from "../../../components/gate/leavingMembers";
+export * from "../../../components/guards/leavingMembers";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/bucketUpload";
+export * from "../../../components/uploads/bucketUpload";

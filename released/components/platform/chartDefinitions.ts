@@ -1,1 +1,1 @@
-export * from "../../../components/platform/chartDefinitions";
+export * from "../../../components/helm/chartDefinitions";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/chartRollout";
+export * from "../../../components/helm/chartRollout";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/chartUpgrade";
+export * from "../../../components/helm/chartUpgrade";

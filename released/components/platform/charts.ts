@@ -1,1 +1,1 @@
-export * from "../../../components/platform/charts";
+export * from "../../../components/helm/charts";

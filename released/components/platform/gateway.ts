@@ -1,1 +1,1 @@
-export * from "../../../components/platform/gateway";
+export * from "../../../components/gateway/gateway";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/operatorObject";
+export * from "../../../components/kubernetes/operatorObject";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/placement";
+export * from "../../../components/workloads/placement";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/snapshotJob";
+export * from "../../../components/uploads/snapshotJob";

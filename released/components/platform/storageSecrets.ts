@@ -1,1 +1,1 @@
-export * from "../../../components/platform/storageSecrets";
+export * from "../../../components/workloads/configHash";

@@ -1,1 +1,1 @@
-export * from "../../../components/platform/unprivileged";
+export * from "../../../components/workloads/unprivileged";

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { restoreScript } from "../../../components/apps/backupScripts";
-import { saveScript } from "../../../components/apps/snapshotScripts";
+import { saveScript } from "../../../components/backup/snapshotScripts";
 import { rejectUnfinishedRestore } from "../../../components/apps/deploymentHooks";
 import type { Call, Connection } from "../../../components/kubernetes/connection";
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/model/apps/stopped";

@@ -5,7 +5,7 @@ import { stopsDeployment } from "../../../cli/deploy/up/checks";
 import type { CheckContext } from "../../../cli/health/checks/check";
 import { sharedFolders } from "../../../cli/health/doctor/bucket";
 import { claimFolder } from "../../../cli/stack/bucket/owner";
-import { trustScript, trustVariables } from "../../../components/platform/bucketUpload";
+import { trustScript, trustVariables } from "../../../components/uploads/bucketUpload";
 import { withBackupSettings } from "../../../config/model/backups/destination";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { certificateAuthority } from "../../support/controlPlanes";

@@ -1,5 +1,5 @@
-import { firewallRules, vpsFirewallRules } from "../../../components/cluster/firewallRules";
-import { publishedPorts } from "../../../components/cluster/publishedPorts";
+import { firewallRules, vpsFirewallRules } from "../../../components/machines/firewallRules";
+import { publishedPorts } from "../../../components/gateway/publishedPorts";
 import { settings } from "../../support/settings";
 
 const anyAddress = ["0.0.0.0/0", "::/0"];

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { EtcdSnapshots } from "../../../components/etcdSnapshots";
+import { EtcdSnapshots } from "../../../components/services/etcdSnapshots";
 import { DerivedKeys } from "../../../components/keys/derivedKeys";
 import { withBackupSettings } from "../../../config/model/backups/destination";
 import { type Recorded, record } from "../../support/record";

@@ -11,7 +11,7 @@ import {
   bucketVariables,
   sourceFile,
   uploadScript,
-} from "../../../components/platform/bucketUpload";
+} from "../../../components/uploads/bucketUpload";
 import { rcloneEnvironment } from "../../../cli/stack/bucket/rclone";
 import { finished } from "../../support/engine";
 

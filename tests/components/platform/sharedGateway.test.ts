@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ClusterNetwork } from "../../../components/platform/clusterNetwork";
-import { type Environment, gatewaySpec } from "../../../components/platform/gateway";
+import { type Environment, gatewaySpec } from "../../../components/gateway/gateway";
 import { sharedGateway } from "../../../components/platform/sharedGateway";
 import { mtuChain } from "../../../config/model/network/mtuChain";
 import fc from "../../support/properties";

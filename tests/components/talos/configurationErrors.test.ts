@@ -4,7 +4,7 @@ import {
   foreignMachineHook,
   rejectedRebootHook,
   talosWaitHooks,
-} from "../../../components/talos/configurationErrors";
+} from "../../../components/machines/configurationErrors";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { record } from "../../support/record";
 

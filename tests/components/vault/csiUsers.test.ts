@@ -1,4 +1,4 @@
-import { nowhere, podsLosingDriver } from "../../../components/secrets/csiUsers";
+import { nowhere, podsLosingDriver } from "../../../components/deletions/csiUsers";
 import type { Json, JsonObject } from "../../../config/base/json";
 
 const pod = (name: string, nodeName: string, phase = "Running", driver = "secrets-store") => ({

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { pendingUpgrade } from "../../../components/gate/changeGuard";
+import { pendingUpgrade } from "../../../components/guards/changeGuard";
 import { serverWarnings, vmWarnings } from "../../../components/machines/machineStatus";
 import { checkConnection } from "../../../components/machines/movedVms";
 import { vaultValues } from "../../../components/vault/values";

@@ -1,6 +1,6 @@
 import { size } from "../../../../catalog/chart";
 import { resourcesOf } from "../../../../catalog/values";
-import { onNodes } from "../../../../components/platform/placement";
+import { onNodes } from "../../../../components/workloads/placement";
 import { type Flavor, flavors } from "../../../../components/vault/flavors";
 import { hcl } from "../../../../components/vault/hcl";
 import { apiPort, clusterPort, vaultNamespace } from "../../../../components/vault/names";

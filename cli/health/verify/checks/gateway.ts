@@ -1,5 +1,5 @@
 import { get } from "node:http";
-import { gatewayName, gatewayNamespace } from "../../../../components/platform/gateway";
+import { gatewayName, gatewayNamespace } from "../../../../components/gateway/gateway";
 import { objectsAt, textAt } from "../../../../config/base/json";
 import { httpListener } from "../../../../config/model/network/gatewayListeners";
 import { topologyOf } from "../../../../config/model/nodes/topology";

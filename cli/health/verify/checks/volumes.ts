@@ -1,5 +1,5 @@
 import { charts } from "../../../../catalog";
-import { controlPlaneToleration } from "../../../../components/platform/placement";
+import { controlPlaneToleration } from "../../../../components/workloads/placement";
 import { datastoresByClass } from "../../../../components/platform/proxmoxCsiValues";
 import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/base/json";
 import { hasSite, hasVendor } from "../../../../config/model/nodes/topology";

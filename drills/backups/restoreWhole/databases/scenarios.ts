@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { snapshotUser } from "../../../../components/platform/snapshotJob";
+import { snapshotUser } from "../../../../components/uploads/snapshotJob";
 import { namespace, retentionJob } from "../../../../features/postgres/databases";
 import { until } from "../../../grounds/daemons/command";
 import { programOf } from "../../../grounds/daemons/prerequisites";

@@ -1,4 +1,4 @@
-import type { FirewallRule } from "../../../../components/cluster/firewallRules";
+import type { FirewallRule } from "../../../../components/machines/firewallRules";
 import { inside, run, waitFor } from "../command";
 import { programOf } from "../prerequisites";
 import { Daemon, type Host } from "../segment";

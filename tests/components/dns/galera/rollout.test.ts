@@ -1,6 +1,6 @@
 import { rollOutGalera } from "../../../../components/dns/galera/rollout";
 import type { Call } from "../../../../components/kubernetes/connection";
-import { configHashKey } from "../../../../components/platform/storageSecrets";
+import { configHashKey } from "../../../../components/workloads/configHash";
 import type { Json, JsonObject } from "../../../../config/base/json";
 
 jest.mock("node:timers/promises", () => ({ setTimeout: () => Promise.resolve() }));

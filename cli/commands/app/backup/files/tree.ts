@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { text } from "node:stream/consumers";
-import { copyDirectory, volumeDirectory } from "../../../../../components/apps/snapshotScripts";
+import { copyDirectory, volumeDirectory } from "../../../../../components/backup/snapshotScripts";
 import { numberAt, textAt, tryParseJson } from "../../../../../config/base/json";
 import type { Restic } from "./reader";
 

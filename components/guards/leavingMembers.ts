@@ -8,7 +8,7 @@ import type { Settings } from "../../config/sections/settings";
 import { clientCertificate } from "../certificates/clientCertificate";
 import { authorityOf, type ClientAuthorities } from "../certificates/credentials";
 import { validFor } from "../certificates/validity";
-import { type EtcdMembersResult, listEtcdMembers } from "./etcdMembers";
+import { type EtcdMembersResult, listEtcdMembers } from "../gate/etcdMembers";
 
 type ControlPlane = Pick<DeployedNode, "name" | "address">;
 

@@ -4,8 +4,8 @@ import { vendorOf } from "../../config/model/nodes/topology";
 import type { NodeSettings } from "../../config/sections/settings";
 import { decoded, type EncodedCredentials } from "../certificates/credentials";
 import { errorHook, report, resourceHook } from "../run/hooks";
-import { reportWait, type TalosRequest } from "../machines/talosWait";
-import { closedApi, foreignMachine, waitCauseOf, waitPage } from "../machines/waitCauses";
+import { reportWait, type TalosRequest } from "./talosWait";
+import { closedApi, foreignMachine, waitCauseOf, waitPage } from "./waitCauses";
 
 /** Prints a fix if the provider's error contains `errorText`. The error remains and nothing is retried. */
 const printFix = (

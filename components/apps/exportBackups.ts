@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { savedExportsOf } from "../../config/model/apps/shares";
 import type { Settings } from "../../config/sections/settings";
 import { sharesNamespace } from "../../config/sections/sharedStorage";
-import { sharedClaim } from "../apps/sharedVolume";
+import { sharedClaim } from "./sharedVolume";
 
 /** Creates a claim for each export with `backup`. No application owns it, so its backups outlast them all. */
 export function backUpExports(

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { withUpdateWait } from "../kubernetes/operatorUpdates";
+import { withUpdateWait } from "./operatorUpdates";
 
 interface OperatorObject {
   readonly apiVersion: string;

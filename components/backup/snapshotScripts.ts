@@ -1,5 +1,5 @@
-import { restoreMarker } from "../backup/names";
-import { failedRun, openSeries } from "../backup/series";
+import { restoreMarker } from "./names";
+import { failedRun, openSeries } from "./series";
 
 /* Scripts that take a snapshot of an application's volumes, for the restic image. Kubernetes would turn `$$` into `$`. */
 

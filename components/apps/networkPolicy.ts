@@ -1,67 +1,29 @@
 import { httpRule } from "../../config/sections/values/appCalls";
 import { isExternal } from "../../config/model/apps/external";
-import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
 import {
   destinationRules,
   destinationsOf,
   isNetwork,
 } from "../../config/model/network/destinations";
 import {
-  dns,
   ownNameRules,
   podsOf,
   portRule,
   publicAddresses,
   tcp,
 } from "../../config/base/kubernetes/networkRules";
-import { type PathRoute, portsOf, servedPorts } from "../../config/model/apps/ports";
+import { portsOf, servedPorts } from "../../config/model/apps/ports";
 import { type App, frontPort } from "../../config/model/apps/apps";
 import { destinationsBesideVpn, type Vpn, vpnPort } from "../../config/model/apps/vpn";
-import { type HomeAccess, isHomeOnly } from "../../config/model/network/homeAccess";
+import { isHomeOnly } from "../../config/model/network/homeAccess";
 import { hybridPlacement } from "../../config/model/nodes/placement";
 import { fromKnative, scalesToZero, toKourier } from "../../config/model/apps/scaleToZero";
 import { homePods, proxyName } from "../home/names";
-import { resolverRule } from "../home/resolver";
-import {
-  gatewayName,
-  gatewayNamespace,
-  listenerFor,
-  type ProxySettings,
-} from "../platform/gateway";
-import type { Route } from "./declarations";
+import { dnsRules, dnsRulesFor, tunnelRules } from "../home/clientRules";
+import { backendRules, namespaced, tenantRules } from "../routing/routeRules";
+import type { Route } from "../routing/declarations";
 import { homeOf } from "./home";
-import { routesFor } from "./routes";
-
-export const namespaced = (namespace: string) => podsOf(namespace, {});
-
-/** The cluster's CoreDNS, and the home resolver for the pods that use it. */
-export const dnsRules = (home: HomeAccess | undefined) =>
-  home?.resolver === undefined ? [dns] : [dns, resolverRule];
-
-/**
- * For a client on the Gateway's own node, Envoy applies the client's egress policy to the backend pod
- * (cilium#47768). The ingress policy of an application still denies direct connections. Not `toServices`:
- * some versions of Cilium open the port of every destination while the Service does not exist.
- */
-export const backendRules = (routes: readonly Route[]) =>
-  [...new Set(routes)].flatMap(({ namespace, pods }) =>
-    pods === undefined
-      ? []
-      : [{ toEndpoints: [podsOf(namespace, pods.labels)], toPorts: [tcp(pods.port)] }],
-  );
-
-/** The same for tenants, whose pods and ports the program does not know. */
-export function tenantRules(routes: readonly Route[]) {
-  const namespaces = new Set(routes.flatMap((route) => (route.isTenant ? [route.namespace] : [])));
-  return namespaces.size > 0 ? [{ toEndpoints: [...namespaces].map(namespaced) }] : [];
-}
-
-/** The rules for DNS, for the names of a pattern only. */
-export const dnsRulesFor = (home: HomeAccess | undefined, matchPattern: string) =>
-  dnsRules(home).map((rule) => ({
-    ...rule,
-    toPorts: rule.toPorts.map((ports) => ({ ...ports, rules: { dns: [{ matchPattern }] } })),
-  }));
+import { routesFor } from "../routing/routes";
 
 /** The applications and features that it calls. */
 const podRules = ({ calls, callsKourier, extension }: App) => [
@@ -126,15 +88,6 @@ export function limitedCallerRules(app: App, caller: string, requests: readonly 
   return [{ fromEndpoints: [namespaced(caller)], toPorts }];
 }
 
-/** Admits the pods that forward clients from outside the LAN, if the cluster has them. */
-export const tunnelRules = (
-  { tunnel }: HomeAccess,
-  toPorts: readonly ReturnType<typeof portRule>[],
-) =>
-  tunnel === undefined || toPorts.length === 0
-    ? []
-    : [{ fromEndpoints: [podsOf(tunnel.namespace, tunnel.labels)], toPorts }];
-
 /** The clients of the host names, and those of the published ports. */
 const sourcesOf = (app: App) =>
   isHomeOnly(app)
@@ -186,51 +139,5 @@ export function policySpec(
     // An empty rule allows nothing. Without any rule, Cilium would allow all ingress.
     ingress: ingress.length > 0 ? ingress : [{}],
     egress: [...egressRules(app, routes), ...neighbours.map((pods) => ({ toEndpoints: [pods] }))],
-  };
-}
-
-/** A path with the Service that has its port. */
-export type PathBackend = PathRoute & {
-  readonly service: string;
-  /** Of its pods. Default: those of the route. */
-  readonly labels?: Readonly<Record<string, string>>;
-};
-
-const below = (value: string) => [{ path: { type: "PathPrefix", value } }];
-
-/**
- * @param listeners host names of the Gateway's listeners
- * @param servicePorts the HTTP port of the Service, if it has one
- */
-export function routeSpec(
-  {
-    name,
-    hostnames,
-    paths = [],
-    backend = { name },
-  }: Pick<App, "name" | "hostnames"> & {
-    readonly paths?: readonly PathBackend[];
-    readonly backend?: { readonly name: string; readonly namespace?: string } | undefined;
-  },
-  listeners: readonly string[],
-  servicePorts: readonly number[] = [80],
-  proxy?: ProxySettings,
-) {
-  const sections = new Set(hostnames.map((hostname) => listenerFor(hostname, listeners, proxy)));
-  return {
-    // Without a section, the plain HTTP listener would serve the route too.
-    parentRefs: [...sections].map((sectionName) => ({
-      name: gatewayName,
-      namespace: gatewayNamespace,
-      sectionName,
-    })),
-    hostnames: [...hostnames],
-    rules: [
-      { matches: below("/"), backendRefs: servicePorts.map((port) => ({ ...backend, port })) },
-      ...paths.map(({ path, service, port }) => ({
-        matches: below(path),
-        backendRefs: [{ name: service, port }],
-      })),
-    ].map((rule) => ({ ...rule, filters: visitorFilters(proxy?.proxy) })),
   };
 }

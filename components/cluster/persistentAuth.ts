@@ -1,15 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import * as talos from "@pulumiverse/talos";
-import { deployedResources } from "../config/base/pulumi/stackState";
-import { markOf } from "../config/deployed/state/clusterAge";
-import type { KeyNumbers } from "../config/sections/keyNumbers";
-import { guarded } from "../config/problems/refusal";
-import { linkToSeed } from "./backup/key";
-import { programCredentials } from "./certificates/credentials";
-import type { DatabaseAccount, DnsCredentials } from "./dns/credentials";
-import { DerivedKeys } from "./keys/derivedKeys";
-import { provideLastingSecrets } from "./keys/lastingSecrets";
+import { deployedResources } from "../../config/base/pulumi/stackState";
+import { markOf } from "../../config/deployed/state/clusterAge";
+import type { KeyNumbers } from "../../config/sections/keyNumbers";
+import { guarded } from "../../config/problems/refusal";
+import { linkToSeed } from "../backup/key";
+import { programCredentials } from "../certificates/credentials";
+import type { DatabaseAccount, DnsCredentials } from "../dns/credentials";
+import { DerivedKeys } from "../keys/derivedKeys";
+import { provideLastingSecrets } from "../keys/lastingSecrets";
 
 export interface PersistentAuthArgs {
   /** Talos release that sets the format of new machine secrets. */

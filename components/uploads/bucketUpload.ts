@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { canonicalRoots } from "../../config/model/network/trustedRoots";
 import type { ContainerResources } from "../../catalog/values";
-import { unprivileged } from "./unprivileged";
+import { unprivileged } from "../workloads/unprivileged";
 
 type Container = k8s.types.input.core.v1.Container;
 

@@ -1,16 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Dependencies, dependenciesOf } from "./run/dependencies";
-import type { Settings } from "../config/sections/settings";
-import type { BackupSecretKey } from "../config/base/secrets/coreSecrets";
-import { topologyOf } from "../config/model/nodes/topology";
-import { etcdBackupNamespace, etcdBackupRole } from "./etcd/names";
-import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "./etcd/snapshots";
-import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./cluster/inCluster";
-import type { DerivedKeys } from "./keys/derivedKeys";
-import { bucketSecretKeys } from "./platform/bucketUpload";
-import { operatorObject } from "./platform/operatorObject";
-import { createRecipient } from "./platform/sealBackup";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import type { Settings } from "../../config/sections/settings";
+import type { BackupSecretKey } from "../../config/base/secrets/coreSecrets";
+import { topologyOf } from "../../config/model/nodes/topology";
+import { etcdBackupNamespace, etcdBackupRole } from "../etcd/names";
+import { snapshotNames, snapshotSpec, snapshotStatement, usesDerivedKey } from "../etcd/snapshots";
+import { backupKeysOf, type InCluster, joinCluster, type WithInputs } from "./inCluster";
+import type { DerivedKeys } from "../keys/derivedKeys";
+import { bucketSecretKeys } from "../uploads/bucketUpload";
+import { operatorObject } from "../kubernetes/operatorObject";
+import { createRecipient } from "../uploads/sealBackup";
 
 export interface EtcdSnapshotsArgs extends Dependencies {
   /** A validated stack file. */

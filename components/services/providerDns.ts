@@ -1,12 +1,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { charts } from "../catalog";
-import type { Settings } from "../config/sections/settings";
-import { type Dependencies, dependenciesOf } from "./run/dependencies";
-import { providerDnsValues, providerSecret } from "./dns/provider";
-import { guardSection } from "./gate/changeGuard";
-import { installChart } from "./platform/charts";
-import { openDigest } from "./platform/storageSecrets";
+import { charts } from "../../catalog";
+import type { Settings } from "../../config/sections/settings";
+import { type Dependencies, dependenciesOf } from "../run/dependencies";
+import { providerDnsValues, providerSecret } from "../dns/provider";
+import { guardSection } from "../guards/changeGuard";
+import { installChart } from "../helm/charts";
+import { openDigest } from "../workloads/configHash";
 
 export interface ProviderDnsArgs extends Dependencies {
   /** A validated stack file with `dns.provider`. */

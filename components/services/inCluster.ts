@@ -5,9 +5,9 @@ import type { Settings } from "../../config/sections/settings";
 import { type BackupSecretKey, backupSecretKeys } from "../../config/base/secrets/coreSecrets";
 import { lateValues, throwProblems } from "../../config/settingsInCode";
 import { isPlainObject } from "../../config/base/values";
-import { componentOptions } from "./defaults";
+import { componentOptions } from "../cluster/defaults";
 import { type Dependencies, dependenciesOf } from "../run/dependencies";
-import { guardSection } from "../gate/changeGuard";
+import { guardSection } from "../guards/changeGuard";
 import type { HybridCluster } from "../hybridCluster";
 import { copyProblems } from "../../config/copiedSettings";
 

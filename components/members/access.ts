@@ -5,7 +5,7 @@ import { programCredentials } from "../certificates/credentials";
 import { administratorFiles, apiEndpointNodes } from "../certificates/administratorFiles";
 import type { ClusterMembers } from "./members";
 import { apiUrl, kubeconfig } from "../certificates/kubeconfig";
-import type { PersistentAuth } from "../persistentAuth";
+import type { PersistentAuth } from "../cluster/persistentAuth";
 import type { TalosNode } from "../talosNode";
 
 export interface ClusterAccessArgs {

@@ -1,17 +1,22 @@
 // @lazyImports
 import * as pulumi from "@pulumi/pulumi";
-import { frontLabelsOf, isExternal, podLabelsOf, serviceOf } from "../config/model/apps/external";
-import { appsIn } from "../config/model/apps/resolved";
-import type { PlannedObject } from "../config/model/features/plan";
-import { pathRoutesOf } from "../config/model/apps/ports";
-import { frontPort } from "../config/model/apps/apps";
-import { homeAccessOf, homeNamespace, isHomeOnly } from "../config/model/network/homeAccess";
-import { placementOf } from "../config/model/nodes/placement";
-import type { Settings } from "../config/sections/settings";
-import { allDeclared, declarationsOf, withAppsInCode } from "./apps/declarations";
-import { PlannedResource } from "./features/plannedResource";
-import { proxyObjects } from "./home/proxy";
-import { resolverObjects } from "./home/resolver";
+import {
+  frontLabelsOf,
+  isExternal,
+  podLabelsOf,
+  serviceOf,
+} from "../../config/model/apps/external";
+import { appsIn } from "../../config/model/apps/resolved";
+import type { PlannedObject } from "../../config/model/features/plan";
+import { pathRoutesOf } from "../../config/model/apps/ports";
+import { frontPort } from "../../config/model/apps/apps";
+import { homeAccessOf, homeNamespace, isHomeOnly } from "../../config/model/network/homeAccess";
+import { placementOf } from "../../config/model/nodes/placement";
+import type { Settings } from "../../config/sections/settings";
+import { allDeclared, declarationsOf, withAppsInCode } from "../routing/declarations";
+import { PlannedResource } from "../features/plannedResource";
+import { proxyObjects } from "./proxy";
+import { resolverObjects } from "./resolver";
 
 const namespace: PlannedObject = {
   apiVersion: "v1",

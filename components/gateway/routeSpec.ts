@@ -1,0 +1,50 @@
+import { visitorFilters } from "../../config/base/kubernetes/visitorHeaders";
+import type { App } from "../../config/model/apps/apps";
+import type { PathRoute } from "../../config/model/apps/ports";
+import { gatewayName, gatewayNamespace, listenerFor, type ProxySettings } from "./gateway";
+
+/** A path with the Service that has its port. */
+export type PathBackend = PathRoute & {
+  readonly service: string;
+  /** Of its pods. Default: those of the route. */
+  readonly labels?: Readonly<Record<string, string>>;
+};
+
+const below = (value: string) => [{ path: { type: "PathPrefix", value } }];
+
+/**
+ * @param listeners host names of the Gateway's listeners
+ * @param servicePorts the HTTP port of the Service, if it has one
+ */
+export function routeSpec(
+  {
+    name,
+    hostnames,
+    paths = [],
+    backend = { name },
+  }: Pick<App, "name" | "hostnames"> & {
+    readonly paths?: readonly PathBackend[];
+    readonly backend?: { readonly name: string; readonly namespace?: string } | undefined;
+  },
+  listeners: readonly string[],
+  servicePorts: readonly number[] = [80],
+  proxy?: ProxySettings,
+) {
+  const sections = new Set(hostnames.map((hostname) => listenerFor(hostname, listeners, proxy)));
+  return {
+    // Without a section, the plain HTTP listener would serve the route too.
+    parentRefs: [...sections].map((sectionName) => ({
+      name: gatewayName,
+      namespace: gatewayNamespace,
+      sectionName,
+    })),
+    hostnames: [...hostnames],
+    rules: [
+      { matches: below("/"), backendRefs: servicePorts.map((port) => ({ ...backend, port })) },
+      ...paths.map(({ path, service, port }) => ({
+        matches: below(path),
+        backendRefs: [{ name: service, port }],
+      })),
+    ].map((rule) => ({ ...rule, filters: visitorFilters(proxy?.proxy) })),
+  };
+}
