@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .DELETE_ON_ERROR:
 .SUFFIXES:
 
-include tools/variables.mk
+include tools/scripts/variables.mk
 
 # An empty STACK is refused: it comes from an unset variable of the user's shell.
 stack = $(if $(filter undefined,$(origin STACK)),prod,$(call required,STACK,STACK=<name>))
@@ -17,6 +17,11 @@ ifneq ($(filter $(LAB_GOALS),$(MAKECMDGOALS)),)
 ifneq ($(shell uname -s),Linux)
 $(error the lab and the drills need Linux, got $(shell uname -s). Fix: run them in a Linux VM)
 endif
+endif
+
+# Tools that were built before their modules moved to tools/go stay up to date.
+ifeq ($(wildcard .tools/bin .tools/module-times),.tools/bin)
+$(shell node tools/scripts/moduleTimes.js)
 endif
 
 BIN := .tools/bin
@@ -44,11 +49,11 @@ OWN_PATH := $(call argument,PATH)
 NODE_ON_OWN_PATH = node=$$(command -v node) && PATH=$(OWN_PATH) "$$node"
 export PATH := $(CURDIR)/$(BIN):$(CURDIR)/node_modules/.bin:$(value PATH)
 
-STEP := tools/step.sh
+STEP := tools/scripts/step.sh
 AGAIN = make $(or $(MAKECMDGOALS),$@)
 
 # $(call go_build,<module directory>,<arguments>)
-go_build = tools/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
+go_build = tools/scripts/goBuild.sh $(1) "$(CURDIR)/$@" $(2)
 
 .PHONY: help
 help: ## list the commands
@@ -80,7 +85,7 @@ endif
 .PHONY: preview
 preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the policy pack; LIVE=1 compares it with the deployed stack
 	@$(if $(ALWAYS),+MAKEFLAGS= $(MAKE) --silent --no-print-directory AGAIN='make preview' build $(PULUMI))
-	@$(if $(call is_off,TYPES),,$(ALWAYS)tools/programTypes.sh || exit 1)
+	@$(if $(call is_off,TYPES),,$(ALWAYS)tools/scripts/programTypes.sh || exit 1)
 	@$(ALWAYS)node start.js cli/preview/main.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
 
 .PHONY: plan-guard
@@ -119,19 +124,19 @@ TOOLS_gateway-api := $(CHART)
 TOOLS_restic := $(RESTIC)
 TOOLS_npm := $(LAB_PACKAGES)
 
-$(BIN)/kube-network-policies: tools/controllers/go.mod tools/controllers/go.sum | go
+$(BIN)/kube-network-policies: tools/go/controllers/go.mod tools/go/controllers/go.sum | go
 	@$(STEP) $(@F) "building $(@F) (a minute, once)" "$(AGAIN)" \
-		$(call go_build,tools/controllers,-ldflags "-s -w" sigs.k8s.io/kube-network-policies/cmd)
+		$(call go_build,tools/go/controllers,-ldflags "-s -w" sigs.k8s.io/kube-network-policies/cmd)
 
-# $(call controller,<program>,<package in tools/controllers>,<directory of the CRDs in its module>) adds the rules for
+# $(call controller,<program>,<package in tools/go/controllers>,<directory of the CRDs in its module>) adds the rules for
 # a controller and its CRDs, and returns both files.
 controller = $(eval $(controller_rules))$(BIN)/$(1) .tools/definitions/$(1).yaml
 define controller_rules
-$(BIN)/$(1): tools/controllers/go.mod tools/controllers/go.sum | go
+$(BIN)/$(1): tools/go/controllers/go.mod tools/go/controllers/go.sum | go
 	@$$(STEP) $(1) "building $(1) (minutes, once)" "$$(AGAIN)" \
-		$$(call go_build,tools/controllers,-ldflags "-s -w" $(2))
+		$$(call go_build,tools/go/controllers,-ldflags "-s -w" $(2))
 .tools/definitions/$(1).yaml: $(BIN)/$(1)
-	@mkdir -p $$(@D) && module=$$$$(go -C tools/controllers list -f '{{.Module.Dir}}' $(2)) && \
+	@mkdir -p $$(@D) && module=$$$$(go -C tools/go/controllers list -f '{{.Module.Dir}}' $(2)) && \
 		awk 'FNR == 1 { print "---" } 1' "$$$$module"/$(3)/*.yaml >$$@
 endef
 
@@ -151,7 +156,7 @@ drill: $(PACKAGES) ## list the drills, or run one: NAME=<name>
 
 .PHONY: drills
 drills: $(PACKAGES) ## run the drills of the first tier, the oldest result first, and record them: NAME=<names> TIER=2 MINUTES=<limit> JOBS=<number>
-	@$(if $(value NAME),,tools/packages.sh clusters)
+	@$(if $(value NAME),,tools/scripts/packages.sh clusters)
 	@node start.js drills/harness/runner/main.ts --name=$(call argument,NAME) --minutes=$(call argument,MINUTES) --jobs=$(call argument,JOBS) --tier=$(call argument,TIER)
 
 .PHONY: soak
@@ -226,17 +231,17 @@ schema: $(PACKAGES) ## write docs/configuration.md, the editors' schema and the 
 
 .PHONY: check
 check: build $(LAB_PACKAGES) ## check format, lint and types
-	@tools/check.sh
+	@tools/scripts/check.sh
 
 TEST_TOOLS := build $(LAB_PACKAGES) $(PULUMI) $(BIN)/talos-config
 
 .PHONY: test
 test: $(TEST_TOOLS) ## test the program, the policy pack and the operator's commands
-	@tools/test.sh program
+	@tools/scripts/test.sh program
 
 .PHONY: test-lab
 test-lab: $(TEST_LAB_TOOLS) ## test the lab, and run the quick drills
-	@tools/test.sh lab
+	@tools/scripts/test.sh lab
 
 .PHONY: test-affected test-affected-program test-affected-lab
 test-affected: $(PACKAGES) ## run what a change can affect of 'make test' and 'make test-lab': BASE=<commit> LAB=0 LIST=1
@@ -246,11 +251,11 @@ test-affected: $(PACKAGES) ## run what a change can affect of 'make test' and 'm
 test-affected-program: $(TEST_TOOLS)
 test-affected-lab: $(TEST_LAB_TOOLS)
 test-affected-program test-affected-lab: test-affected-%:
-	@tools/test.sh $* --runTestsByPath $$(<.tools/log/affected-$*)
+	@tools/scripts/test.sh $* --runTestsByPath $$(<.tools/log/affected-$*)
 
 .PHONY: test-clusters
 test-clusters: setup ## run and record the drills of the first tier, then the tests that need their tools
-	@tools/test.sh clusters
+	@tools/scripts/test.sh clusters
 
 .PHONY: clean
 clean: ## delete .tools, build output and caches; keep the npm packages and the shared cache of tools
@@ -258,9 +263,9 @@ clean: ## delete .tools, build output and caches; keep the npm packages and the 
 
 .PHONY: requirements go
 requirements:
-	@tools/requirements.sh
+	@tools/scripts/requirements.sh
 go:
-	@tools/requirements.sh go
+	@tools/scripts/requirements.sh go
 
 # `npm ci` rejects a lock file that lacks the packages of other platforms, which some registries do not serve.
 # `npm install` also uses the versions and checksums of the lock file.
@@ -268,7 +273,7 @@ NPM_INSTALL := npm install --no-save --include=dev --ignore-scripts --no-audit -
 
 $(PACKAGES): package.json package-lock.json | requirements
 	@$(STEP) npm "installing packages" "$(AGAIN)" $(NPM_INSTALL)
-	@$(STEP) npm-node "installing Node 24 for the project" "$(AGAIN)" tools/projectNode.sh
+	@$(STEP) npm-node "installing Node 24 for the project" "$(AGAIN)" tools/scripts/projectNode.sh
 	@ln -sfn ../../hybrid node_modules/.bin/hybrid
 	@touch $@
 
@@ -279,11 +284,11 @@ $(LAB_PACKAGES): drills/package.json drills/package-lock.json | $(PACKAGES)
 # CI pipelines of earlier releases run the plan guard at this path.
 $(GUARD): Makefile
 	@mkdir -p $(@D)
-	@printf 'require("../../../%s");\n' tools/typescript.js cli/planGuard/main.ts >$@
+	@printf 'require("../../../%s");\n' tools/loader/typescript.js cli/planGuard/main.ts >$@
 
 # cli/base/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.
 INSTALL := node start.js cli/base/tools/makeRule.ts
-module = $(filter-out %_test.go,$(wildcard $(addprefix tools/$(1)/,*.* */*.go)))
+module = $(filter-out %_test.go,$(wildcard $(addprefix tools/go/$(1)/,*.* */*.go)))
 $(foreach name,pulumi talosctl talos-config helm vault,$(eval $(BIN)/$(name): $(call module,$(name))))
 KUBERNETES_TOOLS := $(addprefix $(BIN)/,kubectl kube-apiserver kube-controller-manager kube-scheduler)
 ETCD_TOOLS := $(addprefix $(BIN)/,etcd etcdctl etcdutl)
@@ -300,29 +305,29 @@ $(CHART): $(call module,gateway-api) | $(PACKAGES)
 	@$(INSTALL) gateway-api
 
 # Only drills need the other tools.
-$(BIN)/wireguard-go: tools/wireguard/go.mod tools/wireguard/go.sum | go
+$(BIN)/wireguard-go: tools/go/wireguard/go.mod tools/go/wireguard/go.sum | go
 	@$(STEP) wireguard-go "building wireguard-go" "$(AGAIN)" \
-		$(call go_build,tools/wireguard,-ldflags "-s -w" golang.zx2c4.com/wireguard)
+		$(call go_build,tools/go/wireguard,-ldflags "-s -w" golang.zx2c4.com/wireguard)
 
-$(BIN)/wan: tools/wireguard/go.mod tools/wireguard/go.sum $(wildcard tools/wireguard/wan/*.go) | go
+$(BIN)/wan: tools/go/wireguard/go.mod tools/go/wireguard/go.sum $(wildcard tools/go/wireguard/wan/*.go) | go
 	@$(STEP) wan "building the simulated wide area network" "$(AGAIN)" \
-		$(call go_build,tools/wireguard,-ldflags "-s -w" ./wan)
+		$(call go_build,tools/go/wireguard,-ldflags "-s -w" ./wan)
 
-$(BIN)/pebble: tools/pebble/go.mod tools/pebble/go.sum | go
+$(BIN)/pebble: tools/go/pebble/go.mod tools/go/pebble/go.sum | go
 	@$(STEP) pebble "building the ACME server" "$(AGAIN)" \
-		$(call go_build,tools/pebble,-ldflags "-s -w" github.com/letsencrypt/pebble/v2/cmd/pebble)
+		$(call go_build,tools/go/pebble,-ldflags "-s -w" github.com/letsencrypt/pebble/v2/cmd/pebble)
 
-$(BIN)/acme-order: tools/pebble/go.mod tools/pebble/go.sum $(wildcard tools/pebble/order/*.go) | go
+$(BIN)/acme-order: tools/go/pebble/go.mod tools/go/pebble/go.sum $(wildcard tools/go/pebble/order/*.go) | go
 	@$(STEP) acme-order "building the ACME client" "$(AGAIN)" \
-		$(call go_build,tools/pebble,-ldflags "-s -w" ./order)
+		$(call go_build,tools/go/pebble,-ldflags "-s -w" ./order)
 
-$(BIN)/external-dns: $(wildcard tools/external-dns/*) | go
+$(BIN)/external-dns: $(wildcard tools/go/external-dns/*) | go
 	@$(STEP) external-dns "building ExternalDNS (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/external-dns,-ldflags "-s -w" sigs.k8s.io/external-dns)
+		$(call go_build,tools/go/external-dns,-ldflags "-s -w" sigs.k8s.io/external-dns)
 
-$(BIN)/gofakes3: tools/object-store/go.mod tools/object-store/go.sum | go
+$(BIN)/gofakes3: tools/go/object-store/go.mod tools/go/object-store/go.sum | go
 	@$(STEP) gofakes3 "building the S3 server of the state drill" "$(AGAIN)" \
-		$(call go_build,tools/object-store,-ldflags "-s -w" github.com/johannesboyne/gofakes3/cmd/gofakes3)
+		$(call go_build,tools/go/object-store,-ldflags "-s -w" github.com/johannesboyne/gofakes3/cmd/gofakes3)
 
 $(RESTIC):
-	@tools/restic.sh $@
+	@tools/scripts/restic.sh $@

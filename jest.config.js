@@ -22,7 +22,7 @@ const modules =
 
 const swc = "<rootDir>/tests/jest/transformer.js";
 
-/** Class fields behave as in tsconfig.json and tools/typescript.js. */
+/** Class fields behave as in tsconfig.json and tools/loader/typescript.js. */
 const typescript = {
   target: "es2023",
   parser: { syntax: "typescript" },

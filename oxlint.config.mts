@@ -1,7 +1,7 @@
 import { globSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { defineConfig, type OxlintOverride } from "oxlint";
-import arrows from "./tools/layers.json" with { type: "json" };
+import arrows from "./tools/scripts/layers.json" with { type: "json" };
 
 const core = arrows.features;
 const belowCli = arrows.cli;

@@ -5,7 +5,7 @@
  */
 const { existsSync } = require("node:fs");
 const path = require("node:path");
-const { isPackage, moduleOf } = require("./tools/typescript.js");
+const { isPackage, moduleOf } = require("./tools/loader/typescript.js");
 
 if (require.main === module) {
   const [file = "index.ts", ...rest] = process.argv.slice(2);

@@ -10,7 +10,7 @@ export const gatewayApi = (directory: string): InstalledChart => ({
   source: `v${gatewayApiVersion}, github.com/kubernetes-sigs/gateway-api`,
   nextVersion: {
     needs:
-      "A Cilium that supports it, and the same version in tools/gateway-api. A downgrade is rejected.",
+      "A Cilium that supports it, and the same version in tools/go/gateway-api. A downgrade is rejected.",
   },
   release: "gateway-api-crds",
   namespace: "kube-system",

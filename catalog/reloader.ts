@@ -4,7 +4,7 @@ import { type InstalledChart, size, vpsWorkload } from "./chart";
 export const reloader = {
   name: "reloader",
   source: "2.2.17, github.com/stakater/Reloader",
-  nextVersion: { needs: "Its `appVersion` in tools/reloader/go.mod, and the drill `reloader`." },
+  nextVersion: { needs: "Its `appVersion` in tools/go/reloader/go.mod, and the drill `reloader`." },
   release: "reloader",
   namespace: "kube-system",
   chart: "oci://ghcr.io/stakater/charts/reloader",

@@ -1,4 +1,4 @@
-/** Creates the Talos snapshot at Hetzner. Tools that can be built have their versions in `tools/<name>/go.mod`. */
+/** Creates the Talos snapshot at Hetzner. Tools that can be built have their versions in `tools/go/<name>/go.mod`. */
 // renovate: datasource=github-releases depName=apricote/hcloud-upload-image
 export const imageUploaderVersion = "v1.5.0";
 

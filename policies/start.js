@@ -1,4 +1,4 @@
 "use strict";
 // Starts the policy pack.
-const { moduleOf } = require("../tools/typescript.js");
+const { moduleOf } = require("../tools/loader/typescript.js");
 require(moduleOf(`${__dirname}/index.ts`));

@@ -13,5 +13,5 @@ while :; do
 done
 
 # npm runs no install scripts, or lacks that Node for this machine.
-sh "$package/tools/nodeVersion.sh"
+sh "$package/tools/scripts/nodeVersion.sh"
 exec node "$package/start.js" cli/main.ts "$@"

@@ -49,7 +49,7 @@ jobs:
           node-version: "24"
           cache: npm
       - run: sudo rm -f /usr/local/bin/pulumi*
-      - run: sudo tools/packages.sh official
+      - run: sudo tools/scripts/packages.sh official
       - name: Allow the user to use KVM
         run: |
           sudo tee /etc/udev/rules.d/99-kvm.rules <<<'KERNEL=="kvm", MODE="0666"'

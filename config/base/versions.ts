@@ -13,7 +13,7 @@ interface TalosRelease extends SupportedVersion {
   readonly release: string;
   /** The release of talosctl that commands install for it, and the oldest that they accept. */
   readonly talosctl: string;
-  /** The release of etcd that it runs. Absent for the one that `tools/etcd` pins. */
+  /** The release of etcd that it runs. Absent for the one that `tools/go/etcd` pins. */
   readonly etcd?: string;
   /** The day on which its security updates ended. Talos gives them to its two newest minor versions. */
   readonly endOfSupport?: string;
@@ -101,7 +101,7 @@ export function minorDistance(from: string, to: string): number {
   return 1_000 * (next.major - old.major) + next.minor - old.minor;
 }
 
-/** The versions of Node.js that run hybrid. An older one only installs it. `tools/nodeVersion.sh` has the same range. */
+/** The versions of Node.js that run hybrid. An older one only installs it. `tools/scripts/nodeVersion.sh` has the same range. */
 export const supportedNode = {
   text: "22.21, 24.5 or newer",
   includes: (release: string): boolean =>

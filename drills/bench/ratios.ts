@@ -16,7 +16,7 @@ const plainProgram = (directory: string, resources: number): string =>
   writeProject(path.join(directory, `plain-${resources}`), {
     "Pulumi.yaml": `name: hybrid\n${javaScriptRuntime}`,
     "package.json": '{ "name": "plain", "version": "0.0.1" }',
-    "index.js": `require(${JSON.stringify(path.join(root, "tools", "quickStart.js"))});
+    "index.js": `require(${JSON.stringify(path.join(root, "tools/loader/quickStart.js"))});
 const { ConfigMap } = require("@pulumi/kubernetes").core.v1;
 for (let index = 1; index < ${resources}; index += 1) {
   new ConfigMap("plain-" + index, { data: { index: String(index) } });

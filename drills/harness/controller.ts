@@ -11,7 +11,7 @@ import type { ApiObject } from "../../lab/kubernetes/apiObject";
 import { type Stoppable, startConfined } from "./confinedProcess";
 import type { Cluster } from "../grounds/cluster/cluster";
 
-/** A real controller of `tools/controllers`, in place of its pod. */
+/** A real controller of `tools/go/controllers`, in place of its pod. */
 export interface RealController {
   readonly program: string;
   readonly namespace: string;

@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { runSync } from "../../config/base/processes";
 import { CannotRunError } from "./cannotRunError";
@@ -15,6 +15,12 @@ export const releaseCommits = {
 /** The last release. */
 export const releaseCommit: string = releaseCommits["0.7.0"];
 
+/** Up to 0.7.0, the files of these folders are in `tools/` itself. */
+function toolsFolder(release: string, name: "go" | "loader"): string {
+  const folder = path.join(release, "tools", name);
+  return existsSync(folder) ? folder : path.dirname(folder);
+}
+
 /** Unpacks the sources of a release. They run with the packages and tools of this checkout. */
 export function checkOutRelease(root: string, directory: string, commit: string): void {
   mkdirSync(directory, { recursive: true });
@@ -30,16 +36,19 @@ export function checkOutRelease(root: string, directory: string, commit: string)
   }
   // With its own modules, the release would build other versions, and link them into the shared `.tools`.
   for (const name of ["pulumi", "kubernetes", "etcd", "talos-config", "helm"]) {
-    const target = path.join(directory, "tools", name);
+    const target = path.join(toolsFolder(directory, "go"), name);
     rmSync(target, { recursive: true, force: true });
-    cpSync(path.join(root, "tools", name), target, { recursive: true, preserveTimestamps: true });
+    cpSync(path.join(root, "tools", "go", name), target, {
+      recursive: true,
+      preserveTimestamps: true,
+    });
   }
 }
 
 /** The last release for a benchmark. It keeps its shortcuts with the SDK of this checkout. */
 export function checkOutBaseline(root: string, directory: string): void {
   checkOutRelease(root, directory, releaseCommit);
-  const file = path.join("tools", "testedSdk.js");
-  rmSync(path.join(directory, file));
-  symlinkSync(path.join(root, file), path.join(directory, file));
+  const file = path.join(toolsFolder(directory, "loader"), "testedSdk.js");
+  rmSync(file);
+  symlinkSync(path.join(root, "tools", "loader", "testedSdk.js"), file);
 }

@@ -5,7 +5,7 @@ import { type Declaration, ownerTools } from "./declaration";
 import { CannotRunError } from "./cannotRunError";
 import { missingForOwner } from "../grounds/daemons/prerequisites";
 
-/** The tools that are Talos nodes, each with its group in `tools/packages.sh`. */
+/** The tools that are Talos nodes, each with its group in `tools/scripts/packages.sh`. */
 export const talosNodes: Readonly<Record<string, string>> = {
   "talos-vm": "talos",
   "talos-container": "talos-cluster",
@@ -45,7 +45,7 @@ export async function prepareTools(
   signal: AbortSignal,
 ): Promise<void> {
   for (const group of tools.flatMap((tool) => talosNodes[tool] ?? [])) {
-    await run("tools/packages.sh", [group], { cwd: root, stdio: "inherit", signal });
+    await run("tools/scripts/packages.sh", [group], { cwd: root, stdio: "inherit", signal });
   }
   const hasOwner = ownerTools.every((tool) => tools.includes(tool));
   const lacking = [...(missing?.() ?? []), ...(hasOwner ? missingForOwner() : [])];

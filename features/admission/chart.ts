@@ -28,7 +28,7 @@ const apart = {
 export const gatekeeper = {
   name: "gatekeeper",
   source: "3.23.0, open-policy-agent.github.io/gatekeeper/charts",
-  nextVersion: { needs: "The same version in `tools/gator`.", hasCrdsDirectory: true },
+  nextVersion: { needs: "The same version in `tools/go/gator`.", hasCrdsDirectory: true },
   release: "gatekeeper",
   namespace: "gatekeeper-system",
   chart: "gatekeeper",

@@ -1,15 +1,15 @@
-# Gatekeeper needs a newer OPA than the controllers of tools/controllers. Its module has the chart too.
+# Gatekeeper needs a newer OPA than the controllers of tools/go/controllers. Its module has the chart too.
 TOOLS_gatekeeper := $(addprefix $(BIN)/,gatekeeper gator helm) .tools/charts/gatekeeper/Chart.yaml
 GATEKEEPER := github.com/open-policy-agent/gatekeeper/v3
 
-$(BIN)/gator: tools/gator/go.mod tools/gator/go.sum | go
+$(BIN)/gator: tools/go/gator/go.mod tools/go/gator/go.sum | go
 	@$(STEP) gator "building gator (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/gator,-ldflags "-s -w" $(GATEKEEPER)/cmd/gator)
+		$(call go_build,tools/go/gator,-ldflags "-s -w" $(GATEKEEPER)/cmd/gator)
 
-$(BIN)/gatekeeper: tools/gator/go.mod tools/gator/go.sum | go
+$(BIN)/gatekeeper: tools/go/gator/go.mod tools/go/gator/go.sum | go
 	@$(STEP) gatekeeper "building Gatekeeper (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/gator,-ldflags "-s -w" $(GATEKEEPER))
+		$(call go_build,tools/go/gator,-ldflags "-s -w" $(GATEKEEPER))
 
 .tools/charts/gatekeeper/Chart.yaml: $(BIN)/gatekeeper
 	@rm -rf $(@D) && mkdir -p $(@D) && \
-		cp -R --no-preserve=mode "$$(go -C tools/gator list -m -f '{{.Dir}}' $(GATEKEEPER))/charts/gatekeeper/." $(@D)
+		cp -R --no-preserve=mode "$$(go -C tools/go/gator list -m -f '{{.Dir}}' $(GATEKEEPER))/charts/gatekeeper/." $(@D)

@@ -34,7 +34,7 @@ const gatorDrill: Declaration = {
   tools: ["gator"],
   run: async (context) => {
     await context.step("the suite of the example", async () => {
-      const module = readFileSync(path.join(root, "tools", "gator", "go.mod"), "utf8");
+      const module = readFileSync(path.join(root, "tools/go/gator/go.mod"), "utf8");
       context.check(
         "version of gator",
         /gatekeeper\/v3 v(\S+)/.exec(module)?.[1],

@@ -1,3 +1,3 @@
-$(BIN)/weed: $(wildcard tools/seaweedfs/*) | go
+$(BIN)/weed: $(wildcard tools/go/seaweedfs/*) | go
 	@$(STEP) weed "building SeaweedFS (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/seaweedfs,-ldflags "-s -w" github.com/seaweedfs/seaweedfs/weed)
+		$(call go_build,tools/go/seaweedfs,-ldflags "-s -w" github.com/seaweedfs/seaweedfs/weed)

@@ -8,7 +8,7 @@ import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type BucketRequest, mostBuckets, namespace, serverName, serverPods } from "./requests";
 import { claimOf, type Volume } from "./volumes";
 
-/** Older versions let a client read the buckets of others. `tools/seaweedfs` has the source for the drill. */
+/** Older versions let a client read the buckets of others. `tools/go/seaweedfs` has the source for the drill. */
 export const image = "docker.io/chrislusf/seaweedfs:4.53";
 
 /** The Secret with `identities.json`, `iam.json` and `signing-key`. */

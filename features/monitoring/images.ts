@@ -1,9 +1,9 @@
 import { type InstalledChart, size, vpsWorkload } from "../../catalog/chart";
 
 export const images = {
-  /** `tools/prometheus` has the same version. */
+  /** `tools/go/prometheus` has the same version. */
   prometheus: "quay.io/prometheus/prometheus:v3.16.0",
-  /** These two have the version of `definitions`, and `tools/prometheus-operator` has their minor version. */
+  /** These two have the version of `definitions`, and `tools/go/prometheus-operator` has their minor version. */
   operator: "quay.io/prometheus-operator/prometheus-operator:v0.93.1",
   reloader: "quay.io/prometheus-operator/prometheus-config-reloader:v0.93.1",
   alertmanager: "quay.io/prometheus/alertmanager:v0.35.1",
@@ -11,9 +11,9 @@ export const images = {
   prober: "quay.io/prometheus/blackbox-exporter:v0.28.0",
   galeraExporter: "quay.io/prometheus/mysqld-exporter:v0.20.0",
   gpuExporter: "docker.io/utkuozdemir/nvidia_gpu_exporter:1.14.0",
-  /** `tools/prometheus-operator` has the same version. */
+  /** `tools/go/prometheus-operator` has the same version. */
   stateMetrics: "registry.k8s.io/kube-state-metrics/kube-state-metrics:v2.20.0",
-  /** `tools/collector` has the same version. */
+  /** `tools/go/collector` has the same version. */
   collector: "docker.io/otel/opentelemetry-collector-k8s:0.165.0",
   loki: "docker.io/grafana/loki:3.7.8",
   grafana: "docker.io/grafana/grafana:13.2.8",

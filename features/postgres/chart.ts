@@ -31,7 +31,7 @@ export const cloudNativePg = {
   source: "0.29.0, cloudnative-pg.github.io/charts",
   nextVersion: {
     needs:
-      "The chart's operator in tools/controllers, a patch release of it in `operatorVersion` and tools/cloudnative-pg, and `make drill NAME=postgres`. A new operator restarts every instance.",
+      "The chart's operator in tools/go/controllers, a patch release of it in `operatorVersion` and tools/go/cloudnative-pg, and `make drill NAME=postgres`. A new operator restarts every instance.",
   },
   release: "cloudnative-pg",
   chart: "cloudnative-pg",
@@ -54,7 +54,7 @@ export const barmanCloud = {
   source: "0.7.0, cloudnative-pg.github.io/charts",
   nextVersion: {
     needs:
-      "The same plugin in tools/controllers, its Barman in drill.mk, and `make drill NAME=postgres`.",
+      "The same plugin in tools/go/controllers, its Barman in drill.mk, and `make drill NAME=postgres`.",
   },
   release: "plugin-barman-cloud",
   chart: "plugin-barman-cloud",

@@ -10,19 +10,19 @@ POSTGRES_SERVER := .tools/postgres/server
 TOOLS_postgres-server := $(POSTGRES_SERVER)/bin/postgres .tools/postgres/barman.zip
 
 $(POSTGRES_SERVER)/bin/postgres:
-	@$(STEP) postgres "installing PostgreSQL" "$(AGAIN)" tools/condaForge.sh "$(CURDIR)/$(POSTGRES_SERVER)" \
+	@$(STEP) postgres "installing PostgreSQL" "$(AGAIN)" tools/scripts/condaForge.sh "$(CURDIR)/$(POSTGRES_SERVER)" \
 		"$(CURDIR)/$(POSTGRES_SERVER)" postgresql=18 pgvector python=3.12 boto3 psycopg2
 
-# The operator needs newer Kubernetes libraries than tools/controllers has.
-$(BIN)/cloudnative-pg: tools/cloudnative-pg/go.mod tools/cloudnative-pg/go.sum | go
+# The operator needs newer Kubernetes libraries than tools/go/controllers has.
+$(BIN)/cloudnative-pg: tools/go/cloudnative-pg/go.mod tools/go/cloudnative-pg/go.sum | go
 	@$(STEP) cloudnative-pg "building cloudnative-pg (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/cloudnative-pg,-ldflags "-s -w" $(CNPG_MODULES)/cloudnative-pg/cmd/manager)
+		$(call go_build,tools/go/cloudnative-pg,-ldflags "-s -w" $(CNPG_MODULES)/cloudnative-pg/cmd/manager)
 
-# Each module has the manifest of its release. tools/controllers has the versions of the charts.
+# Each module has the manifest of its release. tools/go/controllers has the versions of the charts.
 MANIFEST_cloudnative-pg := releases/cnpg-{{slice .Version 1}}.yaml
 MANIFEST_plugin-barman-cloud := manifest.yaml
 .tools/postgres/%.yaml: $(BIN)/plugin-barman-cloud
-	@mkdir -p $(@D) && cat "$$(go -C tools/controllers list -m -f '{{.Dir}}/$(MANIFEST_$*)' $(CNPG_MODULES)/$*)" >$@
+	@mkdir -p $(@D) && cat "$$(go -C tools/go/controllers list -m -f '{{.Dir}}/$(MANIFEST_$*)' $(CNPG_MODULES)/$*)" >$@
 
 # The version in the plugin's image.
 $(BARMAN):

@@ -1,3 +1,3 @@
-$(BIN)/nuclei: $(wildcard tools/nuclei/*) | go
+$(BIN)/nuclei: $(wildcard tools/go/nuclei/*) | go
 	@$(STEP) $(@F) "building Nuclei (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/nuclei,-ldflags "-s -w" github.com/projectdiscovery/nuclei/v3/cmd/nuclei)
+		$(call go_build,tools/go/nuclei,-ldflags "-s -w" github.com/projectdiscovery/nuclei/v3/cmd/nuclei)

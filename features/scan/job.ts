@@ -8,7 +8,7 @@ import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { type Scan, severities } from "./schema";
 import { prepareScript, scanScript } from "./scripts";
 
-/** It has no templates. `tools/nuclei` has the same version. */
+/** It has no templates. `tools/go/nuclei` has the same version. */
 export const nucleiImage = "docker.io/projectdiscovery/nuclei:v3.10.0";
 // renovate: datasource=github-releases depName=projectdiscovery/nuclei-templates
 export const templatesVersion = "v10.4.5";

@@ -8,7 +8,7 @@ import {
 
 export const namespace = "crossplane-system";
 
-/** `tools/composition-function` has the source of the function for the drill. */
+/** `tools/go/composition-function` has the source of the function for the drill. */
 export const packages = {
   function: "xpkg.crossplane.io/crossplane-contrib/function-go-templating:v0.13.3",
   keycloak: "xpkg.upbound.io/crossplane-contrib/provider-keycloak:v3.0.0",
@@ -36,7 +36,7 @@ export const crossplane = {
   name: "crossplane",
   source: "2.3.4, charts.crossplane.io/stable",
   nextVersion: {
-    needs: "The same version in tools/crossplane, and a run of the drill selfService.",
+    needs: "The same version in tools/go/crossplane, and a run of the drill selfService.",
     oneMinorAtATime: true,
   },
   release: "crossplane",

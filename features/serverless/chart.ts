@@ -9,7 +9,7 @@ export const knativeOperator = {
   source: "v1.23.0, knative.github.io/operator",
   nextVersion: {
     needs:
-      "The Envoy and the `oldestKubernetes` of that release, its modules in tools/knative/go.mod, and `make drill NAME=serverless`.",
+      "The Envoy and the `oldestKubernetes` of that release, its modules in tools/go/knative/go.mod, and `make drill NAME=serverless`.",
     oneMinorAtATime: true,
   },
   release: "knative-operator",

@@ -9,14 +9,14 @@ KNATIVE_TOOLS := $(foreach pair,$(KNATIVE),$(BIN)/knative-$(firstword $(subst =,
 
 TOOLS_knative := $(KNATIVE_TOOLS) .tools/definitions/knative-operator.yaml
 
-# Knative needs other versions of some libraries than tools/controllers has.
-$(KNATIVE_TOOLS): $(BIN)/knative-%: $(wildcard tools/knative/*) | go
+# Knative needs other versions of some libraries than tools/go/controllers has.
+$(KNATIVE_TOOLS): $(BIN)/knative-%: $(wildcard tools/go/knative/*) | go
 	@$(STEP) $(@F) "building $(@F) (minutes for all of Knative, once)" "$(AGAIN)" \
-		$(call go_build,tools/knative,-ldflags "-s -w" $(patsubst $*=%,knative.dev/%,$(filter $*=%,$(KNATIVE))))
+		$(call go_build,tools/go/knative,-ldflags "-s -w" $(patsubst $*=%,knative.dev/%,$(filter $*=%,$(KNATIVE))))
 
 # The operator's image has its directory `kodata`, with the manifests that it installs.
 .tools/definitions/knative-operator.yaml: $(BIN)/knative-operator
-	@mkdir -p $(@D) && module=$$(go -C tools/knative list -f '{{.Module.Dir}}' knative.dev/operator/cmd/operator) && \
+	@mkdir -p $(@D) && module=$$(go -C tools/go/knative list -f '{{.Module.Dir}}' knative.dev/operator/cmd/operator) && \
 		rm -rf $(@D)/knative-kodata && cp -R "$$module/cmd/operator/kodata" $(@D)/knative-kodata && \
 		chmod -R u+w $(@D)/knative-kodata && \
 		awk 'FNR == 1 { print "---" } 1' "$$module"/config/crd/bases/*.yaml >$@

@@ -2,7 +2,7 @@ import type { Policies } from "@pulumi/policy";
 import { AnalyzerService } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
 import { AnalyzeRequest, AnalyzerResourceOptions } from "@pulumi/pulumi/proto/analyzer_pb";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import { isTestedSdk } from "../../tools/testedSdk.js";
+import { isTestedSdk } from "../../tools/loader/testedSdk.js";
 
 /**
  * The engine sends each resource twice: for remediation, then for validation. If no rule remediates, the

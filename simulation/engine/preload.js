@@ -5,8 +5,8 @@
  */
 const { existsSync, readFileSync } = require("node:fs");
 const Module = require("node:module");
-const { speedUpStruct } = require("../../tools/quickStruct.js");
-const { isTestedSdk } = require("../../tools/testedSdk.js");
+const { speedUpStruct } = require("../../tools/loader/quickStruct.js");
+const { isTestedSdk } = require("../../tools/loader/testedSdk.js");
 
 const runners = "/@pulumi/pulumi/cmd/";
 
@@ -40,5 +40,5 @@ function shortenRunner() {
 
 const isShortened = process.argv[1]?.includes(runners) && isTestedSdk();
 if (isShortened) shortenRunner();
-require("../../tools/compileCache.js");
+require("../../tools/loader/compileCache.js");
 if (isShortened) speedUpStruct(require("google-protobuf/google/protobuf/struct_pb").Struct);

@@ -2,7 +2,7 @@ import { promisify } from "node:util";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import { speedUpStruct } from "../../tools/quickStruct.js";
+import { speedUpStruct } from "../../tools/loader/quickStruct.js";
 import { Store } from "../store";
 import { Inventory } from "./inventory";
 import type { Providers } from "./providers";

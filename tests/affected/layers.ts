@@ -1,4 +1,4 @@
-import arrows from "../../tools/layers.json";
+import arrows from "../../tools/scripts/layers.json";
 
 /** The other folders that each layer may import. Lint enforces them. */
 const imports: Readonly<Record<string, readonly string[]>> = arrows;

@@ -16,11 +16,11 @@ const options = {
   "without-lab": { type: "boolean" },
 } as const;
 
-/** The groups of `tools/test.sh`, with the targets that run all of their tests. */
+/** The groups of `tools/scripts/test.sh`, with the targets that run all of their tests. */
 const groups = { program: "make test", lab: "make test-lab" };
 
 async function testsOf(group: string): Promise<readonly string[]> {
-  const listed = await outputOf("tools/test.sh", [group, "--listTests"], { cwd: root });
+  const listed = await outputOf("tools/scripts/test.sh", [group, "--listTests"], { cwd: root });
   const tests = listed
     .split("\n")
     .filter((line) => path.isAbsolute(line))

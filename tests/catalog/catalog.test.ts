@@ -54,7 +54,7 @@ it("has Cilium 1.20.2 or newer, whose Gateway publishes no home address", () => 
 });
 
 it("has the Gateway API version of the local chart", () => {
-  const module = readFileSync(path.join(root, "tools/gateway-api/go.mod"), "utf8");
+  const module = readFileSync(path.join(root, "tools/go/gateway-api/go.mod"), "utf8");
   expect(module).toMatch(`sigs.k8s.io/gateway-api v${gatewayApiVersion}\n`);
   expect(chartsByName.get("gateway-api-crds")?.source).toMatch(`v${gatewayApiVersion}`);
 });

@@ -74,7 +74,7 @@ const typed = {
   "import comp\t": "import compose.yaml",
 };
 
-// Without the shell, the test fails. tools/packages.sh installs it.
+// Without the shell, the test fails. tools/scripts/packages.sh installs it.
 it.each([
   ["bash", "bash --norc -i"],
   ["zsh", "zsh -f -i"],

@@ -58,7 +58,7 @@ async function refuses(
 beforeAll(async () => {
   project = EngineProject.ofSources({
     "index.ts": `${fixture}.program(JSON.parse(process.env.TEST_EDIT));`,
-    "inline.js": `require("./tools/typescript.js"); ${fixture}.inline(JSON.parse(process.env.TEST_EDIT));`,
+    "inline.js": `require("./tools/loader/typescript.js"); ${fixture}.inline(JSON.parse(process.env.TEST_EDIT));`,
   });
   project.createStack("test");
   await accepts({});

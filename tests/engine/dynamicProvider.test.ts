@@ -52,7 +52,7 @@ const pulumi = (...args: readonly string[]): Promise<Finished> =>
 beforeAll(async () => {
   for (const name of ["home", "state", "custom"]) mkdirSync(at(name));
   const loader = ["typescript", "compileCache", "quickStart", "released", "testedSdk"].map(
-    (name) => `tools/${name}.js`,
+    (name) => `tools/loader/${name}.js`,
   );
   for (const name of [...loader, "start.js", "package.json", "package-lock.json", "Pulumi.yaml"]) {
     cpSync(path.join(root, name), at(name));

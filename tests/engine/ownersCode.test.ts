@@ -53,7 +53,7 @@ async function typeErrors(files: Readonly<Record<string, string>>): Promise<stri
       symlinkSync(path.join(root, name), path.join(directory, name));
     }
     const project = {
-      extends: "./tools/tsconfig.program.json",
+      extends: "./tools/scripts/tsconfig.program.json",
       compilerOptions: { incremental: false, tsBuildInfoFile: null },
       include: Object.keys(files),
     };

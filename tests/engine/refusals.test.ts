@@ -26,7 +26,7 @@ let project: EngineProject;
 beforeEach(() => {
   project = EngineProject.ofSources({
     "index.ts": `export = () => require(${fixture("ownProgram")}).ownProgram(JSON.parse(process.env.TEST_PROGRAM));`,
-    "inline.js": `require("./tools/typescript.js"); require(${fixture("inline")});`,
+    "inline.js": `require("./tools/loader/typescript.js"); require(${fixture("inline")});`,
   });
 });
 afterEach(() => {

@@ -43,11 +43,11 @@ beforeAll(async () => {
   installPlugins(directories);
   const copied = [
     "start.js",
-    "tools/typescript.js",
-    "tools/compileCache.js",
-    "tools/released.js",
-    "tools/quickStart.js",
-    "tools/testedSdk.js",
+    "tools/loader/typescript.js",
+    "tools/loader/compileCache.js",
+    "tools/loader/released.js",
+    "tools/loader/quickStart.js",
+    "tools/loader/testedSdk.js",
     "package.json",
     "package-lock.json",
     "Pulumi.yaml",

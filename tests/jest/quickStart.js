@@ -15,7 +15,7 @@ jest.mock("@pulumi/pulumi/runtime/stackTrace", () => ({
 
 jest.mock("google-protobuf/google/protobuf/struct_pb", () => {
   const actual = jest.requireActual("google-protobuf/google/protobuf/struct_pb");
-  require("../../tools/quickStruct.js").speedUpStruct(actual.Struct);
+  require("../../tools/loader/quickStruct.js").speedUpStruct(actual.Struct);
   return actual;
 });
 

@@ -15,7 +15,7 @@ afterAll(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const modules = ["tools/typescript.js", "simulation/store.ts"].map((file) =>
+const modules = ["tools/loader/typescript.js", "simulation/store.ts"].map((file) =>
   JSON.stringify(path.resolve(__dirname, "../..", file)),
 );
 

@@ -68,7 +68,7 @@ function fixtureDirectory(fixture: string): ProgramDirectory {
   const { dependencies } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8")) as {
     dependencies: Record<string, string>;
   };
-  const sources = ["tools/typescript.js", `tests/engine/fixtures/${fixture}.ts`].map(
+  const sources = ["tools/loader/typescript.js", `tests/engine/fixtures/${fixture}.ts`].map(
     (file) => `module.exports = require(${JSON.stringify(path.join(root, file))});\n`,
   );
   return {

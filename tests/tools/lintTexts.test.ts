@@ -33,7 +33,7 @@ it.each([
 ])("names each wrong line of %s, and accepts %s", (file, right, wrong) => {
   const cwd = mkdtempSync(path.join(tmpdir(), "hybrid-texts-"));
   writeFileSync(path.join(cwd, file), [...wrong, right].join("\n"));
-  const linter = path.join(root, "tools/lintTexts.js");
+  const linter = path.join(root, "tools/scripts/lintTexts.js");
   const { code, stdout } = runSync(process.execPath, [linter], { cwd });
   rmSync(cwd, { recursive: true });
   const places = wrong.map((_, index) => `${file}:${index + 1}:`);

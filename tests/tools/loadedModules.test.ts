@@ -11,7 +11,7 @@ function loadedFiles(sections: object): readonly string[] {
     ([key, value]) => [`hybrid:${key}`, JSON.stringify(value)] as const,
   );
   const script = `
-    require("./tools/typescript.js");
+    require("./tools/loader/typescript.js");
     const { runtime } = require("@pulumi/pulumi");
     const never = () => new Promise(() => {});
     require("@pulumi/policy/server").serve = never;
@@ -65,7 +65,7 @@ it.each([
 
 it("the steps of hybrid up import no SDK of Pulumi", () => {
   const script = `
-    require("./tools/typescript.js");
+    require("./tools/loader/typescript.js");
     require("./cli/deploy/up/run");
     console.log(Object.keys(require.cache).filter((file) => /@pulumi.*js$/.test(file)).length);`;
   expect(

@@ -27,17 +27,15 @@ function script(name: string, text: string): void {
 }
 
 beforeAll(() => {
-  const recorders = ["programTypes", "check", "test"].map((name) => `tools/${name}.sh`);
+  const recorders = ["programTypes", "check", "test"].map((name) => `tools/scripts/${name}.sh`);
   for (const name of [...recorders, "node_modules/.bin/node", "node_modules/.bin/jest"]) {
     script(name, String.raw`printf '%s\0' "$(basename "$0")" "$@" >>words; env >environment`);
   }
   script("node_modules/.bin/rm", "");
-  for (const name of ["Makefile", "tools/variables.mk", "tools/splitWords.sh"]) {
+  for (const name of ["Makefile", "tools/scripts/variables.mk", "tools/scripts/splitWords.sh"]) {
     cpSync(path.join(root, name), at(name));
   }
-  for (const name of ["pulumi", "talosctl", "kubernetes", "etcd", "helm", "vault", "gateway-api"]) {
-    symlinkSync(path.join(root, "tools", name), at(`tools/${name}`));
-  }
+  symlinkSync(path.join(root, "tools/go"), at("tools/go"));
   // The second make, which installs the tools, reads the variables again.
   script("second-make", "exec make help >/dev/null");
 });

@@ -159,8 +159,8 @@ describe("the command of the package", () => {
       readFileSync(path.join(root, manifest.bin.hybrid), "utf8"),
     );
     write(
-      "node_modules/hybrid/tools/nodeVersion.sh",
-      readFileSync(path.join(root, "tools/nodeVersion.sh"), "utf8"),
+      "node_modules/hybrid/tools/scripts/nodeVersion.sh",
+      readFileSync(path.join(root, "tools/scripts/nodeVersion.sh"), "utf8"),
     );
     write("system/node", fakeNode("system", version));
     const link = path.join(directory, "hybrid");
@@ -205,11 +205,11 @@ describe("the command of the package", () => {
 it("a package that npm has not built names the fix, without a stack trace", () => {
   for (const name of [
     "start.js",
-    "tools/typescript.js",
-    "tools/compileCache.js",
-    "tools/quickStart.js",
-    "tools/released.js",
-    "tools/testedSdk.js",
+    "tools/loader/typescript.js",
+    "tools/loader/compileCache.js",
+    "tools/loader/quickStart.js",
+    "tools/loader/released.js",
+    "tools/loader/testedSdk.js",
   ]) {
     cpSync(path.join(root, name), path.join(directory, name));
   }

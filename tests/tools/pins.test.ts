@@ -16,7 +16,9 @@ import { version as talosPlugin } from "../../sdks/talos/plugin";
 const root = path.resolve(__dirname, "..", "..");
 const text = (file: string): string => readFileSync(path.join(root, file), "utf8");
 const required = (tool: string, module: string): string | undefined =>
-  new RegExp(`${module.replaceAll(".", "\\.")} v([0-9.]+)`).exec(text(`tools/${tool}/go.mod`))?.[1];
+  new RegExp(`${module.replaceAll(".", "\\.")} v([0-9.]+)`).exec(
+    text(`tools/go/${tool}/go.mod`),
+  )?.[1];
 const dependency = (file: string, name: string): string | undefined =>
   (JSON.parse(text(file)) as { devDependencies: Record<string, string> }).devDependencies[name];
 
@@ -88,7 +90,7 @@ describe("a version that is pinned in two places is the same", () => {
   it.each(["hcloud", "proxmoxve"] as const)(
     "for the plugin %s, and its build in drills",
     (name) => {
-      expect(text(`tools/providers/${name}/main.go`)).toContain(
+      expect(text(`tools/go/providers/${name}/main.go`)).toContain(
         `version = "${plugins[name].version}"`,
       );
     },
@@ -120,14 +122,13 @@ describe("a version that is pinned in two places is the same", () => {
 });
 
 // CI builds only some of the tools.
-it.each(readdirSync(`${root}/tools`).filter((tool) => existsSync(`${root}/tools/${tool}/go.sum`)))(
-  "the Go module of %s has a checksum for each requirement",
-  (tool) => {
-    const [module, sums] = [text(`tools/${tool}/go.mod`), text(`tools/${tool}/go.sum`)];
-    const requirements = (module.match(/^require (\([^)]*\)|.*)/gm) ?? []).join("\n");
-    const missing = [...requirements.matchAll(/(\S+\.\S+) (v\d\S+)/g)].filter(
-      ([line, name]) => !sums.includes(line) && !module.includes(`${name} =>`),
-    );
-    expect(missing.map(([line]) => line)).toEqual([]);
-  },
-);
+it.each(
+  readdirSync(`${root}/tools/go`).filter((tool) => existsSync(`${root}/tools/go/${tool}/go.sum`)),
+)("the Go module of %s has a checksum for each requirement", (tool) => {
+  const [module, sums] = [text(`tools/go/${tool}/go.mod`), text(`tools/go/${tool}/go.sum`)];
+  const requirements = (module.match(/^require (\([^)]*\)|.*)/gm) ?? []).join("\n");
+  const missing = [...requirements.matchAll(/(\S+\.\S+) (v\d\S+)/g)].filter(
+    ([line, name]) => !sums.includes(line) && !module.includes(`${name} =>`),
+  );
+  expect(missing.map(([line]) => line)).toEqual([]);
+});

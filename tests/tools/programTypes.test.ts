@@ -27,7 +27,7 @@ const git = (...args: readonly string[]): string =>
   );
 
 function check(): string {
-  const { status, stdout, stderr } = spawnSync("tools/programTypes.sh", options());
+  const { status, stdout, stderr } = spawnSync("tools/scripts/programTypes.sh", options());
   expect(stdout).toBe("");
   if (status !== 0) return stderr;
   return stderr === "" ? "skipped" : "passed";
@@ -40,7 +40,7 @@ beforeEach(() => {
   }
   for (const name of ["api.ts", "package-lock.json", "tsconfig.json"]) write(name, "{}");
   for (const name of ["programTypes.sh", "step.sh", "tsconfig.program.json"]) {
-    cpSync(path.join(root, "tools", name), path.join(checkout, "tools", name));
+    cpSync(path.join(root, "tools/scripts", name), path.join(checkout, "tools/scripts", name));
   }
   write("bin/tsc", "#!/bin/sh\n! grep -rs wrong custom\n");
   git("init", "--quiet");

@@ -11,7 +11,7 @@ const output = (script: string): string =>
 
 test("still reports a promise of the SDK that never settles", () => {
   const script = `
-    require("./tools/typescript.js");
+    require("./tools/loader/typescript.js");
     require("@pulumi/pulumi");
     require("@pulumi/pulumi/runtime/debuggable").debuggablePromise(new Promise(() => {}), "test");`;
   expect(() => output(script)).toThrow("PULUMI_DEBUG_PROMISE_LEAKS");
@@ -19,7 +19,7 @@ test("still reports a promise of the SDK that never settles", () => {
 
 test("loads the Automation API on its first use", () => {
   const script = `
-    require("./tools/typescript.js");
+    require("./tools/loader/typescript.js");
     const { automation } = require("@pulumi/pulumi");
     const isLoaded = () => require.resolve("@pulumi/pulumi/automation") in require.cache;
     console.log(JSON.stringify([isLoaded(), typeof automation.LocalWorkspace, isLoaded()]));`;
@@ -28,7 +28,7 @@ test("loads the Automation API on its first use", () => {
 
 test("loads the TypeScript compiler when the SDK first needs it", () => {
   const script = `
-    require("./tools/typescript.js");
+    require("./tools/loader/typescript.js");
     const { runtime } = require("@pulumi/pulumi");
     const loaded = () => Object.keys(require.cache).some((file) => file.includes("/node_modules/typescript/"));
     (async () => {
@@ -51,7 +51,7 @@ test.each([
       require(file);
       return module.require !== before;
     };
-    const shortcuts = ["./simulation/engine/preload.js", "./tools/typescript.js"].map(changesRequire);
+    const shortcuts = ["./simulation/engine/preload.js", "./tools/loader/typescript.js"].map(changesRequire);
 
     const { remediate, configureStack } = require("@pulumi/pulumi/proto/analyzer_grpc_pb").AnalyzerService;
     const decode = remediate.requestDeserialize;

@@ -79,7 +79,7 @@ describe.each(["../../", "hybrid/"])("in a clone, %s… has each released value"
     .map(([file = "", name = ""]) => [prefix + file.replace(/\/index$/, ""), name] as const);
 
   it("with the loader of the program", () => {
-    const input = `require("../../tools/typescript.js");
+    const input = `require("../../tools/loader/typescript.js");
       ${JSON.stringify(recorded)}.filter(([file, name]) => !(name in require(file))).join(" ")`;
     expect(recorded.length).toBeGreaterThan(modules.length);
     expect(String(execFileSync(process.execPath, ["-p"], { cwd: __dirname, input }))).toBe("\n");
@@ -92,7 +92,7 @@ describe.each(["../../", "hybrid/"])("in a clone, %s… has each released value"
 });
 
 it("a dynamic provider serializes only the name that it uses of an alias", () => {
-  const input = `require("./tools/typescript.js");
+  const input = `require("./tools/loader/typescript.js");
     const alias = require("./released/config/stackText");
     require("@pulumi/pulumi").runtime.serializeFunction(() => alias.namespace).then(({ text }) => console.log(text));`;
   expect(String(execFileSync(process.execPath, { cwd: root, input }))).toContain('"hybrid"');

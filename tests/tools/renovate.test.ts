@@ -129,13 +129,13 @@ it("finds the Keycloak of the drill", () => {
 it("reads every package.json, go.mod and pipeline", () => {
   const files = filesLike("{**/package.json,**/go.mod,docs/ci/*.yml,.github/workflows/*}");
   expect(files).toEqual(
-    expect.arrayContaining(["tools/helm/go.mod", ".github/workflows/change.yml"]),
+    expect.arrayContaining(["tools/go/helm/go.mod", ".github/workflows/change.yml"]),
   );
   expect(files.filter((file) => !file.startsWith("tests/") && !hasManager(file))).toEqual([]);
 });
 
 it("updates every Go module that a tool is built from", () => {
-  const tools = filesLike("tools/*/go.mod")
+  const tools = filesLike("tools/go/*/go.mod")
     .flatMap((file) => projectText(file).match(/^tool (\([^)]*\)|.*)/gm) ?? [])
     .flatMap((directive) => directive.match(/\S+\/\S+/g) ?? []);
   expect(tools).toContain("helm.sh/helm/v3/cmd/helm");

@@ -6,7 +6,7 @@ import path from "node:path";
 import { finished, root } from "../support/engine";
 
 const cwd = mkdtempSync(path.join(tmpdir(), "hybrid-step-"));
-const script = path.join(root, "tools", "step.sh");
+const script = path.join(root, "tools/scripts/step.sh");
 const step = ["tool", "building a tool (minutes, once)", "make again"];
 
 afterAll(() => {

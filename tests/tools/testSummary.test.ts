@@ -19,11 +19,11 @@ const results = {
 };
 
 it("counts skipped tests in the last line of a group, and before the last line of .ci/run", async () => {
-  for (const file of [".ci/run", "tools/testSummary.js"])
+  for (const file of [".ci/run", "tools/scripts/testSummary.js"])
     cpSync(path.join(root, file), path.join(cwd, file));
   mkdirSync(path.join(cwd, ".tools/log"), { recursive: true });
   writeFileSync(path.join(cwd, "jest.json"), JSON.stringify(results));
-  const summary = "@node tools/testSummary.js . | tee .tools/log/summary";
+  const summary = "@node tools/scripts/testSummary.js . | tee .tools/log/summary";
   writeFileSync(
     path.join(cwd, "Makefile"),
     `test:; ${summary}-program\ntest-lab:; ${summary}-lab\n`,

@@ -17,12 +17,14 @@ const actionsIn = (file: string): readonly string[] =>
 const preparation = /^sudo (rm -f \/usr\/local\/bin\/pulumi\*$|tee \/etc\/udev\/|udevadm )/;
 
 function isOurs(line: string): boolean {
-  const [program = "", ...words] = wordsOf(line.replace(/^sudo (?=tools\/packages\.sh)/, ""));
+  const [program = "", ...words] = wordsOf(
+    line.replace(/^sudo (?=tools\/scripts\/packages\.sh)/, ""),
+  );
   if (/[|;&`]|\$\(/.test(line)) return false;
   if (program === "./hybrid") return typeof parseWords(words).parsed === "object";
   if (program === "make")
     return new RegExp(`^${words[0]}:.*## `, "m").test(projectText("Makefile"));
-  if (program !== "tools/packages.sh") return false;
+  if (program !== "tools/scripts/packages.sh") return false;
   accessSync(path.join(root, program), constants.X_OK);
   const groups = /^# packages\.sh (.*)/m.exec(projectText(program))?.[1]?.split("|") ?? [];
   return groups.includes(words.join(" "));

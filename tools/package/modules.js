@@ -3,7 +3,7 @@
 const { existsSync, readFileSync, readdirSync, statSync } = require("node:fs");
 const path = require("node:path");
 const ts = require("typescript");
-const { transpile } = require("../typescript.js");
+const { transpile } = require("../loader/typescript.js");
 
 const root = path.join(__dirname, "..", "..");
 const manifest = require("../../package.json");

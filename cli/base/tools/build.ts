@@ -3,12 +3,15 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { FixableError } from "../../../config/base/fixableError";
 import { run } from "../../../config/base/processes";
+import { packageDirectory } from "../../../config/base/root";
 import { checksumOf } from "../files/checksum";
 import type { Directories } from "./cache";
 import { makeChart } from "./chart";
 import type { Installation } from "./installation";
 import { isChart, type Tool, toolSource, type Wheel } from "./recipes";
 import { unpack } from "./release";
+
+const buildScript = path.join(packageDirectory, "tools", "scripts", "goBuild.sh");
 
 type Step = (program: string, args: readonly string[], cwd?: string) => Promise<string>;
 
@@ -55,7 +58,7 @@ export async function buildFromSource(
   for (const { name, goPackage, variables = [] } of programs) {
     const flags = ["-s -w", ...variables.map((variable) => `-X ${variable}`)].join(" ");
     const args = [toolSource(directory), path.join(content, name), "-ldflags", flags, goPackage];
-    await step("bash", [toolSource("goBuild.sh"), ...args]);
+    await step("bash", [buildScript, ...args]);
   }
 }
 

@@ -19,7 +19,7 @@ const filesIn = (directory: string): readonly string[] =>
     .filter((file) => !file.endsWith("_test.go") && statSync(toolSource(file)).isFile())
     .sort();
 
-/** @param files those below `tools/` on which the content of the entry depends */
+/** @param files those below `tools/go/` on which the content of the entry depends */
 function entryName({ machine }: Tool, version: string, files: readonly string[]): string {
   const digest = createHash("sha256");
   for (const file of files) digest.update(readFileSync(toolSource(file)));

@@ -52,9 +52,9 @@ export interface Wheel {
 export interface Recipe {
   readonly version: string;
   readonly release: Release;
-  /** The Go module below `tools/`, for a machine that cannot download the release. */
+  /** The Go module below `tools/go/`, for a machine that cannot download the release. */
   readonly source?: { readonly directory: string; readonly programs: readonly GoProgram[] };
-  /** Scripts below `tools/` that are installed with the tool, by their names as programs. */
+  /** Scripts below `tools/go/` that are installed with the tool, by their names as programs. */
   readonly scripts?: Readonly<Record<string, string>>;
   readonly own?: OwnProgram;
   /** Without the release, the package of conda-forge comes before a build. */
@@ -63,9 +63,9 @@ export interface Recipe {
   readonly wheel?: Wheel;
 }
 
-/** The path of a file below `tools/`. */
+/** The path of a file below `tools/go/`. */
 export const toolSource = (...names: readonly string[]): string =>
-  path.join(packageDirectory, "tools", ...names);
+  path.join(packageDirectory, "tools", "go", ...names);
 
 function pinned(directory: string, goModule: string): string {
   const file = toolSource(directory, "go.mod");
@@ -117,7 +117,7 @@ function pulumi(name: string, { os, arch }: GoTarget): Recipe {
 
 const builtTalos = (): string => pinned("talosctl", "github.com/siderolabs/talos");
 
-/** @param goPackage absent for a release that `tools/` has no module of */
+/** @param goPackage absent for a release that `tools/go/` has no module of */
 function talos(
   name: string,
   { os, arch }: GoTarget,
@@ -163,7 +163,7 @@ function kubernetes(name: string, { os, arch }: GoTarget): Recipe {
   };
 }
 
-/** @param goPackage absent for a release that `tools/` has no module of */
+/** @param goPackage absent for a release that `tools/go/` has no module of */
 function etcd(
   name: string,
   { os, arch }: GoTarget,

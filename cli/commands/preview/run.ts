@@ -33,7 +33,7 @@ export async function timedPreview(invocation: Invocation<Options>): Promise<num
 async function hasTypeErrors({ directory, run: runProgram }: Invocation): Promise<boolean> {
   if (directory !== packageDirectory) return false;
   const PATH = [path.join(directory, "node_modules", ".bin"), process.env["PATH"]].join(":");
-  const { code } = await runProgram(path.join(directory, "tools", "programTypes.sh"), [], {
+  const { code } = await runProgram(path.join(directory, "tools/scripts/programTypes.sh"), [], {
     variables: { PATH },
     stdio: ["ignore", "inherit", "inherit"],
     interrupts: "group",

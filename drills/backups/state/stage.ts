@@ -171,12 +171,12 @@ export async function openStage(): Promise<DaemonStage> {
   for (const [file, text] of Object.entries({
     "Pulumi.yaml": stringify({ name: "drill", runtime }),
     "package.json": JSON.stringify({ name: "drill", main: "index.js" }),
-    "index.js": `${requires("tools/typescript.js")}module.exports = ${requires("drills/backups/state/program.ts")}`,
+    "index.js": `${requires("tools/loader/typescript.js")}module.exports = ${requires("drills/backups/state/program.ts")}`,
     "backup.yaml": stringify({
       recipients: [await recipientOf(places.identity)],
       keep: { count: 2, days: 0 },
     }),
-    [places.program]: requires("tools/typescript.js", "cli/backup/main.ts"),
+    [places.program]: requires("tools/loader/typescript.js", "cli/backup/main.ts"),
   })) {
     writeFileSync(file, text);
   }

@@ -25,7 +25,7 @@ interface Outcome {
   readonly error?: string;
 }
 
-/** One line of the ACME client, see `tools/pebble/order`. */
+/** One line of the ACME client, see `tools/go/pebble/order`. */
 type ClientLine = Outcome & { readonly present?: Challenge; readonly cleanUp?: Challenge };
 
 type Server = Pick<Pebble, "url" | "trustFile">;

@@ -25,7 +25,7 @@ const kinds: ReadonlySet<unknown> = new Set([
   ..."BackendTLSPolicy ReferenceGrant Namespace Service".split(" "),
 ]);
 
-/** The pinned Cilium's reconciler of Gateways: tools/cilium/gateway-translator. */
+/** The pinned Cilium's reconciler of Gateways: tools/go/cilium/gateway-translator. */
 export class Translator {
   readonly #child = spawn(programOf("gateway-translator"), globSync(definitions, { cwd: root }), {
     cwd: root,

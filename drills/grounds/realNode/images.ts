@@ -19,7 +19,7 @@ export interface Image {
   readonly debian?: readonly string[];
   /** They are in `/opt/conda`, whose programs are on the path. */
   readonly conda?: readonly string[];
-  /** Requirements for pip, in place of `conda`, as tools/pypiLayer.sh takes them. They are in `/opt/conda` too. */
+  /** Requirements for pip, in place of `conda`, as tools/scripts/pypiLayer.sh takes them. They are in `/opt/conda` too. */
   readonly pypi?: readonly string[];
   /** The version of Python for `pypi`. Default: 3.13. */
   readonly python?: string;

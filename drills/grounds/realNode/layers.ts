@@ -18,7 +18,9 @@ export interface Layer {
 }
 
 const scriptOf = (source: Packages["source"]): string =>
-  source === "debian" || source === "conda" ? "tools/imageLayer.sh" : `tools/${source}Layer.sh`;
+  source === "debian" || source === "conda"
+    ? "tools/scripts/imageLayer.sh"
+    : `tools/scripts/${source}Layer.sh`;
 
 function directoryOf({ source, names }: Packages): string {
   const digest = createHash("sha256")
@@ -40,7 +42,7 @@ export async function download(packages: Packages): Promise<boolean> {
     source === "debian" ? "apt-get update, then start the drill again" : "start the drill again",
   ];
   const args = [...step, scriptOf(source), directory, source, ...names];
-  return (await run("tools/step.sh", args, { cwd: root, stdio: "inherit" })).code === 0;
+  return (await run("tools/scripts/step.sh", args, { cwd: root, stdio: "inherit" })).code === 0;
 }
 
 /** The layer of downloaded packages. */

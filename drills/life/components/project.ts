@@ -16,7 +16,7 @@ const sourceOf = (file: string): string => JSON.stringify(path.join(root, file))
 const forCli = {
   "Pulumi.yaml":
     "name: clusters\nmain: index.js\nruntime: { name: nodejs, options: { typescript: false } }\n",
-  "index.js": `require(${sourceOf("tools/typescript.js")});
+  "index.js": `require(${sourceOf("tools/loader/typescript.js")});
 module.exports = require(${sourceOf("examples/components/automation.ts")}).program(require("./args.json"));`,
 };
 
@@ -58,7 +58,7 @@ export class Project {
   /** Deploys another program without a preview. @param file exports `program`, which gets the arguments */
   public up(file: string, args: readonly object[]): Promise<Typed> {
     const call = `require(${sourceOf(file)}).program(...${JSON.stringify(args)})`;
-    const text = `require(${sourceOf("tools/typescript.js")});\nmodule.exports = () => ${call};`;
+    const text = `require(${sourceOf("tools/loader/typescript.js")});\nmodule.exports = () => ${call};`;
     writeFileSync(this.#at("index.js"), text);
     return this.#owner.shell("pulumi up --yes --skip-preview --non-interactive --color never", {});
   }

@@ -53,7 +53,7 @@ export function missingForOfficial({
     ...Object.values(firmware).filter((file) => !existsSync(file)),
   ];
   if (absent.length > 0)
-    return [`${absent.join(", ")}: missing. Fix: sudo tools/packages.sh official`];
+    return [`${absent.join(", ")}: missing. Fix: sudo tools/scripts/packages.sh official`];
   const { code, stderr } = runSync("rootlesskit", [...namespaces, "true"], { env });
   if (code === 0) return [];
   return [

@@ -2,4 +2,4 @@ TOOLS_actionlint := .tools/actionlint/bin/actionlint
 
 $(TOOLS_actionlint):
 	@$(STEP) actionlint "installing actionlint" "$(AGAIN)" \
-		tools/condaForge.sh "$(CURDIR)/.tools/actionlint" "$(CURDIR)/.tools/actionlint" actionlint shellcheck
+		tools/scripts/condaForge.sh "$(CURDIR)/.tools/actionlint" "$(CURDIR)/.tools/actionlint" actionlint shellcheck

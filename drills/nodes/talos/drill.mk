@@ -12,27 +12,27 @@ $(TALOS_NODE)/given/checksums: given-talos
 	@mkdir -p $(@D) && sums=$$(cd $(call argument,TALOS_PROGRAMS) && find -L init machined hack -type f | sort | xargs cksum) && \
 		{ cmp -s $@ <<<"$$sums" || echo "$$sums" >$@; }
 
-$(addprefix $(TALOS_NODE)/,init machined): $(addprefix tools/talos-node/,go.mod go.sum trim.sh) | go
+$(addprefix $(TALOS_NODE)/,init machined): $(addprefix tools/go/talos-node/,go.mod go.sum trim.sh) | go
 	@mkdir -p $(@D)
 	@$(STEP) talos-$(@F) "building $(@F) of Talos (minutes, once)" "$(AGAIN)" \
-		$(call go_build,tools/talos-node,-ldflags "-s -w" github.com/siderolabs/talos/internal/app/$(@F))
+		$(call go_build,tools/go/talos-node,-ldflags "-s -w" github.com/siderolabs/talos/internal/app/$(@F))
 
-$(TALOS_NODE)/packages/kernel: tools/talos-node/packages.sh
+$(TALOS_NODE)/packages/kernel: tools/go/talos-node/packages.sh
 	@$(STEP) talos-packages "unpacking the packages of the Talos node (once)" "$(AGAIN)" $< "$(CURDIR)/$(@D)" vm
 
-$(TALOS_BUILT)/initramfs: $(addprefix tools/talos-node/,image.sh skeleton.sh) $(TALOS_NODE)/packages/kernel \
+$(TALOS_BUILT)/initramfs: $(addprefix tools/go/talos-node/,image.sh skeleton.sh) $(TALOS_NODE)/packages/kernel \
 		$(call talos_programs,init machined)
-	@tools/packages.sh talos
+	@tools/scripts/packages.sh talos
 	@$(STEP) talos-image "assembling the Talos node" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
 TOOLS_talos-vm := $(TALOS_BUILT)/initramfs
 
-$(TALOS_NODE)/container-packages/root: tools/talos-node/packages.sh
+$(TALOS_NODE)/container-packages/root: tools/go/talos-node/packages.sh
 	@$(STEP) talos-container-packages "unpacking the packages of the Talos container (once)" "$(AGAIN)" $< "$(CURDIR)/$(@D)" container
 
-$(TALOS_BUILT)/container: $(addprefix tools/talos-node/,container.sh skeleton.sh runc.sh) \
+$(TALOS_BUILT)/container: $(addprefix tools/go/talos-node/,container.sh skeleton.sh runc.sh) \
 		$(TALOS_NODE)/container-packages/root $(call talos_programs,machined)
-	@tools/packages.sh talos-cluster
+	@tools/scripts/packages.sh talos-cluster
 	@$(STEP) talos-container "assembling the Talos container" "$(AGAIN)" $< "$(CURDIR)/$(@D)"
 
 TOOLS_talos-container := $(TALOS_BUILT)/container

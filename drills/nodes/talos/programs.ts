@@ -7,7 +7,7 @@ import { toolDirectory } from "../../../simulation/installation";
 import type { DrillContext, Interruptible } from "../../harness/drill";
 import { isProgram } from "../../harness/givenProgram";
 
-/* Which Talos the nodes run: the one that `tools/talos-node` builds, or that of the variable TALOS_PROGRAMS. */
+/* Which Talos the nodes run: the one that `tools/go/talos-node` builds, or that of the variable TALOS_PROGRAMS. */
 
 const given = process.env["TALOS_PROGRAMS"] ?? "";
 export const isTalosGiven = given !== "";

@@ -26,7 +26,7 @@ export const mirrorDocuments: readonly object[] = [
 /** The registry answers each request for this image with the status. */
 export const refusedImage = (status: number): string => `docker.io/refused/${status}:1`;
 
-/** `tools/talos-node/runc.sh` mounts the node's `/usr` into each container. */
+/** `tools/go/talos-node/runc.sh` mounts the node's `/usr` into each container. */
 const links = {
   bin: "usr/bin",
   sbin: "usr/bin",

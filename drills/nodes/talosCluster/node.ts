@@ -11,7 +11,7 @@ import { builtFile, talosTool } from "../talos/programs";
 
 /** In the drill's own `/run`, which is in memory and ends with the drill. */
 export const workDirectory = "/run/talos";
-/** What `tools/talos-node/container.sh` assembles. */
+/** What `tools/go/talos-node/container.sh` assembles. */
 export const builtRoot = builtFile("container");
 const programs = `${workDirectory}/programs`;
 

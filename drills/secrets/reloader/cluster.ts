@@ -27,8 +27,9 @@ const pulumi = { manager: fieldManager, takesOver: true };
 
 /** The module has the chart from before its release, with the tag of the former one. */
 const tag =
-  /Reloader (v[\d.]+)/.exec(readFileSync(path.join(root, "tools/reloader/go.mod"), "utf8"))?.[1] ??
-  "";
+  /Reloader (v[\d.]+)/.exec(
+    readFileSync(path.join(root, "tools/go/reloader/go.mod"), "utf8"),
+  )?.[1] ?? "";
 const appImage = "ghcr.io/me/app:1";
 
 export const images: readonly Image[] = [

@@ -16,14 +16,14 @@ import {
 import { features } from "../../../features";
 import { prodNodes, settings } from "../../../tests/support/settings";
 
-/* Builds `tools/talos-config` with the Talos library of the provider plugin. */
+/* Builds `tools/go/talos-config` with the Talos library of the provider plugin. */
 
 const library = "github.com/siderolabs/talos/pkg/machinery";
 const cwd = mkdtempSync(path.join(tmpdir(), "hybrid-talos-library-"));
 const tools = path.join(packageDirectory, "tools");
 
 const shell = (script: string): Promise<string> =>
-  outputOf("bash", ["-ec", `. "$0"; ${script}`, path.join(tools, "goFlags.sh")], { cwd });
+  outputOf("bash", ["-ec", `. "$0"; ${script}`, path.join(tools, "scripts/goFlags.sh")], { cwd });
 
 const generate = (role: string, contract: string): string =>
   `bin/talos-config gen config a https://localhost:6443 --with-secrets secrets --output-types ${role} --talos-version ${contract}`;
@@ -56,7 +56,7 @@ async function keysOf(version: string): Promise<readonly string[]> {
 }
 
 beforeAll(async () => {
-  cpSync(path.join(tools, "talos-config"), cwd, { recursive: true });
+  cpSync(path.join(tools, "go/talos-config"), cwd, { recursive: true });
   cpSync(path.join(__dirname, "oomscore"), path.join(cwd, "oomscore"), { recursive: true });
   await shell(`go mod edit -require ${library}@${pluginLibrary.talos}`);
   await shell('go build -mod=mod -trimpath -tags "$GO_TAGS" -o bin/ ./...');

@@ -10,7 +10,7 @@ const namespace = mountNamespaceCommand();
 const hasTools = files.every((file) => existsSync(path.join(root, ".tools", file)));
 
 const probe = `
-require("./tools/typescript.js");
+require("./tools/loader/typescript.js");
 const { withDeclaredTools } = require("./drills/harness/declaredTools.ts");
 const found = async () => ${JSON.stringify(files)}.filter((file) => fs.existsSync(".tools/" + file));
 const seenWith = (tool) => withDeclaredTools({ name: "test", tools: [tool] }, found);

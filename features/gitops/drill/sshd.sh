@@ -9,7 +9,7 @@ unpack='cd "$1" && apt-get download openssh-server libwrap0 && for one in *.deb;
 if [[ -x /usr/sbin/sshd ]]; then
   ln -sf /usr/sbin/sshd "$target"
 elif command -v apt-get >/dev/null &&
-  tools/step.sh sshd "unpacking the SSH server" "apt-get update && make setup" bash -c "$unpack" bash "$directory"; then
+  tools/scripts/step.sh sshd "unpacking the SSH server" "apt-get update && make setup" bash -c "$unpack" bash "$directory"; then
   printf '#!/usr/bin/env bash\nLD_LIBRARY_PATH=%q exec %q "$@"\n' \
     "$(dirname "$directory"/usr/lib/*/libwrap.so.0)" "$directory/usr/sbin/sshd" >"$target"
   chmod 755 "$target"

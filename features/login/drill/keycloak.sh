@@ -16,7 +16,7 @@ if [[ -z $home ]] || ! command -v mvn >/dev/null; then
     echo "Keycloak needs Java 21 to 25, and Maven. Fix: install them and set JAVA_HOME, or install micromamba" >&2
     exit 1
   fi
-  tools/condaForge.sh "$directory/conda" "$directory/conda" openjdk=25 maven
+  tools/scripts/condaForge.sh "$directory/conda" "$directory/conda" openjdk=25 maven
   home=$directory/conda/lib/jvm PATH=$directory/conda/bin:$PATH
 fi
 export JAVA_HOME=$home JAVA_OPTS_APPEND='-XX:TieredStopAtLevel=1'

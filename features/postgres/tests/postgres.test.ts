@@ -241,7 +241,7 @@ describe("a major upgrade of the shared cluster", () => {
 });
 
 it("the drill builds the operator that the program installs", () => {
-  const module = readFileSync(path.join(root, "tools/cloudnative-pg/go.mod"), "utf8");
+  const module = readFileSync(path.join(root, "tools/go/cloudnative-pg/go.mod"), "utf8");
   expect(module).toContain(`cloudnative-pg/cloudnative-pg v${operatorVersion}`);
 });
 

@@ -53,7 +53,7 @@ function start(
   const required = (file: string): string => `require(${JSON.stringify(path.join(root, file))})`;
   const script = `
     const say = (text) => process.stdout.write(text);
-    ${required("tools/typescript.js")};
+    ${required("tools/loader/typescript.js")};
     const { Progress } = ${required("cli/base/terminal/progress.ts")};
     const progress = new Progress({ isVerbose: ${isVerbose} });
     ${required("cli/base/command/runMain.ts")}.command((interruption) =>

@@ -47,7 +47,7 @@ const trim = (name: string): string =>
 
 function build(trimScript: string): SpawnSyncReturns<string> {
   writeFileSync(at("tool/trim.sh"), trimScript);
-  return spawnSync(path.join(root, "tools/goBuild.sh"), ["tool", at("built"), "."], {
+  return spawnSync(path.join(root, "tools/scripts/goBuild.sh"), ["tool", at("built"), "."], {
     cwd: directory,
     env: { ...process.env, GOPROXY: "off", TMPDIR: at("tmp") },
     encoding: "utf8",

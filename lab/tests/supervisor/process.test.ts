@@ -11,7 +11,7 @@ import { killControlPlane } from "../../supervisor/control";
 import { describeWithControlPlane } from "./testLab";
 
 const script = `
-  require("./tools/typescript.js");
+  require("./tools/loader/typescript.js");
   require("./drills/grounds/controlPlane/alone.ts").startAlone(process.argv[1]).then(() => console.log("ready"));
 `;
 

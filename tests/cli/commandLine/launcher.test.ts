@@ -54,8 +54,10 @@ describe("where npm lacks the project's Node.js", () => {
     for (const name of [
       "hybrid",
       "Makefile",
-      "tools/variables.mk",
-      ...["step", "requirements", "projectNode", "nodeVersion"].map((one) => `tools/${one}.sh`),
+      "tools/scripts/variables.mk",
+      ...["step", "requirements", "projectNode", "nodeVersion"].map(
+        (name) => `tools/scripts/${name}.sh`,
+      ),
     ]) {
       cpSync(path.join(root, name), path.join(directory, name));
     }

@@ -3,7 +3,7 @@ import { root } from "../../../config/base/root";
 
 it("ends a command while a connection is still being opened, or is opened again", () => {
   const script = `
-    require("./tools/typescript.js");
+    require("./tools/loader/typescript.js");
     require("./cli/base/command/runMain.ts").command(async () => {
       const connect = () => require("node:net").connect({ host: "silent.test", port: 1, lookup() {} });
       const held = setTimeout(() => console.log("held"), 20_000);

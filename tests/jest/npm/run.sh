@@ -1,6 +1,6 @@
 #!/bin/sh
 # npm test [-- <jest options>]. npm puts the project's Node first on PATH.
-sh tools/nodeVersion.sh || exit
+sh tools/scripts/nodeVersion.sh || exit
 jest --config tests/jest/npm/config.js "$@"
 code=$?
 echo "npm test covers the components and the policy pack, without the files *.tools.test.ts." >&2

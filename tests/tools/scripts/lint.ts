@@ -27,7 +27,9 @@ function runLinter(program: string, args: readonly string[]): string {
     encoding: "utf8",
   });
   if (status === 0 || (status === 1 && !stderr.startsWith("Traceback"))) return stdout + stderr;
-  throw new Error(`${program}: ${error?.message ?? stderr}. Fix: run tools/packages.sh program`);
+  throw new Error(
+    `${program}: ${error?.message ?? stderr}. Fix: run tools/scripts/packages.sh program`,
+  );
 }
 
 function shellCheck(...options: readonly string[]): Linter {

@@ -40,7 +40,7 @@ const scriptFiles = [...files.filter((file) => /\.(sh|py)$/.test(file)), "hybrid
 it("the files of shell and Python have no findings", () => {
   const whole = scriptFiles.filter(({ file }) => !isProduct(file));
   expect(whole.map(({ file }) => file)).toEqual(
-    expect.arrayContaining(["tools/check.sh", "features/login/tests/evaluate.py"]),
+    expect.arrayContaining(["tools/scripts/check.sh", "features/login/tests/evaluate.py"]),
   );
   expect(findingsInFiles(whole)).toEqual([]);
 });
