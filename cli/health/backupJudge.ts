@@ -1,4 +1,11 @@
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../config/base/json";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../config/base/json";
 import { ownerLabel } from "../../config/model/backups/buckets";
 import { reportsConfigMap, reportsOf } from "../../config/model/backups/reports";
 import { backupNamespace, maintenanceName } from "../../config/model/backups/server";
@@ -114,7 +121,7 @@ function subjectOf(
   const namespace = namespaceOf(cronJob);
   const part = platformOwners.get(qualifiedName(cronJob));
   if (part !== undefined) return { owner: part, kind: "snapshot" };
-  if (isVolumeBackup(cronJob)) return { owner: namespace, kind: "volumes" };
+  if (isVolumeBackup(objectAt(cronJob))) return { owner: namespace, kind: "volumes" };
   const sharedKind = sharedJobs.get(qualifiedName(cronJob));
   if (sharedKind !== undefined) return { owner: namespace, kind: sharedKind };
   const owner = labelOf(cronJob, ownerLabel);
@@ -123,7 +130,10 @@ function subjectOf(
 }
 
 const lastEnd = (jobs: readonly JsonObject[], cronJob: Json, type: string): string =>
-  lastEndOf({ items: jobs.filter((job) => hasCondition(job, type)) }, nameOf(cronJob))?.time ?? "";
+  lastEndOf(
+    jobs.filter((job) => hasCondition(job, type)),
+    nameOf(cronJob),
+  )?.time ?? "";
 
 /** A failed run can also have written a backup, so only the end of its Job counts. */
 export function judgeCronJob(

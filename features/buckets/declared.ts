@@ -1,4 +1,5 @@
-import { type JsonObject, textAt } from "../../config/base/json";
+import type { JsonObject } from "../../config/base/json";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import type { User } from "./access";
 
 interface Api {
@@ -11,7 +12,7 @@ export async function declaredBuckets(
   user: User,
 ): Promise<readonly string[]> {
   const path = `/apis/hybrid.cluster/v1/namespaces/${user.namespace}/buckets`;
-  return (await cluster.findAll(path)).map((one) =>
-    user.buckets.replace("*", textAt(one, "metadata", "name")),
+  return (await cluster.findAll(path)).map(({ metadata }: KubernetesObject) =>
+    user.buckets.replace("*", metadata?.name ?? ""),
   );
 }

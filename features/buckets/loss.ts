@@ -10,7 +10,8 @@ import type { FeatureLoss } from "../../cli/backups/loss/store";
 import { waitUntil } from "../../cli/stack/cluster/waits";
 import { FixableError } from "../../config/base/fixableError";
 import { bucketJobName, bucketRunMilliseconds } from "../../config/model/backups/buckets";
-import { numberAt, textAt } from "../../config/base/json";
+import { objectAt } from "../../config/base/json";
+import type { CronJob, Deployment, Job } from "../../config/base/kubernetes/kinds/builtIn";
 import { usersIn } from "./access";
 import { declaredBuckets } from "./declared";
 import { namespace, serverName } from "./requests";
@@ -24,7 +25,7 @@ async function savedBuckets(
 ): Promise<readonly string[]> {
   const { cluster } = context;
   const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
-  const template = await cluster.ask({ method: "GET", path });
+  const template: CronJob = objectAt(await cluster.ask({ method: "GET", path }));
   const all = await listSeries(
     new Application(context, namespace, log),
     { template },
@@ -41,8 +42,9 @@ async function savedBuckets(
 /** Crossplane creates the Jobs again that make buckets public. */
 async function repeatSetup(context: DataContext, owner: string): Promise<void> {
   const path = `/apis/batch/v1/namespaces/${owner}/jobs`;
-  for (const job of await context.cluster.findAll(path)) {
-    if (textAt(controllerOf(job), "kind") === "Bucket" && numberAt(job, "status", "succeeded") > 0)
+  const jobs: readonly Job[] = await context.cluster.findAll(path);
+  for (const job of jobs) {
+    if (controllerOf(job)?.kind === "Bucket" && (job.status?.succeeded ?? 0) > 0)
       await context.cluster.remove(`${path}/${nameOf(job)}`, { propagationPolicy: "Background" });
   }
 }
@@ -56,12 +58,11 @@ async function holders(
   const user = usersIn(context.settings).find((one) => one.namespace === owner);
   if (user === undefined)
     throw new FixableError(`${owner}: has no bucket in the stack file`, "give it one again");
-  const runs = async (): Promise<boolean> =>
-    numberAt(
-      await context.cluster.find(`/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`),
-      "status",
-      "readyReplicas",
-    ) > 0;
+  const runs = async (): Promise<boolean> => {
+    const path = `/apis/apps/v1/namespaces/${namespace}/deployments/${serverName}`;
+    const server: Deployment | undefined = await context.cluster.find(path);
+    return (server?.status?.readyReplicas ?? 0) > 0;
+  };
   await waitUntil(context, runs, "SeaweedFS to run", "hybrid status");
   if (!user.buckets.endsWith("*"))
     return [bucketHolder(context, { owner, namespace, bucket: user.buckets }, true)];

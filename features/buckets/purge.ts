@@ -1,9 +1,10 @@
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { waitUntil, waitUntilGone } from "../../cli/stack/cluster/waits";
-import { type Json, textAt } from "../../config/base/json";
+import type { Json } from "../../config/base/json";
 import { bucketOf } from "./access";
 import { namespace, serverName } from "./requests";
 import { maintenancePod, shellInServer } from "./server";
+import { phaseOf } from "../../cli/stack/cluster/objects";
 
 /** Runs commands of `weed shell`, whose exit code does not show their errors. @returns its output */
 type Shell = (context: PurgeContext, command: string) => Promise<string>;
@@ -26,8 +27,7 @@ const inTemporaryPod: Shell = async (context, command) => {
   try {
     const body = pod as unknown as Json;
     await context.cluster.ask({ method: "POST", path: `${inNamespace}/pods`, body });
-    const phase = async (): Promise<string> =>
-      textAt(await context.cluster.find(path), "status", "phase");
+    const phase = async (): Promise<string> => phaseOf(await context.cluster.find(path));
     const hasEnded = async () => ["Succeeded", "Failed"].includes(await phase());
     await waitUntil(context, hasEnded, "the shell of SeaweedFS", `hybrid status; ${reason}`);
     const log = await context.cluster.askText({ method: "GET", path: `${path}/log` });

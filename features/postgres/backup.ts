@@ -3,7 +3,7 @@ import type { Backup, BackupContext, Holder, HolderSearch } from "../../cli/back
 import { nameOf } from "../../cli/stack/cluster/objects";
 import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
-import { type Json, textAt } from "../../config/base/json";
+import type { ObjectStore } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { barmanApi, folderOf, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
 import { archiverSize } from "./chart";
@@ -21,7 +21,7 @@ interface Archive {
   readonly own: Postgres;
   readonly bucket: BucketSettings;
   /** The `ObjectStore` of the cluster. */
-  readonly store: Json;
+  readonly store: ObjectStore;
 }
 
 /** Each has a folder, whose `backup.info` is written after its end. */
@@ -71,7 +71,8 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
   const flush = async (session: Session): Promise<void> => {
     if (!(await archiveNow(session, cluster))) throw uploadError(cluster.name);
   };
-  const window = ["status", "serverRecoveryWindow", folderOf(cluster), "lastSuccessfulBackupTime"];
+  const window = store.status?.serverRecoveryWindow?.[folderOf(cluster)];
+  const hasBaseBackup = Boolean(window?.lastSuccessfulBackupTime);
   const holder: Holder = {
     owner,
     kind: "database",
@@ -83,8 +84,7 @@ function holderOf(archive: Archive, tested: Cluster, owner: string): Holder {
       await backUp(session, cluster);
       await flush(session);
     },
-    flush: async (log) =>
-      textAt(store, ...window) === "" ? holder.backUp(log) : flush(new Session(context, log)),
+    flush: async (log) => (hasBaseBackup ? flush(new Session(context, log)) : holder.backUp(log)),
     compareEnd: (log) =>
       compareEnd(
         new Session(context, log),
@@ -136,10 +136,12 @@ async function find(context: BackupContext, owner?: string): Promise<readonly Ho
     })
     .filter(([name]) => name === (owner ?? name));
   if (bucket === undefined || wanted.length === 0) return [];
-  const store = await context.cluster.find(pathOf(barmanApi, "objectstores", storeName));
+  const store: ObjectStore | undefined = await context.cluster.find(
+    pathOf(barmanApi, "objectstores", storeName),
+  );
   if (store === undefined) return [];
   const expected = storeSpec(bucket).configuration.destinationPath;
-  const found = textAt(store, "spec", "configuration", "destinationPath");
+  const found = store.spec?.configuration?.destinationPath ?? "";
   if (found !== expected) {
     throw new FixableError(
       `expected a cluster that backs up to ${expected}, got one that uses ${found}`,

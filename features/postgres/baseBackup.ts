@@ -1,4 +1,6 @@
-import { textAt } from "../../config/base/json";
+import { objectAt } from "../../config/base/json";
+import { FixableError } from "../../config/base/fixableError";
+import type { PostgresBackup } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { baseBackup } from "./backups";
 import type { Cluster } from "./clusters";
 import { cnpgApi } from "./databases";
@@ -10,15 +12,16 @@ export async function backUp(session: Session, { name }: Cluster): Promise<void>
   session.log(`backing up ${name} …`);
   await session.create(baseBackup(name, object));
   await session.waitFor(`the backup ${object}`, async () => {
-    const found = await session.context.cluster.ask({
-      method: "GET",
-      path: pathOf(cnpgApi, "backups", object),
-    });
-    const phase = textAt(found, "status", "phase");
+    const path = pathOf(cnpgApi, "backups", object);
+    const found: PostgresBackup = objectAt(
+      await session.context.cluster.ask({ method: "GET", path }),
+    );
+    const phase = found.status?.phase ?? "";
     if (!["failed", "walArchivingFailing"].includes(phase)) return phase === "completed";
-    const status = `${phase} ${textAt(found, "status", "error")}`.trim();
-    throw new Error(
-      `${name}: the backup ${status}. Fix: run 'hybrid doctor', which checks the bucket`,
+    const status = `${phase} ${found.status?.error ?? ""}`.trim();
+    throw new FixableError(
+      `${name}: the backup ${status}`,
+      "run 'hybrid doctor', which checks the bucket",
     );
   });
   session.log(`${name} is backed up`);

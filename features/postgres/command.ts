@@ -4,7 +4,7 @@ import { maximumTime, parseTime } from "../../cli/base/time";
 import { settingOf } from "../../config/sections/backup";
 import type { BucketSettings } from "../../config/sections/bucket";
 import { dnsLabel } from "../../config/sections/values/formats";
-import { textAt } from "../../config/base/json";
+import type { ObjectStore } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { formatValue } from "../../config/problems/problem";
 import { barmanApi, storeName, storeSpec } from "./backups";
 import { backUp } from "./baseBackup";
@@ -76,8 +76,10 @@ function bucketOf({ backup }: Postgres): BucketSettings {
 async function openSession(invocation: Invocation, bucket: BucketSettings): Promise<Session> {
   await invocation.cluster.announce();
   const expected = storeSpec(bucket).configuration.destinationPath;
-  const store = await invocation.cluster.find(pathOf(barmanApi, "objectstores", storeName));
-  const found = textAt(store, "spec", "configuration", "destinationPath") || "no bucket";
+  const store: ObjectStore | undefined = await invocation.cluster.find(
+    pathOf(barmanApi, "objectstores", storeName),
+  );
+  const found = (store?.spec?.configuration?.destinationPath ?? "") || "no bucket";
   if (found === expected) return new Session(invocation, invocation.terminal.print);
   throw new UsageError(
     `${settingOf(bucket, "postgres.backup")}: expected a cluster that backs up to ${expected}, got one that uses ${found}`,

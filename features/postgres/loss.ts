@@ -6,14 +6,8 @@ import { apply, patch } from "../../cli/backups/loss/manifest";
 import type { FeatureLoss, Store } from "../../cli/backups/loss/store";
 import { waitUntilGone } from "../../cli/stack/cluster/waits";
 import { fieldManager } from "../../config/base/kubernetes/fieldManager";
-import {
-  deepEqual,
-  type JsonObject,
-  mergeJson,
-  objectAt,
-  objectsAt,
-  valueAt,
-} from "../../config/base/json";
+import { deepEqual, type JsonObject, mergeJson, objectAt } from "../../config/base/json";
+import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { Archive } from "./archive";
 import { archiverOf, folderOf } from "./backups";
 import { appOf, type Cluster, clusterObject, clustersOf } from "./clusters";
@@ -79,8 +73,10 @@ async function restore(
 ): Promise<void> {
   const session = new Session(context, log);
   const { name, parameters } = archiverOf(cluster);
-  const found = await context.cluster.find(pathOf(cnpgApi, "clusters", cluster.name));
-  const begun = valueAt(found, "spec", "bootstrap", "recovery", "recoveryTarget");
+  const found: PostgresCluster | undefined = await context.cluster.find(
+    pathOf(cnpgApi, "clusters", cluster.name),
+  );
+  const begun = found?.spec?.bootstrap?.recovery?.recoveryTarget;
   const applyRecovery = (serverName: string): Promise<void> =>
     applyCluster(context, cluster, own, {
       metadata: { annotations: { "cnpg.io/skipEmptyWalArchiveCheck": "enabled" } },
@@ -90,11 +86,9 @@ async function restore(
         externalClusters: [{ name: "backup", plugin: { name, parameters } }],
       },
     });
-  const isHeld =
-    valueAt(objectsAt(found, "spec", "plugins")[0], "parameters", "serverName") === noFolder;
+  const isHeld = found?.spec?.plugins?.[0]?.parameters?.serverName === noFolder;
   // A recovery that has ended has added a timeline to the archive.
-  const hasEnded =
-    !isHeld && begun !== undefined && valueAt(begun, "targetTLI") !== target["targetTLI"];
+  const hasEnded = !isHeld && begun !== undefined && begun.targetTLI !== target["targetTLI"];
   const isNew = !hasEnded && !deepEqual(begun, target);
   if (isNew) {
     await removeCluster(context, cluster);

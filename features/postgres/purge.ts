@@ -1,10 +1,10 @@
 import { BackupFolders } from "../../cli/backups/leftovers/backups";
 import type { Leftover, LeftoverSearch, PurgeContext } from "../../cli/backups/leftovers/leftover";
 import { volumesOf } from "../../cli/backups/leftovers/volumes";
-import { textAt } from "../../config/base/json";
 import { cnpgApi, databaseNameOf, namespace, ownClusterOf, sharedCluster } from "./databases";
 import type { Postgres } from "./schema";
 import { pathOf, Session } from "./session";
+import { labelOf, nameOf } from "../../cli/stack/cluster/objects";
 
 const clusterPath = (name: string): string => pathOf(cnpgApi, "clusters", name);
 
@@ -48,8 +48,8 @@ async function ownCluster(context: PurgeContext): Promise<readonly Leftover[]> {
   const labelled = (
     await context.cluster.findAll(`/api/v1/namespaces/${namespace}/persistentvolumeclaims`)
   )
-    .filter((claim) => textAt(claim, "metadata", "labels", "cnpg.io/cluster") === name)
-    .map((claim) => textAt(claim, "metadata", "name"));
+    .filter((claim) => labelOf(claim, "cnpg.io/cluster") === name)
+    .map(nameOf);
   // The volume of a deleted claim has only its name.
   const isOwn = (claim: string): boolean =>
     labelled.includes(claim) || new RegExp(`^${name}-\\d+$`).test(claim);

@@ -2,13 +2,22 @@ import { mayPass } from "../../cli/base/wait";
 import { FixableError } from "../../config/base/fixableError";
 import type { BucketSettings } from "../../config/sections/bucket";
 import type { PlannedObject } from "../../config/model/features/plan";
-import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import type { PersistentVolumeClaim, Pod } from "../../config/base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
 import { barmanApi, closeSegment, folderOf, pluginName, storeSpec } from "./backups";
 import { type Cluster, clusterObject, networkPolicy } from "./clusters";
 import { cnpgApi, namespace } from "./databases";
 import { differenceFrom } from "./reached";
 import type { Postgres } from "./schema";
 import { pathOf, type Session } from "./session";
+import {
+  annotationOf,
+  hasCondition,
+  nameOf,
+  phaseOf,
+  volumeNameOf,
+} from "../../cli/stack/cluster/objects";
 
 /* A temporary cluster with the data of an earlier moment. It only reads the bucket. */
 
@@ -31,7 +40,7 @@ function recoveryObjects(
   const single = { ...cluster, name, image, instances: 1, databases: [] };
   const object = clusterObject(single, { ...own, backup: undefined });
   const parameters = { barmanObjectName: name, serverName: folderOf({ ...cluster, image }) };
-  const spec = objectAt(object as JsonObject, "spec");
+  const { spec }: PostgresCluster = object as JsonObject;
   return [
     { ...networkPolicy(single, cluster.name), metadata },
     { apiVersion: barmanApi, kind: "ObjectStore", metadata, spec: storeSpec(source.bucket) },
@@ -42,9 +51,9 @@ function recoveryObjects(
         ...spec,
         enableSuperuserAccess: true,
         postgresql: {
-          ...objectAt(spec, "postgresql"),
+          ...spec?.postgresql,
           // `requireTarget` reads the first segment after the recovery.
-          parameters: { ...objectAt(spec, "postgresql", "parameters"), wal_keep_size: "512MB" },
+          parameters: { ...spec?.postgresql?.parameters, wal_keep_size: "512MB" },
           pg_hba: [],
         },
         bootstrap: { recovery: { source: "backup", recoveryTarget: source.target } },
@@ -82,11 +91,8 @@ async function errorsOf(session: Session, pod: string): Promise<string> {
 }
 
 /** Why the scheduler finds no node. */
-const obstacleOf = (pod: JsonObject): string =>
-  textAt(
-    objectsAt(pod, "status", "conditions").find(({ reason }) => reason === "Unschedulable"),
-    "message",
-  );
+const obstacleOf = (pod: Pod): string =>
+  pod.status?.conditions?.find(({ reason }) => reason === "Unschedulable")?.message ?? "";
 
 const startMinutes = 15;
 
@@ -110,13 +116,13 @@ export async function awaitRecovery(
   let activeAt = wait.clock.milliseconds();
   const reported = new Set([""]);
   await session.waitFor(`the pods of ${name} in the namespace ${namespace}`, async () => {
-    const pods = await session.list("pods", name);
+    const pods: readonly Pod[] = await session.list("pods", name);
     // Such as a lack of memory, which no wait mends.
-    for (const obstacle of pods.map(obstacleOf).filter((one) => !reported.has(one))) {
+    for (const obstacle of pods.map(obstacleOf).filter((text) => !reported.has(text))) {
       reported.add(obstacle);
       session.log(`  ${obstacle}`);
     }
-    const isRunning = (pod: JsonObject): boolean => textAt(pod, "status", "phase") === "Running";
+    const isRunning = (pod: Pod): boolean => phaseOf(pod) === "Running";
     if (pods.some(isRunning) && !pods.some(obstacleOf)) activeAt = wait.clock.milliseconds();
     if (wait.clock.milliseconds() - activeAt > startMinutes * 60_000) {
       throw new RecoveryError(
@@ -124,15 +130,14 @@ export async function awaitRecovery(
         `kubectl -n ${namespace} get events`,
       );
     }
-    const failed = pods.find((pod) => textAt(pod, "status", "phase") === "Failed");
+    const failed = pods.find((pod) => phaseOf(pod) === "Failed");
     if (failed !== undefined) {
-      const reason = await errorsOf(session, textAt(failed, "metadata", "name"));
+      const reason = await errorsOf(session, nameOf(failed));
       throw new RecoveryError(`${source}: the recovery failed: ${reason}`, fix);
     }
-    const object = await cluster.ask({ method: "GET", path: pathOf(cnpgApi, "clusters", name) });
-    return objectsAt(object, "status", "conditions").some(
-      ({ type, status }) => type === "Ready" && status === "True",
-    );
+    const path = pathOf(cnpgApi, "clusters", name);
+    const recovered: PostgresCluster = objectAt(await cluster.ask({ method: "GET", path }));
+    return hasCondition(recovered, "Ready");
   });
 }
 
@@ -154,18 +159,17 @@ export async function requireTarget(
 /** Lets the disks of a cluster be deleted with their claims. The storage class would retain them. */
 export async function releaseDisks(session: Session, name: string): Promise<void> {
   const { context } = session;
-  let claims: readonly JsonObject[] = [];
+  let claims: readonly PersistentVolumeClaim[] = [];
   // A disk that is created after the deletion of its claim would stay.
-  const isCreating = (claim: JsonObject): boolean =>
-    textAt(claim, "metadata", "annotations", "volume.kubernetes.io/selected-node") !== "" &&
-    textAt(claim, "spec", "volumeName") === "";
+  const isCreating = (claim: PersistentVolumeClaim): boolean =>
+    annotationOf(claim, "volume.kubernetes.io/selected-node") !== "" && volumeNameOf(claim) === "";
   const haveDisks = async (): Promise<boolean> => {
     claims = await session.list("persistentvolumeclaims", name);
     return !claims.some(isCreating);
   };
   await session.waitFor(`the disk of ${name}`, haveDisks, { seconds: 120 });
   for (const claim of claims) {
-    const volume = textAt(claim, "spec", "volumeName");
+    const volume = volumeNameOf(claim);
     if (volume === "") continue;
     await context.cluster.patch(`/api/v1/persistentvolumes/${volume}`, {
       spec: { persistentVolumeReclaimPolicy: "Delete" },

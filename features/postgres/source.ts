@@ -2,6 +2,8 @@ import type { Backup } from "../../cli/backups/data/holder";
 import { secretText } from "../../cli/stack/cluster/objects";
 import type { StackContext } from "../../cli/stack/context";
 import { FixableError } from "../../config/base/fixableError";
+import { objectAt } from "../../config/base/json";
+import type { Secret } from "../../config/base/kubernetes/kinds/builtIn";
 import { Archive } from "./archive";
 import { bucketSecret, folderOf } from "./backups";
 import type { Cluster } from "./clusters";
@@ -16,7 +18,7 @@ export async function openArchive(
   name: string,
 ): Promise<Archive> {
   const path = pathOf("v1", "secrets", bucketSecret.name);
-  const secret = await context.cluster.ask({ method: "GET", path });
+  const secret: Secret = objectAt(await context.cluster.ask({ method: "GET", path }));
   const keys = {
     accessKeyId: secretText(secret, "accessKeyId"),
     secretKey: secretText(secret, "secretKey"),

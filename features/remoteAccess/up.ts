@@ -1,14 +1,15 @@
 import os from "node:os";
 import type { Plan, PlannedResource, ResourceState } from "../../cli/deploy/guard/plan";
 import type { UpNotes } from "../../cli/deploy/up/featureNotes";
-import { type Json, textAt } from "../../config/base/json";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import { isMachineResource, resourceType } from "../../config/base/pulumi/resourceTypes";
 import { type Admission, admissionKey } from "./tunnel";
+import { annotationOf } from "../../cli/stack/cluster/objects";
 
 type Admitted = Admission["devices"][number];
 
 function admissionOf(state: ResourceState | undefined): Admission | undefined {
-  const text = textAt(state?.inputs as Json | undefined, "metadata", "annotations", admissionKey);
+  const text = annotationOf(state?.inputs as KubernetesObject | undefined, admissionKey);
   return text.startsWith("{") ? (JSON.parse(text) as Admission) : undefined;
 }
 
@@ -22,6 +23,18 @@ function successorOf(
   return after.devices.find(
     ({ publicKey, address }) => publicKey === device.publicKey && address === device.address,
   );
+}
+
+/** @returns what an administrator's tunnel cannot reach after the run */
+function finalCut(
+  device: Admitted,
+  before: Admission,
+  after: Admission | undefined,
+): string | undefined {
+  const staysAdmin = successorOf(device, before, after)?.isAdmin === true;
+  if (!staysAdmin) return "cuts that tunnel to the cluster for good";
+  const losesProxmox = before.proxmox.some((host) => !after?.proxmox.includes(host));
+  return losesProxmox ? "cuts that tunnel to Proxmox for good" : undefined;
 }
 
 /** @returns what a run does to a tunnel that the server still admits afterwards */
@@ -51,12 +64,7 @@ const notes: UpNotes = (plan) => {
     .map((one) => one?.address);
   const own = before.devices.find(({ address, isAdmin }) => isAdmin && local.includes(address));
   if (own === undefined) return lines;
-  const effect =
-    successorOf(own, before, after)?.isAdmin !== true
-      ? "cuts that tunnel to the cluster for good"
-      : before.proxmox.some((host) => !after?.proxmox.includes(host))
-        ? "cuts that tunnel to Proxmox for good"
-        : disturbance(plan, server);
+  const effect = finalCut(own, before, after) ?? disturbance(plan, server);
   if (effect === undefined) return lines;
   return [
     ...lines,

@@ -7,7 +7,8 @@ import {
   bucketVerifyScript,
 } from "../../../components/backup/buckets/scripts";
 import { bucketJobName } from "../../../config/model/backups/buckets";
-import type { Json } from "../../../config/base/json";
+import { objectAt } from "../../../config/base/json";
+import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { Application } from "../../stack/cluster/application";
 import { claimsOfCronJob, runStep } from "../../stack/cluster/job";
@@ -35,7 +36,7 @@ const newerObjects = (bucket: string, lines: readonly string[]): readonly string
 
 async function prepareRestore(
   app: Application,
-  template: Json,
+  template: CronJob,
   { owner, bucket }: OwnBucket,
   { backup, isAfterLoss, isContinued }: RestoreRequest,
 ): Promise<PreparedRestore> {
@@ -88,7 +89,8 @@ export function bucketHolder(context: BackupContext, own: OwnBucket, isOnly: boo
   const { owner, bucket, namespace } = own;
   const app = (log: Log) => new Application(context, namespace, log);
   const path = `/apis/batch/v1/namespaces/${namespace}/cronjobs/${bucketJobName(owner)}`;
-  const template = (): Promise<Json> => context.cluster.ask({ method: "GET", path });
+  const template = (): Promise<CronJob> =>
+    context.cluster.ask({ method: "GET", path }).then(objectAt);
   return {
     owner,
     kind: "bucket",

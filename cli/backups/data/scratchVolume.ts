@@ -1,7 +1,8 @@
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { FixableError } from "../../../config/base/fixableError";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
+import { objectAt } from "../../../config/base/json";
+import type { Job, PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { siteOfClass } from "../../../config/model/storage/volumeClasses";
 import { parseQuantity } from "../../../config/base/quantity";
@@ -9,7 +10,13 @@ import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { NotYet, Wait, WaitTimeoutError } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
 import { JobGoesOnError } from "../../stack/cluster/job";
-import { annotationOf, claimNamesOf, nameOf } from "../../stack/cluster/objects";
+import {
+  annotationOf,
+  claimNamesOf,
+  nameOf,
+  requestedSize,
+  storageClassOf,
+} from "../../stack/cluster/objects";
 import { removeAndWait } from "../../stack/cluster/waits";
 import { claimInUse, volumesOf } from "../leftovers/volumes";
 import type { TestNeeds } from "./holder";
@@ -36,8 +43,9 @@ export async function removeScratchVolume(context: Application): Promise<void> {
       if (!(error instanceof WaitTimeoutError)) throw error;
     });
   // A killed test leaves its Job, whose pod keeps the claim even after its end.
-  for (const job of await context.cluster.findAll(context.path("batch", "jobs"))) {
-    if (claimNamesOf(objectAt(job, "spec", "template")).includes(scratchClaim))
+  const jobs: readonly Job[] = await context.cluster.findAll(context.path("batch", "jobs"));
+  for (const job of jobs) {
+    if (claimNamesOf(job.spec?.template ?? {}).includes(scratchClaim))
       await context.removeJob(nameOf(job));
   }
   await removeAndWait(context, path, claimInUse);
@@ -55,9 +63,9 @@ export interface ScratchRequest {
 
 async function diskFor(app: Application, { like, sizeBytes, homeClass }: ScratchRequest) {
   const path = app.path("core", `persistentvolumeclaims/${like}`);
-  const spec = objectAt(await app.cluster.ask({ method: "GET", path }), "spec");
-  const storageClass = textAt(spec, "storageClassName");
-  const limit = parseQuantity(textAt(spec, "resources", "requests", "storage")) ?? gibibyte;
+  const claim: PersistentVolumeClaim = objectAt(await app.cluster.ask({ method: "GET", path }));
+  const storageClass = storageClassOf(claim);
+  const limit = parseQuantity(requestedSize(claim)) ?? gibibyte;
   if (storageClass !== sharedStorageClass) return { storageClass, limit };
   // The claim of an export does not state its size.
   return { storageClass: homeClass ?? "", limit: sizeBytes === undefined ? limit : Infinity };
@@ -73,7 +81,7 @@ export async function scratchNeeds(app: Application, request: ScratchRequest): P
   return { memoryMiB: 0, storageClass, sizeBytes, beside: `${app.name}/${request.like}` };
 }
 
-async function claimFor(app: Application, request: ScratchRequest): Promise<Json> {
+async function claimFor(app: Application, request: ScratchRequest): Promise<PersistentVolumeClaim> {
   const { storageClass, limit } = await diskFor(app, request);
   const { sizeBytes = Infinity } = request;
   // Small files need more room than their size.

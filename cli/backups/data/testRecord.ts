@@ -1,5 +1,5 @@
 import { backupNamespace } from "../../../config/model/backups/server";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
+import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { StackContext } from "../../stack/context";
 
 /* The results of `hybrid backup --test`: a ConfigMap with `<outcome> <time>` for each owner. */
@@ -38,12 +38,12 @@ export async function recordTest(
   });
 }
 
-export const testsIn = (record: Json | undefined) => ({
-  wholeAt: textAt(record, "data", wholeKey),
-  results: Object.keys(objectAt(record, "data"))
-    .filter((key) => key !== wholeKey)
-    .map((owner) => {
-      const [outcome = "", time = ""] = textAt(record, "data", owner).split(" ");
+export const testsIn = (record: ConfigMap | undefined) => ({
+  wholeAt: record?.data?.[wholeKey] ?? "",
+  results: Object.entries(record?.data ?? {})
+    .filter(([key]) => key !== wholeKey)
+    .map(([owner, text]) => {
+      const [outcome = "", time = ""] = text.split(" ");
       return { owner, outcome, time };
     }),
 });

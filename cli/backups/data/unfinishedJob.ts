@@ -3,7 +3,7 @@ import {
   copyMarkOf,
   unfinishedJobError,
 } from "../../../config/deployed/apps/copyMark";
-import { textAt } from "../../../config/base/json";
+import type { CronJob, Deployment } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Application } from "../../stack/cluster/application";
 import { Workloads } from "./workloads";
 
@@ -18,8 +18,8 @@ export async function markedWorkload(app: Application): Promise<MarkedWorkload> 
   const server = app.path("apps", `deployments/${app.name}`);
   const deployment = await app.cluster.find(server);
   const path = deployment ? server : app.path("batch", `cronjobs/${app.name}`);
-  const workload = deployment ?? (await app.cluster.find(path));
-  const resourceVersion = textAt(workload, "metadata", "resourceVersion");
+  const workload: Deployment | CronJob | undefined = deployment ?? (await app.cluster.find(path));
+  const resourceVersion = workload?.metadata?.resourceVersion ?? "";
   return { path, resourceVersion, mark: copyMarkOf(workload, await app.pods()) };
 }
 

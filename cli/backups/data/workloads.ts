@@ -1,15 +1,14 @@
 import { restoringAnnotation, stoppedAnnotation } from "../../../config/model/apps/stopped";
-import {
-  type JsonObject,
-  numberAt,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
+import type {
+  CronJob,
+  Deployment,
+  Pod,
+  StatefulSet,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { NotYet } from "../../base/wait";
 import type { Application } from "../../stack/cluster/application";
-import { hasBackupLabel, isVolumeBackup } from "../../stack/cluster/cronJob";
+import { hasBackupLabel, isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
 import {
   annotationOf,
   claimNamesOf,
@@ -28,11 +27,12 @@ export interface WorkloadSelection {
   readonly isApplication?: boolean;
 }
 
-interface Workload {
-  readonly path: string;
-  readonly object: JsonObject;
-  readonly isCronJob: boolean;
-}
+/** The items of a list do not state their kind. */
+type Workload = { readonly path: string } & (
+  | { readonly resource: "deployments"; readonly object: Deployment }
+  | { readonly resource: "statefulsets"; readonly object: StatefulSet }
+  | { readonly resource: "cronjobs"; readonly object: CronJob }
+);
 
 /** Neither the program nor Flux removes the fields of this manager. */
 const fieldManager = "hybrid-restore";
@@ -43,20 +43,24 @@ const fluxPauses = {
   "helm.toolkit.fluxcd.io/name": "helm.toolkit.fluxcd.io/driftDetection",
 } as const;
 
-const isMarked = (one: Workload): boolean => annotationOf(one.object, restoringAnnotation) !== "";
+const isMarked = (workload: Workload): boolean =>
+  annotationOf(workload.object, restoringAnnotation) !== "";
 
-const replicasOf = ({ object, isCronJob }: Workload): number =>
-  isCronJob
-    ? Number(valueAt(object, "spec", "suspend") !== true)
-    : numberAt(object, "spec", "replicas");
+const isBackup = ({ resource, object }: Workload): boolean =>
+  resource === "cronjobs" && isVolumeBackup(object);
 
-function mounts({ object, isCronJob }: Workload, claim: string): boolean {
-  const owner = isCronJob ? objectAt(object, "spec", "jobTemplate") : object;
-  return (
-    claimNamesOf(objectAt(owner, "spec", "template")).includes(claim) ||
-    objectsAt(object, "spec", "volumeClaimTemplates").some(
-      (template) => claim.replace(/-\d+$/, "") === `${nameOf(template)}-${nameOf(object)}`,
-    )
+function replicasOf({ resource, object }: Workload): number {
+  if (resource === "cronjobs") return object.spec?.suspend === true ? 0 : 1;
+  return object.spec?.replicas ?? 0;
+}
+
+function mounts({ resource, object }: Workload, claim: string): boolean {
+  const pod = resource === "cronjobs" ? podOfCronJob(object) : object.spec?.template;
+  if (claimNamesOf(pod ?? {}).includes(claim)) return true;
+  if (resource !== "statefulsets") return false;
+  const withoutOrdinal = claim.replace(/-\d+$/, "");
+  return (object.spec?.volumeClaimTemplates ?? []).some(
+    (template) => withoutOrdinal === `${nameOf(template)}-${nameOf(object)}`,
   );
 }
 
@@ -73,23 +77,23 @@ export class Workloads {
   /** False after a restore that did not finish. One of 0.4.0 has only suspended the backups. */
   public async isRunning(): Promise<boolean> {
     return !(await this.#workloads()).some(
-      (one) => (isMarked(one) || isVolumeBackup(one.object)) && replicasOf(one) === 0,
+      (workload) => (isMarked(workload) || isBackup(workload)) && replicasOf(workload) === 0,
     );
   }
 
   /** The restore that has begun to write, unless one of its workloads has run since. */
   public async begun(): Promise<BegunRestore | undefined> {
     const marked = (await this.#workloads()).filter(isMarked);
-    const texts = marked.map((one) =>
-      replicasOf(one) > 0 ? "" : annotationOf(one.object, begunAnnotation),
+    const texts = marked.map((workload) =>
+      replicasOf(workload) > 0 ? "" : annotationOf(workload.object, begunAnnotation),
     );
     return texts.includes("") ? undefined : parseBegunRestore(texts[0] ?? "");
   }
 
   /** Records a restore on the workloads that `stop` has stopped. */
   public async begin(restore: BegunRestore): Promise<void> {
-    for (const one of (await this.#workloads()).filter(isMarked))
-      await this.#patch(one, 0, { [begunAnnotation]: JSON.stringify(restore) });
+    for (const workload of (await this.#workloads()).filter(isMarked))
+      await this.#patch(workload, 0, { [begunAnnotation]: JSON.stringify(restore) });
   }
 
   /**
@@ -104,49 +108,46 @@ export class Workloads {
     if (!adopts)
       await endEarlierJobs(this.app, (job, targets) => isWriter(job) && targets.some(isOwn));
     const workloads = await this.#workloads();
-    const isInTheWay = (pod: JsonObject): boolean =>
-      !isWriter(pod) && this.#isInTheWay(pod, workloads);
-    const running = workloads.filter((one) => replicasOf(one) > 0);
-    const backups = running.filter(({ object }) => isVolumeBackup(object));
+    const isInTheWay = (pod: Pod): boolean => !isWriter(pod) && this.#isInTheWay(pod, workloads);
+    const running = workloads.filter((workload) => replicasOf(workload) > 0);
+    const backups = running.filter(isBackup);
     await this.#stop(backups, (pod) => hasBackupLabel(pod) && isInTheWay(pod));
     await this.#stop(
-      running.filter((one) => !backups.includes(one)),
+      running.filter((workload) => !backups.includes(workload)),
       isInTheWay,
     );
   }
 
   /** Starts what `stop` has stopped, also after Ctrl-C. A workload whose entry has `stopped: true` stays stopped. */
   public async start(): Promise<void> {
-    for (const one of await this.#workloads()) {
-      const mark = annotationOf(one.object, restoringAnnotation) || (this.#isOwn(one) ? "1" : "");
+    for (const workload of await this.#workloads()) {
+      const mark =
+        annotationOf(workload.object, restoringAnnotation) || (this.#isOwn(workload) ? "1" : "");
       const [count = "", ...keys] = mark.split(" ");
       if (!/^\d+$/.test(count)) continue;
       const pauses = Object.values(fluxPauses).filter((key) => keys.includes(key));
       const removed = Object.fromEntries(
         [restoringAnnotation, begunAnnotation, ...pauses].map((key) => [key, null]),
       );
-      const isBackup = isVolumeBackup(one.object);
-      const isStopped = !isBackup && annotationOf(one.object, stoppedAnnotation) === "true";
-      await this.#patch(one, isStopped ? 0 : Number(count), removed);
+      const isStopped =
+        !isBackup(workload) && annotationOf(workload.object, stoppedAnnotation) === "true";
+      await this.#patch(workload, isStopped ? 0 : Number(count), removed);
       const end = isStopped
         ? "stays stopped, because it has 'stopped: true' in hybrid:apps"
         : "starts again";
-      if (!isBackup) this.app.log(`${nameOf(one.object)} ${end}`);
+      if (!isBackup(workload)) this.app.log(`${nameOf(workload.object)} ${end}`);
     }
   }
 
-  async #stop(
-    workloads: readonly Workload[],
-    isAwaited: (pod: JsonObject) => boolean,
-  ): Promise<void> {
-    for (const one of workloads) {
-      if (!isVolumeBackup(one.object)) this.app.log(`stopping ${nameOf(one.object)} …`);
+  async #stop(workloads: readonly Workload[], isAwaited: (pod: Pod) => boolean): Promise<void> {
+    for (const workload of workloads) {
+      if (!isBackup(workload)) this.app.log(`stopping ${nameOf(workload.object)} …`);
       const pauses = Object.entries(fluxPauses)
-        .filter(([label]) => label in objectAt(one.object, "metadata", "labels"))
+        .filter(([label]) => label in (workload.object.metadata?.labels ?? {}))
         .map(([, key]) => key)
-        .filter((key) => annotationOf(one.object, key) === "");
-      await this.#patch(one, 0, {
-        [restoringAnnotation]: [replicasOf(one), ...pauses].join(" "),
+        .filter((key) => annotationOf(workload.object, key) === "");
+      await this.#patch(workload, 0, {
+        [restoringAnnotation]: [replicasOf(workload), ...pauses].join(" "),
         [begunAnnotation]: null,
         ...Object.fromEntries(pauses.map((key) => [key, "disabled"])),
       });
@@ -162,18 +163,18 @@ export class Workloads {
     await this.app.wait.until(look, { what: "the end of pods", seconds: Infinity });
   }
 
-  #isOwn({ object }: Workload): boolean {
+  #isOwn(workload: Workload): boolean {
     const { isApplication = false } = this.selection;
-    return isApplication && (nameOf(object) === this.app.name || isVolumeBackup(object));
+    return isApplication && (nameOf(workload.object) === this.app.name || isBackup(workload));
   }
 
-  #isInTheWay(pod: JsonObject, workloads: readonly Workload[]): boolean {
+  #isInTheWay(pod: Pod, workloads: readonly Workload[]): boolean {
     if (hasEnded(pod) || nodeNameOf(pod) === "") return false;
     const { claims, isApplication } = this.selection;
     const mounted = claimNamesOf(pod);
     if (claims || isApplication) return mounted.some((claim) => claims?.includes(claim) ?? true);
     // A ReplicaSet or a Job has the name of its owner, and a suffix.
-    const controller = textAt(controllerOf(pod), "name");
+    const controller = controllerOf(pod)?.name ?? "";
     const names = [controller, controller.replace(/-[^-]+$/, "")];
     return workloads.some(({ object }) => names.includes(nameOf(object)));
   }
@@ -187,28 +188,28 @@ export class Workloads {
       ["batch", "cronjobs"],
     ] as const;
     const lists = kinds.map(async ([group, resource]) =>
-      (await this.app.cluster.list(this.app.path(group, resource))).map((object) => ({
+      (await this.app.cluster.list(this.app.path(group, resource))).map((object): Workload => ({
         object,
         path: this.app.path(group, `${resource}/${nameOf(object)}`),
-        isCronJob: resource === "cronjobs",
+        resource,
       })),
     );
     return (await Promise.all(lists))
       .flat()
       .filter(({ object }) => controllerOf(object) === undefined)
-      .filter((one) => claims?.some((claim) => mounts(one, claim)) ?? true)
-      .filter((one) => !isApplication || this.#isOwn(one) || isMarked(one))
-      .toSorted((a, b) => Number(isVolumeBackup(b.object)) - Number(isVolumeBackup(a.object)));
+      .filter((workload) => claims?.some((claim) => mounts(workload, claim)) ?? true)
+      .filter((workload) => !isApplication || this.#isOwn(workload) || isMarked(workload))
+      .toSorted((a, b) => Number(isBackup(b)) - Number(isBackup(a)));
   }
 
   async #patch(
-    { path, isCronJob }: Workload,
+    { path, resource }: Workload,
     replicas: number,
     annotations: JsonObject,
   ): Promise<void> {
     const body = {
       metadata: { annotations },
-      spec: isCronJob ? { suspend: replicas === 0 } : { replicas },
+      spec: resource === "cronjobs" ? { suspend: replicas === 0 } : { replicas },
     };
     await this.app.cluster.patch(path, body, { fieldManager });
   }

@@ -1,6 +1,7 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { ClusterWork } from "../../stack/cluster/application";
 import { ignoreMissing } from "../../stack/cluster/cluster";
+import { annotationOf, nameOf, storageClassOf } from "../../stack/cluster/objects";
 import { removeAndWait, waitUntilGone } from "../../stack/cluster/waits";
 import { twinOf } from "../../stack/vendors/diskIdentity";
 import type { Leftover, LeftoverSearch } from "./leftover";
@@ -11,25 +12,29 @@ const volumesPath = "/api/v1/persistentvolumes";
 export const claimInUse = "a pod still uses it, perhaps on a node that is down";
 
 /** No driver deletes a volume that was created by hand, such as an NFS export. */
-const isProvisioned = (volume: JsonObject): boolean =>
-  textAt(volume, "metadata", "annotations", "pv.kubernetes.io/provisioned-by") !== "";
+const isProvisioned = (volume: PersistentVolume): boolean =>
+  annotationOf(volume, "pv.kubernetes.io/provisioned-by") !== "";
 
 /**
  * Deletes the claim first: an interrupted run must not leave a bound volume that its claim takes with it.
  *
  * @param twin another PersistentVolume, which keeps the disk
  */
-function leftoverOf(context: ClusterWork, volume: JsonObject, twin?: JsonObject): Leftover {
-  const path = `${volumesPath}/${textAt(volume, "metadata", "name")}`;
-  const claim = objectAt(volume, "spec", "claimRef");
-  const claimPath = `/api/v1/namespaces/${textAt(claim, "namespace")}/persistentvolumeclaims/${textAt(claim, "name")}`;
-  const size = textAt(volume, "spec", "capacity", "storage").replace(/(?<=\d)([KMGT]i)$/, " $1B");
-  const what = `volume ${textAt(claim, "name")} (${size}, ${textAt(volume, "spec", "storageClassName")})`;
+function leftoverOf(
+  context: ClusterWork,
+  volume: PersistentVolume,
+  twin?: PersistentVolume,
+): Leftover {
+  const path = `${volumesPath}/${nameOf(volume)}`;
+  const { namespace = "", name: claim = "" } = volume.spec?.claimRef ?? {};
+  const claimPath = `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${claim}`;
+  const size = (volume.spec?.capacity?.["storage"] ?? "").replace(/(?<=\d)([KMGT]i)$/, " $1B");
+  const what = `volume ${claim} (${size}, ${storageClassOf(volume)})`;
   const setPolicy = (persistentVolumeReclaimPolicy: "Retain" | "Delete"): Promise<unknown> =>
     context.cluster.patch(path, { spec: { persistentVolumeReclaimPolicy } }).catch(ignoreMissing);
   if (twin !== undefined) {
     return {
-      what: `${what}, without its disk, which the volume ${textAt(twin, "metadata", "name")} also uses`,
+      what: `${what}, without its disk, which the volume ${nameOf(twin)} also uses`,
       delete: async () => {
         // Otherwise the driver could delete the disk with the claim.
         await setPolicy("Retain");
@@ -58,11 +63,11 @@ export async function volumesOf(
   namespace: string,
   isOwn: (claim: string) => boolean = () => true,
 ): Promise<readonly Leftover[]> {
-  const all = await context.cluster.findAll(volumesPath);
+  const all: readonly PersistentVolume[] = await context.cluster.findAll(volumesPath);
   const own = all
     .filter(isProvisioned)
-    .filter((volume) => textAt(volume, "spec", "claimRef", "namespace") === namespace)
-    .filter((volume) => isOwn(textAt(volume, "spec", "claimRef", "name")));
+    .filter((volume) => (volume.spec?.claimRef?.namespace ?? "") === namespace)
+    .filter((volume) => isOwn(volume.spec?.claimRef?.name ?? ""));
   const others = all.filter((volume) => !own.includes(volume));
   return own.map((volume) => leftoverOf(context, volume, twinOf(volume, others)));
 }

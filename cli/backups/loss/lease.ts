@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { FixableError } from "../../../config/base/fixableError";
 import { recordName, recordNamespace } from "../../../config/base/pulumi/restoreRun";
-import { type Json, textAt } from "../../../config/base/json";
+import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import type { ClusterWork } from "../../stack/cluster/application";
@@ -17,7 +17,7 @@ const durationSeconds = 60;
 const hasStatus = (error: unknown, ...statuses: readonly number[]): boolean =>
   error instanceof ApiError && statuses.includes(error.status);
 
-const holderOf = (lease: Json | undefined): string => textAt(lease, "spec", "holderIdentity");
+const holderOf = (lease: Lease | undefined): string => lease?.spec?.holderIdentity ?? "";
 
 /** Another run restores the same data. */
 export class LeaseError extends FixableError {}
@@ -94,9 +94,9 @@ export class RestoreLease {
     clearInterval(this.#timer);
     const cluster = this.context.cluster.impatient;
     try {
-      const lease = await cluster.find(this.#path);
+      const lease: Lease | undefined = await cluster.find(this.#path);
       if (holderOf(lease) !== this.#holder) return;
-      const resourceVersion = textAt(lease, "metadata", "resourceVersion");
+      const resourceVersion = lease?.metadata?.resourceVersion ?? "";
       await cluster.remove(this.#path, { preconditions: { resourceVersion } });
     } catch {
       // The error of the work is the one that counts.
@@ -111,11 +111,12 @@ export class RestoreLease {
     const { cluster, wait } = this.context;
     let first: { readonly sign: string; readonly at: number } | undefined;
     const look = async (): Promise<NotYet | undefined> => {
-      const lease = await cluster.find(this.#path);
+      const lease: Lease | undefined = await cluster.find(this.#path);
       const holder = holderOf(lease);
       const [host = "", pid = ""] = holder.split(" ");
-      if (!["", this.#holder].includes(holder) && !isDeadLocalProcess({ host, pid: Number(pid) })) {
-        const sign = holder + textAt(lease, "spec", "renewTime");
+      const isOfOtherRun = holder !== "" && holder !== this.#holder;
+      if (isOfOtherRun && !isDeadLocalProcess({ host, pid: Number(pid) })) {
+        const sign = holder + (lease?.spec?.renewTime ?? "");
         first ??= { sign, at: wait.clock.milliseconds() };
         if (sign !== first.sign) {
           throw new LeaseError(
@@ -151,7 +152,7 @@ export class RestoreLease {
   }
 
   /** @returns false if the lease has changed since it was read */
-  async #write(former: Json | undefined): Promise<boolean> {
+  async #write(former: Lease | undefined): Promise<boolean> {
     const { cluster } = this.context;
     const now = new Date();
     const spec = {
@@ -160,7 +161,7 @@ export class RestoreLease {
       // The API demands microseconds.
       renewTime: now.toISOString().replace("Z", "000Z"),
     };
-    const resourceVersion = textAt(former, "metadata", "resourceVersion");
+    const resourceVersion = former?.metadata?.resourceVersion ?? "";
     const fresh = {
       apiVersion: "coordination.k8s.io/v1",
       kind: "Lease",

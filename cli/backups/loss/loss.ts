@@ -1,5 +1,11 @@
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { type JsonObject, objectAt } from "../../../config/base/json";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import type {
+  Namespace,
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { labelOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 import type { Backup, BackupContext } from "../data/holder";
 
@@ -15,11 +21,11 @@ export interface DataContext extends BucketContext, BackupContext {}
 
 /** The storage of a cluster before its loss. */
 export interface ClusterStorage {
-  readonly namespaces: readonly JsonObject[];
+  readonly namespaces: readonly Namespace[];
   /** Those with a volume. `spec.volumeName` is the name of its disk. */
-  readonly claims: readonly JsonObject[];
+  readonly claims: readonly PersistentVolumeClaim[];
   /** The clusters of CloudNativePG. */
-  readonly databases: readonly JsonObject[];
+  readonly databases: readonly PostgresCluster[];
   /** The backup of objects from which it was read. */
   readonly backup?: Backup | undefined;
 }
@@ -35,7 +41,7 @@ export interface Loss {
   /** The claims whose disks are gone, as `<namespace>/<name>`. */
   readonly lostClaims: readonly string[];
   /** A PersistentVolume for each surviving disk that the cluster lacks, with namespace and name in `claimRef`. */
-  readonly volumes: readonly JsonObject[];
+  readonly volumes: readonly PersistentVolume[];
   /** The claims of a running cluster that get one of these in place of their own PersistentVolume. */
   readonly movedClaims?: readonly string[];
   /** The claims whose disks wait for the owner's choice. */
@@ -46,20 +52,20 @@ export interface Loss {
   readonly at?: string | undefined;
 }
 
-export const isLost = ({ lostClaims }: Loss, claim: JsonObject): boolean =>
+export const isLost = ({ lostClaims }: Loss, claim: PersistentVolumeClaim): boolean =>
   lostClaims.includes(qualifiedName(claim));
 
-export const isMoved = ({ movedClaims = [] }: Loss, claim: JsonObject): boolean =>
+export const isMoved = ({ movedClaims = [] }: Loss, claim: PersistentVolumeClaim): boolean =>
   movedClaims.includes(qualifiedName(claim));
 
-export const claimOfVolume = (volume: JsonObject): string =>
-  qualifiedName({ metadata: objectAt(volume, "spec", "claimRef") });
+export const claimOfVolume = (volume: PersistentVolume): string =>
+  qualifiedName({ metadata: volume.spec?.claimRef ?? {} });
 
-export const isRebound = ({ volumes }: Loss, claim: JsonObject): boolean =>
+export const isRebound = ({ volumes }: Loss, claim: PersistentVolumeClaim): boolean =>
   volumes.map(claimOfVolume).includes(qualifiedName(claim));
 
 /** Whether data with a replica on each of these claims is lost. The claims of a lost cluster can be unknown. */
-export const areLost = (loss: Loss, claims: readonly JsonObject[]): boolean =>
+export const areLost = (loss: Loss, claims: readonly PersistentVolumeClaim[]): boolean =>
   loss.isNewCluster
     ? !claims.some(
         (claim) => isRebound(loss, claim) || loss.undecidedClaims?.includes(qualifiedName(claim)),
@@ -67,11 +73,11 @@ export const areLost = (loss: Loss, claims: readonly JsonObject[]): boolean =>
     : claims.length > 0 && claims.every((claim) => isLost(loss, claim));
 
 /** The cluster of CloudNativePG to which a claim or a pod belongs; empty for others. */
-export const clusterOf = (object: JsonObject): string => labelOf(object, databaseLabel);
+export const clusterOf = (object: KubernetesObject): string => labelOf(object, databaseLabel);
 
 export const claimsOfCluster = (
   { storage }: Loss,
   namespace: string,
   name: string,
-): readonly JsonObject[] =>
+): readonly PersistentVolumeClaim[] =>
   storage.claims.filter((claim) => namespaceOf(claim) === namespace && clusterOf(claim) === name);

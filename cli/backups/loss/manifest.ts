@@ -1,6 +1,8 @@
-import { type JsonObject, mergeJson, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { type Json, type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
+import type { Service } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { ignoreMissing } from "../../stack/cluster/cluster";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { nameOf, namespaceOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
 
 /** What creates an object again. */
@@ -19,35 +21,39 @@ export const restoreManager = "hybrid-restore";
 const ofControllers =
   /^((pv|volume|volume\.beta|deployment)\.kubernetes\.io|([^/]+\.)?crossplane\.io)\/|^kubernetes\.io\/metadata\.name$/;
 
+/** An object of any kind, with all its fields. */
+type WholeObject = KubernetesObject & { readonly spec?: Json; readonly status?: Json };
+
 /** What the cluster has assigned. */
-function assigned({ kind, spec }: JsonObject): JsonObject {
+function assigned({ kind, spec }: WholeObject): JsonObject {
   // A claim that was a clone must not become one again.
   if (kind === "PersistentVolumeClaim")
     return { volumeName: null, dataSource: null, dataSourceRef: null };
   if (kind !== "Service") return { crossplane: null };
-  return textAt(spec, "clusterIP") === "None" ? {} : { clusterIP: null, clusterIPs: null };
+  const { clusterIP }: NonNullable<Service["spec"]> = objectAt(spec);
+  return clusterIP === "None" ? {} : { clusterIP: null, clusterIPs: null };
 }
 
 /** @param resource the plural of its kind */
-export function manifestOf(former: JsonObject, resource: string): Manifest {
+export function manifestOf(former: WholeObject, resource: string): Manifest {
   const { metadata, status: _status, spec, ...content } = former;
   const [name, namespace, apiVersion] = [
     nameOf(former),
     namespaceOf(former),
-    textAt(former, "apiVersion"),
+    former.apiVersion ?? "",
   ];
-  const own = (field: string): JsonObject =>
+  const own = (field: "labels" | "annotations"): JsonObject =>
     Object.fromEntries(
-      Object.entries(objectAt(metadata, field)).filter(([key]) => !ofControllers.test(key)),
+      Object.entries(metadata?.[field] ?? {}).filter(([key]) => !ofControllers.test(key)),
     );
-  const managers = objectsAt(metadata, "managedFields")
-    .filter((entry) => entry["subresource"] === undefined)
-    .map((entry) => textAt(entry, "manager"));
+  const managers = (metadata?.managedFields ?? [])
+    .filter((entry) => entry.subresource === undefined)
+    .map((entry) => entry.manager ?? "");
   const within = namespace === "" ? [] : ["namespaces", namespace];
   return {
     path: `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}/${[...within, resource, name].map(encodeURIComponent).join("/")}`,
-    uid: textAt(metadata, "uid"),
-    manager: managers.find((one) => !/^kube-|crossplane/.test(one)) ?? restoreManager,
+    uid: uidOf(former),
+    manager: managers.find((manager) => !/^kube-|crossplane/.test(manager)) ?? restoreManager,
     object: {
       ...content,
       metadata: {

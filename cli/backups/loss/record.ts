@@ -5,7 +5,12 @@ import {
   recordNamespace,
   recordPath as path,
 } from "../../../config/base/pulumi/restoreRun";
-import { type JsonObject, objectAt, templateText } from "../../../config/base/json";
+import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
+import type {
+  ConfigMap,
+  Namespace,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { Backup, Holder } from "../data/holder";
 import type { Loss } from "./loss";
@@ -109,10 +114,10 @@ export interface SavedExport {
 /** A claim with disks of its name, between which the owner has not chosen. It is neither lost nor bound. */
 export interface UndecidedDisk {
   /** These three are as they were before the loss. The next plan needs them. */
-  readonly claim: JsonObject;
-  readonly namespace?: JsonObject | undefined;
+  readonly claim: PersistentVolumeClaim;
+  readonly namespace?: Namespace | undefined;
   /** The cluster of CloudNativePG that has the claim. */
-  readonly database?: JsonObject | undefined;
+  readonly database?: PostgresCluster | undefined;
   /** Lists the disks. */
   readonly cause: string;
 }
@@ -210,10 +215,14 @@ export class RestoreRecord {
   ) {}
 
   public static async read(cluster: Cluster): Promise<RestoreRecord | undefined> {
-    const { recovery, ...done } = objectAt(await cluster.find(path), "data");
-    if (typeof recovery !== "string") return undefined;
-    const notes = Object.entries(done).map(([step, text]) => [step, templateText(text)] as const);
-    return new RestoreRecord(cluster, JSON.parse(recovery) as Recovery, new Map(notes));
+    const record: ConfigMap | undefined = await cluster.find(path);
+    const { recovery, ...done } = record?.data ?? {};
+    if (recovery === undefined) return undefined;
+    return new RestoreRecord(
+      cluster,
+      JSON.parse(recovery) as Recovery,
+      new Map(Object.entries(done)),
+    );
   }
 
   /** Replaces the record of an earlier restore. */
@@ -282,7 +291,7 @@ export class RestoreRecord {
         "another run of this restore has chosen a backup that this plan lacks",
         "add --plan-again, and omit --backup",
       );
-    if (!this.waiting.some(({ parts }) => parts.some((one) => one.isUndecided))) return this;
+    if (!this.waiting.some(({ parts }) => parts.some((part) => part.isUndecided))) return this;
     await patch({ cluster: this.cluster }, path, { data: { recovery: JSON.stringify(recovery) } });
     return new RestoreRecord(this.cluster, recovery, this.done);
   }

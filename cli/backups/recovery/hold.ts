@@ -3,7 +3,16 @@ import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { backupLabel } from "../../../components/backup/names";
 import { FixableError } from "../../../config/base/fixableError";
 import { recordName } from "../../../config/base/pulumi/restoreRun";
-import { type JsonObject, mergeJson, objectAt, textAt, valueAt } from "../../../config/base/json";
+import { type JsonObject, mergeJson, objectAt } from "../../../config/base/json";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
+import type {
+  DaemonSet,
+  Job,
+  PersistentVolume,
+  Pod,
+  ReplicaSet,
+  StatefulSet,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { parseQuantity } from "../../../config/base/quantity";
 import type { Log } from "../data/holder";
 import { clusterOf, type DataContext } from "../loss/loss";
@@ -22,11 +31,14 @@ import {
   attachmentsPath,
   claimNamesOf,
   controllerOf,
+  isDeleted,
   nameOf,
   namespaceOf,
   nodeNameOf,
   qualifiedName,
   requestedSize,
+  storageClassOf,
+  uidOf,
 } from "../../stack/cluster/objects";
 import { waitUntil, waitUntilGone } from "../../stack/cluster/waits";
 import { endEarlierJobs } from "../../stack/cluster/writingJobs";
@@ -39,7 +51,7 @@ import { isSharedClaim } from "./sharedExport";
 export async function deletePods(
   context: DataContext,
   namespace: string,
-  isChosen: (pod: JsonObject) => boolean,
+  isChosen: (pod: Pod) => boolean,
   options?: JsonObject,
 ): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/pods`;
@@ -54,9 +66,9 @@ async function deleteFormer(
   release?: () => Promise<void>,
 ): Promise<void> {
   const isGone = async (): Promise<boolean> => {
-    const { metadata } = objectAt(await context.cluster.find(path));
-    if (textAt(metadata, "uid") !== uid) return true;
-    if (textAt(metadata, "deletionTimestamp") === "") await context.cluster.remove(path);
+    const found: KubernetesObject = (await context.cluster.find(path)) ?? {};
+    if (uidOf(found) !== uid) return true;
+    if (!isDeleted(found)) await context.cluster.remove(path);
     await release?.();
     return false;
   };
@@ -66,8 +78,8 @@ async function deleteFormer(
 /** No driver can detach a disk that is gone, so none would remove its finalizer. */
 async function forgetVolume(context: DataContext, name: string): Promise<void> {
   const paths = (await context.cluster.findAll(attachmentsPath))
-    .filter((one) => attachedVolumeOf(one) === name)
-    .map((one) => `${attachmentsPath}/${nameOf(one)}`);
+    .filter((attachment) => attachedVolumeOf(attachment) === name)
+    .map((attachment) => `${attachmentsPath}/${nameOf(attachment)}`);
   for (const path of [...paths, `/api/v1/persistentvolumes/${name}`]) {
     await context.cluster.remove(path);
     await patch(context, path, { metadata: { finalizers: null } });
@@ -84,7 +96,7 @@ export async function createClaim(
   claim: LostClaim,
   isPinned: boolean,
 ): Promise<void> {
-  const className = textAt(claim.object, "spec", "storageClassName");
+  const className = storageClassOf(claim.object);
   const hasClass =
     isSharedClaim(claim.object) ||
     (await context.cluster.find(`/apis/storage.k8s.io/v1/storageclasses/${className}`)) !==
@@ -105,9 +117,9 @@ export async function createClaim(
 }
 
 /** Gives a claim the disk that the owner has chosen. Its PersistentVolume keeps its name, and cannot change its disk. */
-async function replaceVolume(context: DataContext, chosen: JsonObject): Promise<void> {
+async function replaceVolume(context: DataContext, chosen: PersistentVolume): Promise<void> {
   const path = `/api/v1/persistentvolumes/${nameOf(chosen)}`;
-  if (!hasSameDisk(objectAt(await context.cluster.find(path)), chosen)) {
+  if (!hasSameDisk((await context.cluster.find(path)) ?? {}, chosen)) {
     await forgetVolume(context, nameOf(chosen));
     await waitUntilGone(context, path, "it has finalizers");
   }
@@ -237,8 +249,11 @@ export async function wakeControllers(context: DataContext, namespace: string): 
     ["batch", "jobs"],
   ] as const) {
     const path = `/apis/${group}/v1/namespaces/${namespace}/${resource}`;
-    for (const object of await context.cluster.findAll(path)) {
-      if (valueAt(object, "spec", "replicas") === 0) continue;
+    const controllers: readonly (ReplicaSet | StatefulSet | DaemonSet | Job)[] =
+      await context.cluster.findAll(path);
+    for (const object of controllers) {
+      const isScaledDown = object.spec && "replicas" in object.spec && object.spec.replicas === 0;
+      if (isScaledDown) continue;
       for (const value of ["true", null])
         await patch(context, `${path}/${nameOf(object)}`, {
           metadata: { annotations: { [recordName]: value } },

@@ -16,7 +16,7 @@ import {
   tenantNamespacesOf,
 } from "../../../config/model/cluster/claimBackups";
 import { inventoryOf } from "../../../config/model/backups/inventory";
-import { type JsonObject, objectAt } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { volumeName } from "../../../config/model/apps/names";
 import { namespaceOwners } from "../../../config/model/cluster/installedParts";
 import type { Settings } from "../../../config/sections/settings";
@@ -50,7 +50,7 @@ export interface Facts {
   readonly loss: Loss;
   /** The lost ones. */
   readonly stores: readonly (Store & LostStore)[];
-  readonly isOfStore: (claim: JsonObject) => boolean;
+  readonly isOfStore: (claim: PersistentVolumeClaim) => boolean;
   readonly repositories: Repositories;
   /** Whether neither the stack file nor `custom/` has this application. */
   readonly isRemoved: (name: string) => boolean;
@@ -200,11 +200,10 @@ class Planner {
 }
 
 /** Only `hybrid:backup` marks them. Without it, nothing else of a namespace is in a repository. */
-function isOfApp(claim: JsonObject, settings: Settings): boolean {
-  const annotations = objectAt(claim, "metadata", "annotations");
-  if (settings.backup !== undefined) return annotations[backupMark] === "application";
+function isOfApp(claim: PersistentVolumeClaim, settings: Settings): boolean {
+  if (settings.backup !== undefined) return annotationOf(claim, backupMark) === "application";
   return (
-    annotations["pulumi.com/skipAwait"] === "true" &&
+    annotationOf(claim, "pulumi.com/skipAwait") === "true" &&
     !namespaceOwners(settings).has(namespaceOf(claim))
   );
 }
@@ -212,7 +211,7 @@ function isOfApp(claim: JsonObject, settings: Settings): boolean {
 /** The lost claims and clusters of CloudNativePG that no application declares. */
 function undeclared(
   name: string,
-  lost: readonly JsonObject[],
+  lost: readonly PersistentVolumeClaim[],
   loss: Loss,
 ): readonly Required<Wanted>[] {
   const parts = lost.flatMap((claim): readonly Required<Wanted>[] => {
@@ -263,7 +262,7 @@ export async function planNamespace(name: string, facts: Facts): Promise<Namespa
     if (objects) parts.push({ kind: "objects", time: objects.time, backup: objects });
     else withoutBackup.push(`${partTitle({ kind: "objects" })} of ${name}`);
   }
-  const ofApp = (claim: JsonObject): boolean => isOfApp(claim, settings);
+  const ofApp = (claim: PersistentVolumeClaim): boolean => isOfApp(claim, settings);
   // After `hybrid destroy`, only a backup of the objects names the claims. The program creates them again.
   const isUnlisted = loss.isNewCluster && !claims.some(ofApp) && repositories.names.includes(name);
   const volumes =

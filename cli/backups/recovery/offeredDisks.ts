@@ -1,5 +1,6 @@
 import { recordName } from "../../../config/base/pulumi/restoreRun";
-import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/base/json";
+import { mergeJson, objectAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { boundPolicy } from "../../../config/base/kubernetes/object";
 import { parseQuantity } from "../../../config/base/quantity";
 import { nameOf, phaseOf, qualifiedName, requestedSize } from "../../stack/cluster/objects";
@@ -11,11 +12,11 @@ import { createIfMissing, type Manifest, manifestOf, patch } from "../loss/manif
 
 const labels = { [recordName]: "offered" };
 
-export const capacityOf = (volume: JsonObject): number =>
-  parseQuantity(textAt(volume, "spec", "capacity", "storage")) ?? 0;
+export const capacityOf = (volume: PersistentVolume): number =>
+  parseQuantity(volume.spec?.capacity?.["storage"] ?? "") ?? 0;
 
 /** Tells the disk of a PersistentVolume from its copies. */
-export function diskTitle(volume: JsonObject): string {
+export function diskTitle(volume: PersistentVolume): string {
   const [handle, place] = [handleOfVolume(volume), placeOfVolume(volume)];
   const atProxmox = placeOfHandle(handle);
   if (atProxmox) return [atProxmox.volid, atProxmox.host].filter(Boolean).join(" on ");
@@ -64,21 +65,21 @@ export const claimPolicy = boundPolicy(
 );
 
 /** Reserves a surviving disk for its claim, also after another claim has had it. */
-export async function offerDisk(context: DataContext, volume: JsonObject): Promise<void> {
+export async function offerDisk(context: DataContext, volume: PersistentVolume): Promise<void> {
   const object = objectAt(mergeJson(volume, { metadata: { labels } }));
   const manifest = { ...manifestOf(volume, "persistentvolumes"), object };
   await createIfMissing(context, manifest);
   if (phaseOf(await context.cluster.find(manifest.path)) !== "Released") return;
-  const claimRef = { ...objectAt(volume, "spec", "claimRef"), uid: null, resourceVersion: null };
+  const claimRef = { ...volume.spec?.claimRef, uid: null, resourceVersion: null };
   await patch(context, manifest.path, { spec: { claimRef } });
 }
 
 /** A claim in a backup can request a size that its disk had not reached. Any other object stays as it is. */
-export function fitted(manifest: Manifest, volumes: readonly JsonObject[]): Manifest {
+export function fitted(manifest: Manifest, volumes: readonly PersistentVolume[]): Manifest {
   const { object } = manifest;
   const volume = volumes.find((one) => claimOfVolume(one) === qualifiedName(object));
   const bytes = parseQuantity(requestedSize(object)) ?? 0;
   if (volume === undefined || bytes <= capacityOf(volume)) return manifest;
-  const spec = { resources: { requests: objectAt(volume, "spec", "capacity") } };
+  const spec = { resources: { requests: volume.spec?.capacity ?? {} } };
   return { ...manifest, object: objectAt(mergeJson(object, { spec })) };
 }

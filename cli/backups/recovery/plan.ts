@@ -3,7 +3,7 @@ import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { backupMark, tenantNamespacesOf } from "../../../config/model/cluster/claimBackups";
 import { inventoryOf } from "../../../config/model/backups/inventory";
-import { type JsonObject, textAt } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Settings } from "../../../config/sections/settings";
 import { sharesNamespace } from "../../../config/sections/sharedStorage";
@@ -20,7 +20,13 @@ import {
 } from "../loss/loss";
 import { type Manifest, manifestOf } from "../loss/manifest";
 import type { Recovery } from "../loss/record";
-import { annotationOf, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
+import {
+  annotationOf,
+  labelOf,
+  nameOf,
+  namespaceOf,
+  volumeNameOf,
+} from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
 import { type Facts, type NamespacePlan, planNamespace } from "./namespacePlan";
 import { repositoriesOf } from "./repositories";
@@ -95,7 +101,7 @@ export async function planRecovery(
         return { ...store, backup: isContinuous ? backups[0] : lastUntil(backups, at) };
       }),
   );
-  const isOfStore = (claim: JsonObject): boolean => all.some(({ owns }) => owns(claim));
+  const isOfStore = (claim: PersistentVolumeClaim): boolean => all.some(({ owns }) => owns(claim));
   const repositories = await repositoriesOf(context);
   const isRemoved = (name: string): boolean =>
     deployedApps?.includes(name) === false && !ownersIn(target).includes(name);
@@ -119,7 +125,8 @@ export async function planRecovery(
     (claim) => clusterOf(claim) !== "" && isRebound(loss, claim) && !isMoved(loss, claim),
   );
   const used = [...waiting.map(({ name }) => name), ...adopted.map(namespaceOf)];
-  const ofClaim = (claim: JsonObject): Manifest => manifestOf(claim, "persistentvolumeclaims");
+  const ofClaim = (claim: PersistentVolumeClaim): Manifest =>
+    manifestOf(claim, "persistentvolumeclaims");
   const recovery: Recovery = {
     id: randomUUID(),
     isNewCluster,
@@ -138,7 +145,7 @@ export async function planRecovery(
       .filter((claim) => isLost(loss, claim) || isMoved(loss, claim))
       .map((claim) => ({
         ...ofClaim(claim),
-        volume: textAt(claim, "spec", "volumeName"),
+        volume: volumeNameOf(claim),
         node: annotationOf(claim, nodeAnnotation),
         isReplica: isLost(loss, claim) && (isOfStore(claim) || clusterOf(claim) !== ""),
       })),

@@ -8,10 +8,17 @@ import {
   sharedDirectoriesOf,
 } from "../../../config/model/apps/shares";
 import { savedDirectoryMark } from "../../../config/model/cluster/claimBackups";
-import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { objectAt } from "../../../config/base/json";
+import type {
+  CronJob,
+  Deployment,
+  PersistentVolume,
+  PodTemplate,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { type AnyShare, sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { savedClaimName, savedNameIn } from "../../../config/model/storage/sharedVolume";
+import { podOfCronJob } from "../../stack/cluster/cronJob";
 import { annotationOf, findNamed, namespaceOf } from "../../stack/cluster/objects";
 import { inputsOf, type Resource } from "../../stack/state/resources";
 
@@ -55,31 +62,35 @@ export function layoutOf(settings: Settings): Layout {
 
 /** The stack file may have changed since the backups. @param settings count if the state has no shares, as after `hybrid destroy` */
 export function deployedLayout(resources: readonly Resource[], settings: Settings): Layout {
-  const objects = resources.filter(({ type }) => type.startsWith("kubernetes:")).map(inputsOf);
+  const objects = resources
+    .filter(({ type }) => type.startsWith("kubernetes:"))
+    .map((resource) => objectAt(inputsOf(resource)));
   const stated = layoutOf(settings);
   const places = new Map(stated.places);
-  for (const spec of objects.map((one) => objectAt(one, "spec"))) {
-    const claim = textAt(spec, "claimRef", "name");
-    if (spec["storageClassName"] !== sharedStorageClass || !savedNameIn(claim)) continue;
-    const top =
-      posix.parse(textAt(spec, "hostPath", "path")).name ||
-      `${textAt(spec, "nfs", "server")}:${textAt(spec, "nfs", "path")}`;
+  const volumes: readonly PersistentVolume[] = objects;
+  for (const { spec } of volumes) {
+    if (spec?.storageClassName !== sharedStorageClass) continue;
+    const claim = spec.claimRef?.name ?? "";
+    if (!savedNameIn(claim)) continue;
+    const shareOnMachine = posix.parse(spec.hostPath?.path ?? "").name;
+    const top = shareOnMachine || `${spec.nfs?.server ?? ""}:${spec.nfs?.path ?? ""}`;
     places.set(
       savedNameIn(claim),
       posix.join(top, annotationOf(findNamed(objects, claim), savedDirectoryMark)),
     );
   }
-  const mountsOf = (app: string, pod: Json): readonly Mount[] =>
-    objectsAt(objectsAt(pod, "containers")[0], "volumeMounts").flatMap((mount) => {
-      const top = places.get(savedNameIn(textAt(mount, "name")));
-      const mountPath = textAt(mount, "mountPath");
-      return top ? { app, mountPath, place: posix.join(top, textAt(mount, "subPath")) } : [];
-    });
-  const mounts = objects.flatMap((object) =>
-    [object, objectAt(object, "spec", "jobTemplate")].flatMap((owner) =>
-      mountsOf(namespaceOf(object), objectAt(owner, "spec", "template", "spec")),
-    ),
-  );
+  const mountsOf = (app: string, pod: PodTemplate | undefined): readonly Mount[] =>
+    (pod?.spec?.containers?.[0]?.volumeMounts ?? []).flatMap(
+      ({ name = "", mountPath = "", subPath }) => {
+        const top = places.get(savedNameIn(name));
+        return top ? { app, mountPath, place: posix.join(top, subPath ?? "") } : [];
+      },
+    );
+  const mounts = objects.flatMap((object) => {
+    const [deployment, cronJob]: [Deployment, CronJob] = [object, object];
+    const pods = [deployment.spec?.template, podOfCronJob(cronJob)];
+    return pods.flatMap((pod) => mountsOf(namespaceOf(object), pod));
+  });
   return { places, mounts: mounts.length > 0 ? mounts : stated.mounts };
 }
 

@@ -11,7 +11,8 @@ import {
   sharedDirectoriesOf,
 } from "../../../config/model/apps/shares";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
-import { type JsonObject, mergeJson, objectAt, textAt } from "../../../config/base/json";
+import { mergeJson, objectAt } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import {
   type AnyShare,
@@ -28,7 +29,7 @@ import { manifestOf, patch } from "../loss/manifest";
 import type { LostPart, Recovery, SavedExport, Waiting } from "../loss/record";
 import { checksumOf } from "../../base/files/checksum";
 import { groupBy } from "../../base/groupBy";
-import { nameOf, namespaceOf } from "../../stack/cluster/objects";
+import { nameOf, namespaceOf, storageClassOf, volumeNameOf } from "../../stack/cluster/objects";
 import {
   type Destination,
   destinationsOf,
@@ -40,8 +41,8 @@ import {
 
 /* The shares behind the class `shared`. Each claim of that class counts as a whole share. Only its owner knows the fate of an NFS export. */
 
-export const isSharedClaim = (claim: JsonObject): boolean =>
-  textAt(claim, "spec", "storageClassName") === sharedStorageClass;
+export const isSharedClaim = (claim: PersistentVolumeClaim): boolean =>
+  storageClassOf(claim) === sharedStorageClass;
 
 /** The claim through which the program backs up the same files. Git and Helm get only `hybrid:sharedStorage`. */
 const programsName = (name: string | undefined, { sharedStorage }: Settings): string =>
@@ -131,7 +132,7 @@ function savedExportOf(match: Match, loss: Loss, target: Settings): SavedExport 
     .filter(() => isNewCluster && !savedNameIn(part.name));
   const claims = missing.map((claim) => {
     const manifest = manifestOf(claim, "persistentvolumeclaims");
-    const volume = textAt(claim, "spec", "volumeName");
+    const volume = volumeNameOf(claim);
     const object = objectAt(mergeJson(manifest.object, { spec: { volumeName: volume } }));
     return { ...manifest, object, volume, node: "", isReplica: false };
   });

@@ -1,8 +1,9 @@
 import { backupFolder } from "../../../config/model/backups/destination";
 import { objectsSuffix, storagePaths } from "../../../config/model/backups/objects";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { StateResource } from "../../../config/base/pulumi/state";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import {
   isTemporaryCluster,
   namespace as databaseNamespace,
@@ -19,19 +20,22 @@ import {
   namespaceOf,
   qualifiedName,
   uidOf,
+  volumeNameOf,
 } from "../../stack/cluster/objects";
-import { outputsOf } from "../../stack/state/resources";
+import { deployedClaims } from "../../stack/state/resources";
 
 /** The objects of a backup by the path of their list. */
 export type SavedObjects = ReadonlyMap<string, readonly JsonObject[]>;
 
 /** The items of a built-in kind do not state it. */
-const itemsOf = (answer: Json | undefined): readonly JsonObject[] =>
-  objectsAt(answer, "items").map((item) => ({
-    apiVersion: textAt(answer, "apiVersion"),
-    kind: textAt(answer, "kind").replace(/List$/, ""),
+function itemsOf(answer: Json | undefined): readonly JsonObject[] {
+  const { apiVersion = "", kind = "" }: KubernetesObject = objectAt(answer);
+  return objectsAt(answer, "items").map((item) => ({
+    apiVersion,
+    kind: kind.replace(/List$/, ""),
     ...item,
   }));
+}
 
 export async function savedObjects(context: BucketContext, file: string): Promise<SavedObjects> {
   const text = await readSealed(context, backupFolder(context.settings, "objects"), file);
@@ -44,21 +48,23 @@ export async function savedObjects(context: BucketContext, file: string): Promis
 }
 
 /** Of the PostgreSQL instance of a test or of a restore. */
-const isTemporary = (object: JsonObject, cluster: string): boolean =>
+const isTemporary = (object: KubernetesObject, cluster: string): boolean =>
   namespaceOf(object) === databaseNamespace && isTemporaryCluster(cluster);
 
 function storageIn(objects: SavedObjects): ClusterStorage {
   const at = (path: string): readonly JsonObject[] =>
-    (objects.get(path) ?? []).filter((one) => !isDeleted(one));
+    (objects.get(path) ?? []).filter((object) => !isDeleted(object));
   return {
     namespaces: at(storagePaths.namespaces),
     claims: at(storagePaths.claims).filter(
       (claim) =>
-        textAt(claim, "spec", "volumeName") !== "" &&
+        volumeNameOf(claim) !== "" &&
         nameOf(claim) !== scratchClaim &&
         !isTemporary(claim, clusterOf(claim)),
     ),
-    databases: at(storagePaths.databases).filter((one) => !isTemporary(one, nameOf(one))),
+    databases: at(storagePaths.databases).filter(
+      (database) => !isTemporary(database, nameOf(database)),
+    ),
   };
 }
 
@@ -70,17 +76,16 @@ export async function liveStorage(cluster: Cluster): Promise<ClusterStorage> {
 }
 
 /** The program does not wait for their volumes. A driver names a disk by the UID of its claim. */
-const claimsOfProgram = (resources: readonly StateResource[]): readonly JsonObject[] =>
-  [
-    ...remainsIn(resources).keptClaims,
-    ...resources.filter(({ type }) => type === resourceType.claim).map(outputsOf),
-  ].map((claim) => ({
+function claimsOfProgram(resources: readonly StateResource[]): readonly PersistentVolumeClaim[] {
+  const kept: readonly PersistentVolumeClaim[] = objectsAt(remainsIn(resources).keptClaims);
+  return [...kept, ...deployedClaims(resources)].map((claim) => ({
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
-    metadata: objectAt(claim, "metadata"),
-    spec: { volumeName: `pvc-${uidOf(claim)}`, ...objectAt(claim, "spec") },
+    metadata: claim.metadata ?? {},
+    spec: { volumeName: `pvc-${uidOf(claim)}`, ...claim.spec },
     status: { phase: "Bound" },
   }));
+}
 
 /** The storage of a lost cluster, by the last backup of its objects and by its state. */
 export async function formerStorage(
@@ -92,7 +97,7 @@ export async function formerStorage(
   const backup = lastUntil(files, at);
   const saved = storageIn(backup ? await savedObjects(context, backup.id) : new Map());
   const claims = [...claimsOfProgram(resources), ...saved.claims]
-    .toSorted((one, other) => createdAt(one).localeCompare(createdAt(other)))
+    .toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)))
     .map((claim) => [qualifiedName(claim), claim] as const);
   return { ...saved, claims: [...new Map(claims).values()], backup };
 }

@@ -8,7 +8,7 @@ import { accounts, vaultClientLabel, vaultNamespace } from "../../../components/
 import { snapshotSpec } from "../../../components/vault/snapshots";
 import { FixableError } from "../../../config/base/fixableError";
 import type { BucketSettings } from "../../../config/sections/bucket";
-import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import type { CronJob, Job, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { placementOf } from "../../../config/model/nodes/placement";
 import { unjoinedNodes } from "../../../config/base/pulumi/restoreRun";
 import { topologyOf } from "../../../config/model/nodes/topology";
@@ -19,6 +19,7 @@ import type { DataContext } from "../loss/loss";
 import type { Store } from "../loss/store";
 import { shellWord } from "../../base/terminal/shell";
 import { Application } from "../../stack/cluster/application";
+import { podOfCronJob } from "../../stack/cluster/cronJob";
 import { runStep } from "../../stack/cluster/job";
 import { isActive, labelOf, nameOf, namespaceOf } from "../../stack/cluster/objects";
 import { waitUntil } from "../../stack/cluster/waits";
@@ -57,8 +58,12 @@ retry replicates
 ${binary} token revoke -self >/dev/null`;
 
 /** For `runStep`. */
-export function templateOf(name: string, labels: JsonObject, spec: object): Json {
-  const template = { metadata: { labels }, spec: spec as Json };
+export function templateOf(
+  name: string,
+  labels: Readonly<Record<string, string>>,
+  spec: object,
+): CronJob {
+  const template = { metadata: { labels }, spec };
   return {
     metadata: { name },
     spec: { jobTemplate: { spec: { activeDeadlineSeconds: 3_600, template } } },
@@ -84,17 +89,13 @@ async function runPod(
 
 /** Runs the program's job again. It initializes an empty Vault, and gives any Vault today's configuration. */
 async function configure(context: DataContext, log: Log): Promise<void> {
-  const jobs = await context.cluster.findAll(`/apis/batch/v1/namespaces/${vaultNamespace}/jobs`);
-  const job = jobs.find((one) => nameOf(one).startsWith("vault-initialization-"));
+  const jobs: readonly Job[] = await context.cluster.findAll(
+    `/apis/batch/v1/namespaces/${vaultNamespace}/jobs`,
+  );
+  const job = jobs.find((candidate) => nameOf(candidate).startsWith("vault-initialization-"));
   if (job === undefined) throw new FixableError("Vault has no initialization job", byHand);
   const script = `exec ${initializationCommand({ directories: jobDirectories }).join(" ")}`;
-  await runPod(
-    context,
-    log,
-    "configuring Vault",
-    objectAt(job, "spec", "template", "spec"),
-    script,
-  );
+  await runPod(context, log, "configuring Vault", job.spec?.template?.spec ?? {}, script);
 }
 
 /** The pod of a snapshot in reverse: rclone downloads, and the administrator restores. */
@@ -103,27 +104,24 @@ export function restorePod(
   settings: Settings,
   bucket: NonNullable<Settings["vault"]["snapshots"]>,
   file: string,
-): object {
-  const spec = objectAt(
-    snapshotSpec(flavor, bucket, placementOf(settings)) as unknown as Json,
-    "jobTemplate",
-    "spec",
-    "template",
-    "spec",
-  );
+): NonNullable<Pod["spec"]> {
+  const cronJob = {
+    spec: snapshotSpec(flavor, bucket, placementOf(settings)),
+  } as unknown as CronJob;
+  const { spec = {} } = podOfCronJob(cronJob);
   return {
     ...spec,
     serviceAccountName: accounts.admin,
-    initContainers: objectsAt(spec, "containers").map((one) => ({
-      ...one,
+    initContainers: (spec.containers ?? []).map((container) => ({
+      ...container,
       name: "download",
       command: ["/bin/sh", "-c", downloadScript(bucket, file)],
     })),
-    containers: objectsAt(spec, "initContainers").map((one) => ({ ...one, name: "restore" })),
+    containers: (spec.initContainers ?? []).map((container) => ({ ...container, name: "restore" })),
   };
 }
 
-const serversOf = async (context: DataContext): Promise<readonly JsonObject[]> =>
+const serversOf = async (context: DataContext): Promise<readonly Pod[]> =>
   (await context.cluster.findAll(pods)).filter((pod) => labelOf(pod, "component") === "server");
 
 async function awaitServers(context: DataContext, log: Log): Promise<void> {

@@ -1,12 +1,12 @@
 import { FixableError } from "../../../config/base/fixableError";
 import { backupNamespace } from "../../../config/model/backups/server";
-import type { Json } from "../../../config/base/json";
+import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { Application } from "../../stack/cluster/application";
 import { runStep, type JobStep } from "../../stack/cluster/job";
 import { maintenanceCronJob } from "./maintenance";
 
 /** The template of the jobs beside the backup server. */
-export async function serverTemplate({ name, cluster }: Application): Promise<Json> {
+export async function serverTemplate({ name, cluster }: Application): Promise<CronJob> {
   const template = await maintenanceCronJob(cluster);
   if (template !== undefined) return template;
   throw new FixableError(

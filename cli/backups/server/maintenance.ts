@@ -1,8 +1,14 @@
 import type { Connection } from "../../../components/kubernetes/connection";
 import { backupNamespace, maintenanceName } from "../../../config/model/backups/server";
-import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import { objectAt, objectsAt } from "../../../config/base/json";
+import type {
+  ContainerStatus,
+  CronJob,
+  Job,
+  Pod,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { ignoreMissing } from "../../stack/cluster/cluster";
-import { labelOf } from "../../stack/cluster/objects";
+import { annotationOf, labelOf, nameOf } from "../../stack/cluster/objects";
 
 type Requests = Pick<Connection, "ask">;
 
@@ -26,52 +32,50 @@ export interface MaintenanceRun {
   readonly repaired: readonly string[];
 }
 
-/** The newest Job of a CronJob that has ended, among the items of a list. */
-export const lastEndOf = (jobs: Json, cronJob: string) =>
-  objectsAt(jobs, "items")
-    .filter((job) =>
-      objectsAt(job, "metadata", "ownerReferences").some(({ name }) => name === cronJob),
-    )
+/** The newest Job of a CronJob that has ended. */
+export const lastEndOf = (jobs: readonly Job[], cronJob: string) =>
+  jobs
+    .filter((job) => job.metadata?.ownerReferences?.some(({ name }) => name === cronJob))
     .flatMap((job) =>
-      objectsAt(job, "status", "conditions")
+      (job.status?.conditions ?? [])
         .filter(({ type }) => type === "Complete" || type === "Failed")
-        .map((end) => ({ job, time: textAt(end, "lastTransitionTime"), type: end["type"] })),
+        .map((end) => ({ job, time: end.lastTransitionTime ?? "", type: end.type })),
     )
     .toSorted((a, b) => a.time.localeCompare(b.time))
     .at(-1);
 
 /** Undefined without a backup server. */
-export const maintenanceCronJob = (connection: Requests): Promise<Json | undefined> =>
+export const maintenanceCronJob = (connection: Requests): Promise<CronJob | undefined> =>
   connection
     .ask({ method: "GET", path: `${batch}/cronjobs/${maintenanceName}` })
-    .catch(ignoreMissing);
+    .then(objectAt, ignoreMissing);
 
 const jobNameLabel = "batch.kubernetes.io/job-name";
 
-function endOfScript(pods: readonly JsonObject[], job: string): JsonObject {
+type Termination = NonNullable<ContainerStatus["state"]>["terminated"];
+
+function endOfScript(pods: readonly Pod[], job: string): Termination {
   const pod = pods.find((candidate) => labelOf(candidate, jobNameLabel) === job);
-  const [container] = objectsAt(pod, "status", "containerStatuses");
-  return objectAt(container, "state", "terminated");
+  return pod?.status?.containerStatuses?.[0]?.state?.terminated;
 }
 
 /** The last run among the Jobs and pods of the backup server's namespace. */
 export function maintenanceRunIn(
-  jobs: readonly JsonObject[],
-  pods: readonly JsonObject[],
+  jobs: readonly Job[],
+  pods: readonly Pod[],
 ): MaintenanceRun | undefined {
-  const last = lastEndOf({ items: jobs }, maintenanceName);
+  const last = lastEndOf(jobs, maintenanceName);
   if (last === undefined) return undefined;
-  const job = textAt(last.job, "metadata", "name");
-  const repaired: readonly string[] =
-    textAt(last.job, "metadata", "annotations", repairedKey).match(/\S+/g) ?? [];
-  const end = last.type === "Failed" ? endOfScript(pods, job) : {};
-  const faults = [...textAt(end, "message").matchAll(/^(\w+) (\S+)$/gm)].map(
+  const job = nameOf(last.job);
+  const repaired: readonly string[] = annotationOf(last.job, repairedKey).match(/\S+/g) ?? [];
+  const end = last.type === "Failed" ? endOfScript(pods, job) : undefined;
+  const faults = [...(end?.message ?? "").matchAll(/^(\w+) (\S+)$/gm)].map(
     ([, fault = "", repository = ""]) => ({ fault, repository }),
   );
   return {
     job,
     time: last.time,
-    isComplete: last.type === "Complete" || (end["exitCode"] === 1 && faults.length > 0),
+    isComplete: last.type === "Complete" || (end?.exitCode === 1 && faults.length > 0),
     faults: faults.filter(({ repository }) => !repaired.includes(repository)),
     repaired,
   };
@@ -92,7 +96,7 @@ export async function readMaintenance(connection: Requests): Promise<Maintenance
 /** Takes a repository out of the faults of the last run. */
 export async function recordRepair(connection: Requests, repository: string): Promise<void> {
   const run = await readMaintenance(connection);
-  if (run?.faults.some((one) => one.repository === repository) !== true) return;
+  if (run?.faults.some((fault) => fault.repository === repository) !== true) return;
   await connection.ask({
     method: "PATCH",
     path: `${batch}/jobs/${run.job}`,

@@ -6,6 +6,7 @@ import {
 import { ApiError } from "../../../components/kubernetes/connection";
 import { FixableError } from "../../../config/base/fixableError";
 import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Application } from "../../stack/cluster/application";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
@@ -17,7 +18,7 @@ import { maintenanceCronJob } from "./maintenance";
 const fix =
   "check the bucket of hybrid:appBackups, hybrid:backupAccessKeyId and hybrid:backupSecretKey";
 
-const readsOldRepositories = (template: Json | undefined): boolean =>
+const readsOldRepositories = (template: CronJob | undefined): boolean =>
   variablesOfCronJob(template).some(({ name }) => name === oldPasswordVariable);
 
 /** A user who may only use the application's namespace gets none. */

@@ -6,7 +6,8 @@ import {
   repairSnapshotsScript,
 } from "../../../components/backup/scripts";
 import { FixableError } from "../../../config/base/fixableError";
-import { mergeJson } from "../../../config/base/json";
+import { mergeJson, objectAt } from "../../../config/base/json";
+import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import type { Terminal } from "../../base/terminal/terminal";
 import type { Application } from "../../stack/cluster/application";
@@ -125,7 +126,7 @@ export async function repairRepository(
 ): Promise<boolean> {
   // Reading all backups can outlast the deadline of the maintenance.
   const spec = { jobTemplate: { spec: { activeDeadlineSeconds: null } } };
-  const template = mergeJson(await serverTemplate(app), { spec });
+  const template: CronJob = objectAt(mergeJson(await serverTemplate(app), { spec }));
   const cronJob = await app.cluster.find(app.path("batch", "cronjobs/backup"));
   const backup = isVolumeBackup(cronJob) ? cronJob : undefined;
   const run: Run = async (step, word) => {

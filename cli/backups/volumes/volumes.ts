@@ -2,7 +2,8 @@ import { compareScript, testScript, verifyScript } from "../../../components/app
 import { saveScript } from "../../../components/backup/snapshotScripts";
 import { FixableError } from "../../../config/base/fixableError";
 import { volumeName } from "../../../config/model/apps/names";
-import { type Json, mergeJson, objectsAt } from "../../../config/base/json";
+import { mergeJson, objectAt } from "../../../config/base/json";
+import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { printable } from "../../base/terminal/printable";
 import { Application, type ClusterWork } from "../../stack/cluster/application";
 import { isVolumeBackup, podOfCronJob } from "../../stack/cluster/cronJob";
@@ -166,14 +167,14 @@ async function prepareRestore(
 }
 
 /** The template with another claim in place of each of its own. */
-function withClaim(template: Json, claimName: string): Json {
-  const volumes = objectsAt(podOfCronJob(template), "spec", "volumes").map((volume) =>
-    "persistentVolumeClaim" in volume
-      ? { ...volume, persistentVolumeClaim: { claimName } }
-      : volume,
+function withClaim(template: CronJob, claimName: string): CronJob {
+  const volumes = (podOfCronJob(template).spec?.volumes ?? []).map((volume) =>
+    volume.persistentVolumeClaim === undefined
+      ? volume
+      : { ...volume, persistentVolumeClaim: { claimName } },
   );
   const jobTemplate = { spec: { template: { spec: { volumes } } } };
-  return mergeJson(template, { spec: { jobTemplate } });
+  return objectAt(mergeJson(template, { spec: { jobTemplate } }));
 }
 
 /** Restores one volume at a time, and compares the result with the backup. */

@@ -1,37 +1,42 @@
-import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { claimOfVolume } from "../../backups/loss/loss";
 import type { Claim } from "../../stack/state/destruction";
-import { qualifiedName, uidOf } from "../../stack/cluster/objects";
+import { nameOf, qualifiedName, storageClassOf, uidOf } from "../../stack/cluster/objects";
 import type { StackContext } from "../../stack/context";
-import { outputsOf, type Resource } from "../../stack/state/resources";
+import { deployedClaims, type Resource } from "../../stack/state/resources";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { isHandleOf, type ProxmoxPlace, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
+import {
+  driverOfVolume,
+  handleOfVolume,
+  isHandleOf,
+  type ProxmoxPlace,
+  volumeNameOfDisk,
+} from "../../stack/vendors/diskIdentity";
 import { isCsiDisk } from "../../stack/vendors/proxmox";
 
 /** The claims that the program has created. The UID of a claim names its disk, and no other cluster has it. */
 export const claimsInState = (inCluster: readonly Resource[]): readonly Claim[] =>
-  inCluster
-    .filter(({ type }) => type === resourceType.claim)
-    .map(outputsOf)
+  deployedClaims(inCluster)
     .filter((claim) => uidOf(claim) !== "")
     .map((claim) => ({
       name: qualifiedName(claim),
       volume: `pvc-${uidOf(claim)}`,
-      storageClass: textAt(claim, "spec", "storageClassName"),
+      storageClass: storageClassOf(claim),
     }));
 
 /** Also the claims that were deleted, and whose volume is retained. */
-export const claimsOfVolumes = (volumes: readonly JsonObject[]): readonly Claim[] =>
+export const claimsOfVolumes = (volumes: readonly PersistentVolume[]): readonly Claim[] =>
   volumes.flatMap((volume) => {
-    const [claim, csi] = [objectAt(volume, "spec", "claimRef"), objectAt(volume, "spec", "csi")];
-    if (textAt(claim, "name") === "") return [];
+    if (!volume.spec?.claimRef?.name) return [];
     return {
       name: claimOfVolume(volume),
-      volume: textAt(volume, "metadata", "name"),
-      driver: textAt(csi, "driver"),
-      handle: textAt(csi, "volumeHandle"),
+      volume: nameOf(volume),
+      driver: driverOfVolume(volume),
+      handle: handleOfVolume(volume),
     };
   });
 
@@ -70,14 +75,12 @@ export function claimOfDisk(claims: readonly Claim[], disk: ProxmoxPlace): Claim
 export const claimsOnMachines = (
   inCluster: readonly Resource[],
   live: readonly Claim[] = [],
-): readonly JsonObject[] =>
-  inCluster
-    .filter(({ type }) => type === resourceType.claim)
-    .map(outputsOf)
-    .filter((claim) => textAt(claim, "spec", "storageClassName") === machineStorageClass)
+): readonly PersistentVolumeClaim[] =>
+  deployedClaims(inCluster)
+    .filter((claim) => storageClassOf(claim) === machineStorageClass)
     .map((claim) => {
-      const { managedFields: _fields, ...metadata } = objectAt(claim, "metadata");
+      const { managedFields: _fields, ...metadata } = claim.metadata ?? {};
       const volumes = live.filter(({ name }) => name === qualifiedName(claim));
       const volumeName = volumes.length === 1 ? volumes[0]?.volume : undefined;
-      return { metadata, spec: { ...objectAt(claim, "spec"), ...(volumeName && { volumeName }) } };
+      return { metadata, spec: { ...claim.spec, ...(volumeName && { volumeName }) } };
     });

@@ -2,9 +2,8 @@ import { readFileSync } from "node:fs";
 import { Reader } from "protobufjs";
 import { hasEtcdData } from "../../../components/gate/machineState";
 import { FixableError } from "../../../config/base/fixableError";
-import { textAt } from "../../../config/base/json";
+import type { VolumeAttachment } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
-import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { datastoreOfClass } from "../../../config/model/cluster/claims";
 import type { Site } from "../../../config/sections/settings";
 import { RestoreLease } from "../../backups/loss/lease";
@@ -20,9 +19,9 @@ import {
 import { type NodeContext, openNodes } from "../../deploy/nodes/context";
 import { rebootNodes, risksOf } from "../../deploy/nodes/preparation";
 import { compareAttachments, sitesWithDisks } from "../../health/doctor/attachments";
-import { attachmentsPath, nameOf, uidOf } from "../../stack/cluster/objects";
+import { attachmentsPath, nameOf, storageClassOf, uidOf } from "../../stack/cluster/objects";
 import { extended, type StackContext } from "../../stack/context";
-import { outputsOf } from "../../stack/state/resources";
+import { deployedClaims } from "../../stack/state/resources";
 import {
   type AttachedDisk,
   csiDrivers,
@@ -79,14 +78,13 @@ type IsOwn = (disk: AttachedDisk, holder: Holder) => boolean;
 function ownDisksOf({ resources, settings }: NodeContext, site: Site, snapshot: Buffer): IsOwn {
   const handles = handlesIn(snapshot, site);
   // A claim that is newer than the snapshot has no handle. Its UID names its disk, where its class points.
-  const newerClaims = resources
-    .filter(({ type }) => type === resourceType.claim)
-    .map(outputsOf)
-    .filter((claim) => !handles.some((handle) => handle.includes(`pvc-${uidOf(claim)}`)));
+  const newerClaims = deployedClaims(resources).filter(
+    (claim) => !handles.some((handle) => handle.includes(`pvc-${uidOf(claim)}`)),
+  );
   const isOfNewerClaim = ({ place }: AttachedDisk): boolean =>
     "volid" in place &&
     newerClaims.some((claim) => {
-      const datastore = datastoreOfClass(settings, textAt(claim, "spec", "storageClassName"));
+      const datastore = datastoreOfClass(settings, storageClassOf(claim));
       const hasName = volumeNameOfDisk(place) === `pvc-${uidOf(claim)}`;
       return hasName && place.volid.startsWith(`${datastore}:`);
     });
@@ -173,9 +171,10 @@ async function accompanyBootstrap(context: NodeContext, file: string, yes: boole
   }
   progress.say("Bootstrap etcd now, in another terminal. This command must keep running.");
   const look = async (): Promise<void> => {
-    for (const one of await cluster.list(attachmentsPath)) {
-      if (Object.values<string>(csiDrivers).includes(textAt(one, "spec", "attacher")))
-        await forgetAttachment(cluster, nameOf(one));
+    const attachments: readonly VolumeAttachment[] = await cluster.list(attachmentsPath);
+    for (const attachment of attachments) {
+      if (Object.values<string>(csiDrivers).includes(attachment.spec?.attacher ?? ""))
+        await forgetAttachment(cluster, nameOf(attachment));
     }
   };
   await wait.until(look, {

@@ -1,12 +1,12 @@
-import type { JsonObject } from "../../../config/base/json";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { Change } from "../../../config/problems/fix";
 import { type ClusterStorage, clusterOf, type Loss } from "../../backups/loss/loss";
 import type { UndecidedDisk } from "../../backups/loss/record";
 import type { MomentOptions } from "../../backups/recovery/moments";
 import { diskTitle } from "../../backups/recovery/offeredDisks";
-import { findNamed, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import { findNamed, namespaceOf, qualifiedName, storageClassOf } from "../../stack/cluster/objects";
 import type { DiskChoice, DiskFates } from "./disks";
-import { classOf, type Namesake } from "./namesakes";
+import type { Namesake } from "./namesakes";
 
 /* The owner's choice between disks of one name. `--yes` does not answer. */
 
@@ -17,7 +17,7 @@ export interface ChosenDisks extends Required<Pick<Loss, "lostClaims" | "volumes
 }
 
 function choiceText({ claim, former, namesakes }: DiskChoice): string {
-  const storageClass = classOf(claim);
+  const storageClass = storageClassOf(claim);
   const matches = namesakes.filter(({ isWhereClassPoints }) => isWhereClassPoints).length;
   const byClass = `${matches > 1 ? "several disks" : "no disk"} of its name where the class ${storageClass} points`;
   const finding = former ? `its disk is gone: ${diskTitle(former)}` : `has ${byClass}`;
@@ -85,15 +85,18 @@ export function withUndecided(
   undecided: readonly UndecidedDisk[],
   replaces: boolean,
 ): ClusterStorage {
-  const joined = (own: readonly JsonObject[], key: "claim" | "namespace" | "database") => {
-    const added = undecided.map((disk) => disk[key]).filter((object) => object !== undefined);
+  const joined = <Kind extends KubernetesObject>(
+    own: readonly Kind[],
+    objectOf: (disk: UndecidedDisk) => Kind | undefined,
+  ): readonly Kind[] => {
+    const added = undecided.map(objectOf).filter((object) => object !== undefined);
     const all = replaces ? [...own, ...added] : [...added, ...own];
     return [...new Map(all.map((object) => [qualifiedName(object), object])).values()];
   };
   return {
     ...storage,
-    claims: joined(storage.claims, "claim"),
-    namespaces: joined(storage.namespaces, "namespace"),
-    databases: joined(storage.databases, "database"),
+    claims: joined(storage.claims, ({ claim }) => claim),
+    namespaces: joined(storage.namespaces, ({ namespace }) => namespace),
+    databases: joined(storage.databases, ({ database }) => database),
   };
 }

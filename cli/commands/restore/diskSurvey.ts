@@ -1,4 +1,4 @@
-import type { JsonObject } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { readJournal, type RestoreJournal } from "../../backups/loss/journal";
 import type { Loss } from "../../backups/loss/loss";
 import { RestoreRecord, steps } from "../../backups/loss/record";
@@ -29,7 +29,7 @@ export async function surveyNewCluster(
   const earlier = readJournal(run)?.recovery;
   const former = await formerStorage(bucketContextOf(run, resources), resources, timeLimitOf(run));
   const storage = withUndecided(former, earlier?.undecidedDisks ?? [], true);
-  const fatesOf = (claims: readonly JsonObject[]): DiskFates =>
+  const fatesOf = (claims: readonly PersistentVolumeClaim[]): DiskFates =>
     disksOfNewCluster(claims, views, run.settings, earlier?.volumes);
   return { storage, liveVolumes: [], ...disksAfter(earlier, storage.claims, fatesOf) };
 }

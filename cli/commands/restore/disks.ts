@@ -1,4 +1,7 @@
-import { type Json, type JsonObject, textAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { machineStorageClass, siteOfClass } from "../../../config/model/storage/volumeClasses";
 import type { Settings } from "../../../config/sections/settings";
 import { claimOfVolume, clusterOf, type Loss } from "../../backups/loss/loss";
@@ -9,10 +12,17 @@ import {
   nameOf,
   namespaceOf,
   qualifiedName,
+  storageClassOf,
+  volumeNameOf,
 } from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
-import { handleOfVolume, hasSameDisk, isHandleOf } from "../../stack/vendors/diskIdentity";
-import { classOf, isProvisioned, type Namesake, namesakesOf, volumeNameOf } from "./namesakes";
+import {
+  driverOfVolume,
+  handleOfVolume,
+  hasSameDisk,
+  isHandleOf,
+} from "../../stack/vendors/diskIdentity";
+import { isProvisioned, type Namesake, namesakesOf } from "./namesakes";
 import { doubtOf, hasVolume, type MachineView } from "./ownMachines";
 import type { Views } from "./vendors";
 
@@ -20,9 +30,9 @@ import type { Views } from "./vendors";
 
 /** A claim whose disk only the owner can tell. */
 export interface DiskChoice {
-  readonly claim: JsonObject;
+  readonly claim: PersistentVolumeClaim;
   /** The PersistentVolume whose disk is gone, if the claim has one. */
-  readonly former?: JsonObject | undefined;
+  readonly former?: PersistentVolume | undefined;
   readonly namesakes: readonly Namesake[];
 }
 
@@ -37,9 +47,9 @@ export interface DiskFates extends Pick<Loss, "lostClaims" | "volumes"> {
 
 /** Only its driver tells the vendor of a class of the owner. */
 const isAtProxmox = ({ claim, former }: DiskChoice): boolean =>
-  siteOfClass(classOf(claim)) === "home" ||
+  siteOfClass(storageClassOf(claim)) === "home" ||
   annotationOf(claim, "volume.kubernetes.io/storage-provisioner") === csiDrivers.home ||
-  textAt(former, "spec", "csi", "driver") === csiDrivers.home;
+  driverOfVolume(former) === csiDrivers.home;
 
 function doubtsAbout({ home }: Views, missing: readonly DiskChoice[]): readonly string[] {
   const names = missing.filter(isAtProxmox).map(({ claim }) => qualifiedName(claim));
@@ -55,21 +65,21 @@ function doubtsAbout({ home }: Views, missing: readonly DiskChoice[]): readonly 
 /** What is known of the disk of a claim. */
 interface Look extends DiskChoice {
   /** The PersistentVolume that binds the disk again. */
-  readonly found?: JsonObject | undefined;
+  readonly found?: PersistentVolume | undefined;
   readonly isMissing: boolean;
 }
 
 /** For a claim without a PersistentVolume. A volume that was declared, such as one of NFS, is declared again. */
 function lookByName(
-  claim: JsonObject,
+  claim: PersistentVolumeClaim,
   namesakes: readonly Namesake[],
-  former: JsonObject | undefined,
+  former: PersistentVolume | undefined,
 ): Look {
   const [match, ...rivals] = namesakes.filter(({ volume, isWhereClassPoints }) =>
     former ? hasSameDisk(former, volume) : isWhereClassPoints,
   );
   const found = rivals.length === 0 ? match?.volume : undefined;
-  const hasDisk = isProvisioned(claim) || siteOfClass(classOf(claim)) !== undefined;
+  const hasDisk = isProvisioned(claim) || siteOfClass(storageClassOf(claim)) !== undefined;
   return { claim, former, namesakes, found, isMissing: hasDisk && found === undefined };
 }
 
@@ -101,10 +111,10 @@ function fatesOf(looks: readonly Look[], views: Views): DiskFates {
  * @param bound the PersistentVolumes of an unfinished restore, which have handles
  */
 export function disksOfNewCluster(
-  claims: readonly JsonObject[],
+  claims: readonly PersistentVolumeClaim[],
   views: Views,
   settings: Settings,
-  bound: readonly JsonObject[] = [],
+  bound: readonly PersistentVolume[] = [],
 ): DiskFates {
   const looks = claims.map((claim) => {
     const former = bound.find((volume) => claimOfVolume(volume) === qualifiedName(claim));
@@ -114,10 +124,8 @@ export function disksOfNewCluster(
 }
 
 /** False also if its vendor has not answered, and for a volume of no vendor. */
-function isGoneAtVendor(volume: JsonObject, { vps, home }: Views): boolean {
-  const driver =
-    textAt(volume, "spec", "csi", "driver") ||
-    annotationOf(volume, "pv.kubernetes.io/provisioned-by");
+function isGoneAtVendor(volume: PersistentVolume, { vps, home }: Views): boolean {
+  const driver = driverOfVolume(volume) || annotationOf(volume, "pv.kubernetes.io/provisioned-by");
   const handle = handleOfVolume(volume);
   const disks = { [csiDrivers.vps]: vps?.volumes, [csiDrivers.home]: home?.disks }[driver];
   return disks?.every((disk) => !isHandleOf(handle, disk)) ?? false;
@@ -128,8 +136,8 @@ function isGoneAtVendor(volume: JsonObject, { vps, home }: Views): boolean {
  * @param undecided the claims that an unfinished restore has left without a disk
  */
 export function disksOfLiveCluster(
-  claims: readonly JsonObject[],
-  volumes: readonly JsonObject[],
+  claims: readonly PersistentVolumeClaim[],
+  volumes: readonly PersistentVolume[],
   views: Views,
   settings: Settings,
   lostNodes: readonly string[] = [],
@@ -139,13 +147,13 @@ export function disksOfLiveCluster(
     .flatMap((node) => localVolumes(node, volumes, []))
     .map(({ name }) => name);
   const { machines = [] } = views;
-  const machineOf = (claim: Json): MachineView | undefined =>
+  const machineOf = (claim: PersistentVolumeClaim): MachineView | undefined =>
     machines.find(
       ({ node }) =>
-        classOf(claim) === machineStorageClass &&
+        storageClassOf(claim) === machineStorageClass &&
         localVolumes(node.name, volumes, []).some(({ name }) => name === volumeNameOf(claim)),
     );
-  const isGone = (claim: JsonObject, volume: JsonObject): boolean => {
+  const isGone = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean => {
     const machine = machineOf(claim);
     if (machine !== undefined) return isProvisioned(claim) && !hasVolume(machine, claim);
     return onLostNodes.includes(nameOf(volume)) || isGoneAtVendor(volume, views);

@@ -1,4 +1,7 @@
-import { type JsonObject, textAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import type { App } from "../../../config/model/apps/app";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { sharedDirectoriesOf } from "../../../config/model/apps/shares";
@@ -15,11 +18,11 @@ import {
   nameOf,
   namespaceOf,
   qualifiedName,
+  storageClassOf,
   uidOf,
 } from "../../stack/cluster/objects";
 import { csiDrivers, diskOfHandle } from "../../stack/vendors/attachedDisks";
-import { handleOfVolume, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
-import { classOf } from "./namesakes";
+import { driverOfVolume, handleOfVolume, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { choicesFor, silenceOf, type SilentNode } from "./silentNodes";
 
 /* What a restore leaves for a later run: the users of a silent node, and those of a disk that is not chosen yet. */
@@ -32,7 +35,7 @@ interface Stack {
 const sorted = (names: readonly string[]): readonly string[] => [...new Set(names)].toSorted();
 
 /** The store or the namespace of a claim, and then the namespaces that cannot run without that. */
-export function usersOf(claim: JsonObject, settings: Settings): readonly string[] {
+export function usersOf(claim: PersistentVolumeClaim, settings: Settings): readonly string[] {
   const store = storesOf(settings).find(({ owns }) => owns(claim));
   if (store) return store.needsOnlyMajority ? [] : [store.name, ...store.users];
   const { claim: ofBuckets = {} } = bucketsOf(settings) ?? {};
@@ -58,13 +61,13 @@ export interface NodeFacts {
   /** What the restore has not finished. */
   readonly pending: Pick<Recovery, "waiting" | "stores">;
   readonly silent: readonly SilentNode[];
-  readonly claims: readonly JsonObject[];
-  readonly volumes: readonly JsonObject[];
+  readonly claims: readonly PersistentVolumeClaim[];
+  readonly volumes: readonly PersistentVolume[];
 }
 
 /** What one silent node may still use, and what has no other node. */
 class NodeUse {
-  readonly #volumes: readonly JsonObject[];
+  readonly #volumes: readonly PersistentVolume[];
 
   public constructor(
     private readonly silent: SilentNode,
@@ -91,21 +94,23 @@ class NodeUse {
   }
 
   /** Those whose disks it has, and the lost ones that it had or must get. */
-  #claims(): readonly JsonObject[] {
+  #claims(): readonly PersistentVolumeClaim[] {
     const { node, disks, pods } = this.silent;
     const { recovery, claims } = this.facts;
     // The owner may have chosen a copy of the disk with which the node still runs the application.
+    // So the host is not compared here: a copy on another host must wait too.
     const namesakes = (disks ?? []).flatMap((volid) => volumeNameOfDisk({ volid }) ?? []);
-    const mayBeAttached = (volume: JsonObject): boolean =>
+    const mayBeAttached = (volume: PersistentVolume): boolean =>
       disks === undefined
-        ? textAt(volume, "spec", "csi", "driver") === csiDrivers[node.site]
+        ? driverOfVolume(volume) === csiDrivers[node.site]
         : disks.includes(diskOfHandle(handleOfVolume(volume)));
-    const isOnNode = (volume: JsonObject): boolean =>
+    const isOnNode = (volume: PersistentVolume): boolean =>
       hostsOf(volume).includes(node.name) ||
       namesakes.includes(nameOf(volume)) ||
       mayBeAttached(volume);
     const lost = recovery.claims.filter(
-      (claim) => claim.node === node.name || this.#isOnlyNodeAt(siteOfClass(classOf(claim.object))),
+      (claim) =>
+        claim.node === node.name || this.#isOnlyNodeAt(siteOfClass(storageClassOf(claim.object))),
     );
     const ids = [
       ...this.#volumes.filter(isOnNode).map(claimOfVolume),
@@ -113,7 +118,7 @@ class NodeUse {
     ];
     // Only its labels tell the database of a claim.
     const known = [...claims, ...recovery.adopted.map(({ object }) => object)];
-    const claimOf = (id: string): JsonObject => {
+    const claimOf = (id: string): PersistentVolumeClaim => {
       const [namespace = "", name = ""] = id.split("/");
       return (
         known.find((claim) => qualifiedName(claim) === id) ?? { metadata: { namespace, name } }
@@ -122,12 +127,12 @@ class NodeUse {
     return [...lost.map(({ object }) => object), ...ids.filter((id) => id !== "/").map(claimOf)];
   }
 
-  #ownerOf(claim: JsonObject): string {
+  #ownerOf(claim: PersistentVolumeClaim): string {
     return usersOf(claim, this.settings)[0] ?? "";
   }
 
   /** Of a database that runs, and has other instances. */
-  #isSpareReplica(claim: JsonObject): boolean {
+  #isSpareReplica(claim: PersistentVolumeClaim): boolean {
     const instances = this.facts.claims.filter(
       (other) => namespaceOf(other) === namespaceOf(claim) && clusterOf(other) === clusterOf(claim),
     );
@@ -163,7 +168,7 @@ class NodeUse {
     const isPinned = (app.node ?? app.volumesOn ?? app.sharesOn) !== undefined;
     const fits = !isPinned && app.site === silent.node.site && isUntainted(silent.node);
     const hasDisk = this.facts.recovery.volumes.some(
-      (volume) => textAt(volume, "spec", "claimRef", "namespace") === app.name,
+      (volume) => volume.spec?.claimRef?.namespace === app.name,
     );
     const hasDatabase = storesOf(settings).some(({ users }) => users.includes(app.name));
     const hasShare = sharedDirectoriesOf(app, settings).some(({ storage }) => !storage?.readOnly);

@@ -1,5 +1,8 @@
 import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
-import { type Json, type JsonObject, textAt, valueAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { appsIn } from "../../../config/model/apps/resolved";
 import { homeRegion, locationOf } from "../../../config/model/nodes/labels";
 import { proxmoxHosts } from "../../../config/model/nodes/proxmoxHosts";
@@ -13,7 +16,13 @@ import {
 import type { Change } from "../../../config/problems/fix";
 import type { Settings } from "../../../config/sections/settings";
 import { groupBy } from "../../base/groupBy";
-import { nameOf, namespaceOf, requestedSize } from "../../stack/cluster/objects";
+import {
+  nameOf,
+  namespaceOf,
+  requestedSize,
+  storageClassOf,
+  volumeNameOf,
+} from "../../stack/cluster/objects";
 import { csiDrivers } from "../../stack/vendors/attachedDisks";
 import { handleOfDisk, isGeneratedName, volumeNameOfDisk } from "../../stack/vendors/diskIdentity";
 import { directoryOf, hasVolume, machineOfClaim, type MachineView } from "./ownMachines";
@@ -23,7 +32,7 @@ import type { Views } from "./vendors";
 
 export interface Namesake {
   /** Gives it to the claim. */
-  readonly volume: JsonObject;
+  readonly volume: PersistentVolume;
   /** Whether the class of the claim creates its disks at this place, and all its other places are listed. */
   readonly isWhereClassPoints: boolean;
   /** Why no pod of the claim can mount it, with the fix. */
@@ -32,31 +41,32 @@ export interface Namesake {
   readonly change?: Change | undefined;
 }
 
+type VolumeSpec = NonNullable<PersistentVolume["spec"]>;
+
 interface DiskSource {
   readonly storage: string;
   readonly provisioner: string;
-  /** The key `csi` or `local` of a PersistentVolume. */
-  readonly source: JsonObject;
+  readonly source: Pick<VolumeSpec, "csi" | "local">;
   readonly topology: Readonly<Record<string, readonly string[]>>;
 }
 
 const regionKey = "topology.kubernetes.io/region";
 
-export const volumeNameOf = (claim: Json): string => textAt(claim, "spec", "volumeName");
-export const classOf = (claim: Json): string => textAt(claim, "spec", "storageClassName");
-
 /** Any other name was chosen by a person, and may be that of a foreign disk. */
-export const isProvisioned = (claim: Json): boolean => isGeneratedName(volumeNameOf(claim));
+export const isProvisioned = (claim: PersistentVolumeClaim): boolean =>
+  isGeneratedName(volumeNameOf(claim));
 
-const ofDriver = (csi: JsonObject): Pick<DiskSource, "provisioner" | "source"> => ({
-  provisioner: textAt(csi, "driver"),
+const ofDriver = (
+  csi: NonNullable<VolumeSpec["csi"]>,
+): Pick<DiskSource, "provisioner" | "source"> => ({
+  provisioner: csi.driver ?? "",
   source: { csi: { ...csi, fsType: "ext4" } },
 });
 
 function persistentVolume(
-  claim: Json,
+  claim: PersistentVolumeClaim,
   { storage, provisioner, source, topology }: DiskSource,
-): JsonObject {
+): PersistentVolume {
   const matchExpressions = Object.entries(topology).map(([key, values]) => ({
     key,
     operator: "In",
@@ -70,10 +80,10 @@ function persistentVolume(
     metadata: { name: volumeNameOf(claim), annotations },
     spec: {
       capacity: { storage },
-      accessModes: valueAt(claim, "spec", "accessModes") ?? ["ReadWriteOnce"],
-      volumeMode: textAt(claim, "spec", "volumeMode") || "Filesystem",
+      accessModes: claim.spec?.accessModes ?? ["ReadWriteOnce"],
+      volumeMode: (claim.spec?.volumeMode ?? "") || "Filesystem",
       persistentVolumeReclaimPolicy: "Retain",
-      storageClassName: classOf(claim),
+      storageClassName: storageClassOf(claim),
       claimRef: { namespace: namespaceOf(claim), name: nameOf(claim) },
       ...source,
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
@@ -81,8 +91,12 @@ function persistentVolume(
   };
 }
 
-function onMachines(claim: Json, { machines = [] }: Views, settings: Settings): Namesake[] {
-  if (classOf(claim) !== machineStorageClass) return [];
+function onMachines(
+  claim: PersistentVolumeClaim,
+  { machines = [] }: Views,
+  settings: Settings,
+): Namesake[] {
+  if (storageClassOf(claim) !== machineStorageClass) return [];
   const own = machineOfClaim(machines, claim);
   const isListed = ({ volumes }: MachineView): boolean => typeof volumes !== "string";
   // Without the machine of the claim, one that cannot list its directories may have the real one.
@@ -107,7 +121,11 @@ function onMachines(claim: Json, { machines = [] }: Views, settings: Settings): 
     }));
 }
 
-function atHetzner(claim: Json, { vps }: Views, { nodes, sites }: Settings): Namesake[] {
+function atHetzner(
+  claim: PersistentVolumeClaim,
+  { vps }: Views,
+  { nodes, sites }: Settings,
+): Namesake[] {
   return (vps?.volumes ?? [])
     .filter((disk) => volumeNameOfDisk(disk) === volumeNameOf(claim))
     .toSorted((first, second) => first.id - second.id)
@@ -139,7 +157,7 @@ function accessTo(datastore: string, { sites }: Settings): Change | undefined {
   return { path: `sites.home.proxmox.moreVolumeDatastores.${key}`, value: datastore };
 }
 
-function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[] {
+function atProxmox(claim: PersistentVolumeClaim, { home }: Views, settings: Settings): Namesake[] {
   const { disks = [], guests = [], unlisted = [] } = home ?? {};
   const named = disks.filter((disk) => volumeNameOfDisk(disk) === volumeNameOf(claim));
   // The stack may have no Proxmox settings.
@@ -151,7 +169,7 @@ function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[]
       .filter(({ name }) => settings.nodes.some((node) => node.name === name))
       .map(({ node }) => node),
   ];
-  const ofClass = datastoresByClass(settings.sites.home.proxmox)[classOf(claim)];
+  const ofClass = datastoresByClass(settings.sites.home.proxmox)[storageClassOf(claim)];
   // The real disk can be at a place of the class that is not listed.
   const mayHaveRival = unlisted.some(
     ({ host, datastore = ofClass }) => hosts.includes(host) && datastore === ofClass,
@@ -183,10 +201,14 @@ function atProxmox(claim: Json, { home }: Views, settings: Settings): Namesake[]
 }
 
 /** In an order that does not depend on that of the vendors' lists. */
-export function namesakesOf(claim: Json, views: Views, settings: Settings): readonly Namesake[] {
+export function namesakesOf(
+  claim: PersistentVolumeClaim,
+  views: Views,
+  settings: Settings,
+): readonly Namesake[] {
   if (!isProvisioned(claim)) return [];
   // A class of the owner can belong to either driver.
-  const site = siteOfClass(classOf(claim));
+  const site = siteOfClass(storageClassOf(claim));
   return [
     ...onMachines(claim, views, settings),
     ...(site === "home" ? [] : atHetzner(claim, views, settings)),

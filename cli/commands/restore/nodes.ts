@@ -1,5 +1,5 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
-import type { JsonObject } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Hold } from "../../backups/loss/record";
 import { forgetAttachment, settleAttachments } from "../../deploy/nodes/attachments";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -68,7 +68,7 @@ export async function removeLostNodes(
  */
 export async function releaseDisks(
   context: NodeContext,
-  volumes: readonly JsonObject[],
+  volumes: readonly PersistentVolume[],
   holds: readonly Hold[] = [],
 ): Promise<void> {
   if (volumes.length === 0) return;

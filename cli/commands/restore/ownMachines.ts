@@ -1,7 +1,10 @@
 import { machineAnnotation } from "../../../components/apps/claims";
 import { nodeAnnotation } from "../../../components/backup/claims/search";
 import { planInstallation } from "../../../components/machines/own/installation";
-import { type Json, type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { isOwnMachine, type MachineNode } from "../../../config/model/nodes/topology";
 import { machineStorageClass, volumesGiBOf } from "../../../config/model/storage/volumeClasses";
 import type { DataContext } from "../../backups/loss/loss";
@@ -9,7 +12,14 @@ import { manifestOf, patch } from "../../backups/loss/manifest";
 import { hostsOf } from "../../deploy/nodes/volumes";
 import { installationFindings } from "../../health/doctor/machines";
 import type { Finding } from "../../health/checks/check";
-import { annotationOf, nameOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
+import {
+  annotationOf,
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+  storageClassOf,
+  volumeNameOf,
+} from "../../stack/cluster/objects";
 import type { Resource } from "../../stack/state/resources";
 import type { DiskDoubt } from "../../stack/vendors/machineDisks";
 import { type MachineAnswer, Machines } from "../../stack/vendors/machines";
@@ -56,15 +66,15 @@ export function askMachines(
 }
 
 /** The provisioner names a directory after its volume and its claim. */
-export const directoryOf = (claim: Json): string =>
-  [textAt(claim, "spec", "volumeName"), namespaceOf(claim), nameOf(claim)].join("_");
+export const directoryOf = (claim: PersistentVolumeClaim): string =>
+  [volumeNameOf(claim), namespaceOf(claim), nameOf(claim)].join("_");
 
 /** The machine of a claim; undefined for one of another class, or of an unknown machine. */
 export function machineOfClaim(
   views: readonly MachineView[],
-  claim: Json,
+  claim: PersistentVolumeClaim,
 ): MachineView | undefined {
-  if (textAt(claim, "spec", "storageClassName") !== machineStorageClass) return undefined;
+  if (storageClassOf(claim) !== machineStorageClass) return undefined;
   const stated = (key: string): string => annotationOf(claim, key);
   const name = stated(nodeAnnotation) || stated(machineAnnotation);
   const candidates = views.filter(({ node }) =>
@@ -76,12 +86,12 @@ export function machineOfClaim(
 /** The scheduler names no node on a claim that was bound to its old directory. The next restore needs that name. */
 export async function nameMachines(
   context: DataContext,
-  volumes: readonly JsonObject[],
+  volumes: readonly PersistentVolume[],
 ): Promise<void> {
   for (const volume of volumes) {
-    if (textAt(volume, "spec", "storageClassName") !== machineStorageClass) continue;
+    if (storageClassOf(volume) !== machineStorageClass) continue;
     const [node = ""] = hostsOf(volume);
-    const claim = { apiVersion: "v1", metadata: objectAt(volume, "spec", "claimRef") };
+    const claim = { apiVersion: "v1", metadata: volume.spec?.claimRef ?? {} };
     await patch(context, manifestOf(claim, "persistentvolumeclaims").path, {
       metadata: { annotations: { [nodeAnnotation]: node } },
     });
@@ -89,13 +99,13 @@ export async function nameMachines(
 }
 
 /** Silence is no loss. A pod does not start without its directory, and the next restore then finds that loss. */
-export const hasVolume = ({ volumes }: MachineView, claim: Json): boolean =>
+export const hasVolume = ({ volumes }: MachineView, claim: PersistentVolumeClaim): boolean =>
   typeof volumes === "string" || volumes.includes(directoryOf(claim));
 
 /** Why a machine cannot show that it has the volumes of these claims. */
 export function doubtOf(
   { node, answer, volumes, doubt }: MachineView,
-  claims: readonly Json[],
+  claims: readonly PersistentVolumeClaim[],
 ): readonly string[] {
   if (volumes !== "unknown" || (!doubt && claims.length === 0)) return [];
   const { cause, fix } =
@@ -138,14 +148,12 @@ export const erasureNotes = (
 /** What the plan of a new cluster assumes. */
 export function assumptionNotes(
   views: readonly MachineView[] = [],
-  claims: readonly Json[],
+  claims: readonly PersistentVolumeClaim[],
   lostClaims: readonly string[],
 ): readonly string[] {
   const unplaced = claims
     .filter(
-      (claim) =>
-        textAt(claim, "spec", "storageClassName") === machineStorageClass &&
-        !machineOfClaim(views, claim),
+      (claim) => storageClassOf(claim) === machineStorageClass && !machineOfClaim(views, claim),
     )
     .map(qualifiedName)
     .filter((name) => lostClaims.includes(name));

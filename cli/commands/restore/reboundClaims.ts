@@ -1,4 +1,5 @@
-import type { JsonObject } from "../../../config/base/json";
+import { objectAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { qualifiedName } from "../../stack/cluster/objects";
@@ -16,13 +17,13 @@ import type { RestoreRun } from "./context";
  */
 export async function recordReboundClaims(
   run: RestoreRun,
-  volumes: readonly JsonObject[],
+  volumes: readonly PersistentVolume[],
 ): Promise<void> {
   if (volumes.length === 0) return;
   const rebound = volumes.map(claimOfVolume);
   const targets = (await run.pulumi.state()).deployment.resources
     .filter(({ type }) => type === resourceType.claim)
-    .filter((one) => rebound.includes(qualifiedName(outputsOf(one))))
+    .filter((claim) => rebound.includes(qualifiedName(objectAt(outputsOf(claim)))))
     .map(({ urn }) => urn);
   if (targets.length === 0) return;
   const result = await run.progress.phase("recording the volumes in the state", () =>

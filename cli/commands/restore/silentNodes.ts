@@ -1,4 +1,4 @@
-import { type JsonObject, textAt } from "../../../config/base/json";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { hasRaftStorage } from "../../../config/model/backups/destination";
 import { isOwnMachine, majorityOf, topologyOf } from "../../../config/model/nodes/topology";
@@ -26,7 +26,7 @@ export interface SilentNode {
   /** The vendor's IDs of the disks that are attached to it. Undefined if its vendor does not tell. */
   readonly disks: readonly string[] | undefined;
   /** In the present cluster, without those that every node has. */
-  readonly pods: readonly JsonObject[];
+  readonly pods: readonly Pod[];
 }
 
 /** A machine in maintenance mode responds too, and takes its machine config. */
@@ -64,8 +64,8 @@ export async function describeSilent(
   const configured = context.resources
     .filter(({ type }) => type === resourceType.configurationApply)
     .map(resourceNameOf);
-  const isPlaced = (pod: JsonObject): boolean =>
-    !hasEnded(pod) && !["DaemonSet", "Node"].includes(textAt(controllerOf(pod), "kind"));
+  const isPlaced = (pod: Pod): boolean =>
+    !hasEnded(pod) && !["DaemonSet", "Node"].includes(controllerOf(pod)?.kind ?? "");
   return nodes.map((node) => {
     const holder = holders.find((candidate) => candidate.node?.name === node.name);
     return {

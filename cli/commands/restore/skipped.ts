@@ -1,4 +1,3 @@
-import { textAt } from "../../../config/base/json";
 import { formatValue } from "../../../config/problems/problem";
 import type { Recovery } from "../../backups/loss/record";
 import { UsageError } from "../../base/command/exitCodes";
@@ -15,7 +14,7 @@ export function checkSkipped(
   skipped: readonly string[],
   held: readonly string[] = [],
 ): readonly string[] {
-  const rebound = volumes.map((one) => textAt(one, "spec", "claimRef", "namespace"));
+  const rebound = volumes.map((volume) => volume.spec?.claimRef?.namespace ?? "");
   const names = [...stores, ...waiting].map(({ name }) => name);
   return skipped.map((name) => {
     if (held.includes(name)) return `--skip: has no effect on ${name} while it waits.`;

@@ -1,19 +1,20 @@
-import { type JsonObject, textAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { claimOfVolume } from "../../backups/loss/loss";
 import { claimSettings } from "../../backups/recovery/claimSettings";
 import { capacityOf } from "../../backups/recovery/offeredDisks";
+import { storageClassOf } from "../../stack/cluster/objects";
 
 /** The claims of the stack file that their surviving disks cannot satisfy. `claimPolicy` refuses those of other sources. */
 export const unfitClaims = (
   settings: Settings,
-  volumes: readonly JsonObject[],
+  volumes: readonly PersistentVolume[],
 ): readonly string[] =>
   claimSettings(settings).flatMap(({ claim, path, value, storageClass }) => {
     const volume = volumes.find((one) => claimOfVolume(one) === claim);
     if (volume === undefined) return [];
     const disk = `hybrid:${path}: the surviving disk of ${claim} has`;
-    const former = textAt(volume, "spec", "storageClassName");
+    const former = storageClassOf(volume);
     if ((storageClass ?? former) !== former)
       return `${disk} the class ${former}, got ${storageClass}. Fix: undo the change of 'site', 'node' or 'datastores'. After the restore: docs/apps.md#move-or-shrink-volumes`;
     const sizeGiB = Math.floor(capacityOf(volume) / 2 ** 30);

@@ -1,6 +1,7 @@
 import { allRepositories } from "../../../components/backup/scripts";
 import { backupNamespace } from "../../../config/model/backups/server";
-import { type Json, textAt } from "../../../config/base/json";
+import { textAt } from "../../../config/base/json";
+import type { CronJob } from "../../../config/base/kubernetes/kinds/builtIn";
 import { variablesOfCronJob } from "../../stack/cluster/cronJob";
 import { type BackupObjects, type BackupVerdict, isFault } from "../backupJudge";
 import { runAgain } from "../backupSteps";
@@ -11,7 +12,7 @@ const subject = "verification";
 const kubectl = `kubectl -n ${backupNamespace}`;
 
 /** The URL of the folder in which the maintenance works. */
-function bucketOf(cronJob: Json): string {
+function bucketOf(cronJob: CronJob): string {
   const variable = variablesOfCronJob(cronJob).find(({ name }) => name === "FOLDER_URL");
   return textAt(variable, "value").replace(/^s3:/, "");
 }

@@ -1,5 +1,5 @@
 import { FixableError } from "../../../config/base/fixableError";
-import type { Json, JsonObject } from "../../../config/base/json";
+import type { CronJob, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { StackContext } from "../context";
 
 /** What the work in a cluster needs. */
@@ -25,7 +25,7 @@ export class Application implements ClusterWork {
     return `/${api}/v1/namespaces/${encodeURIComponent(this.name)}/${resource}`;
   }
 
-  public async cronJob(name: "backup" | "restore"): Promise<Json> {
+  public async cronJob(name: "backup" | "restore"): Promise<CronJob> {
     const cronJob = await this.cluster.find(this.path("batch", `cronjobs/${name}`));
     if (cronJob !== undefined) return cronJob;
     throw new FixableError(
@@ -41,7 +41,7 @@ export class Application implements ClusterWork {
     });
   }
 
-  public pods(labelSelector?: string): Promise<readonly JsonObject[]> {
+  public pods(labelSelector?: string): Promise<readonly Pod[]> {
     return this.cluster.list(this.path("core", "pods"), { labelSelector });
   }
 }

@@ -11,14 +11,16 @@ import {
   type Json,
   type JsonObject,
   mergeJson,
+  objectAt,
   objectsAt,
-  textAt,
 } from "../../../config/base/json";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { RunOptions, RunResult } from "../../../config/base/processes";
 import type { Needs } from "../../base/command/definition";
 import type { RunProgram } from "../../base/machine";
 import { NotYet, type Wait, WaitTimeoutError } from "../../base/wait";
 import { type ApiServers, isCut } from "./apiServers";
+import { annotationOf } from "./objects";
 
 /** How long a request waits for a connection that has worked before. */
 const patienceSeconds = 300;
@@ -132,9 +134,9 @@ export class Cluster {
   public async create(path: string, object: Json): Promise<JsonObject> {
     const query = { fieldManager };
     const id = randomBytes(8).toString("hex");
-    const name =
-      textAt(object, "metadata", "name") ||
-      textAt(object, "metadata", "generateName").slice(0, 58) + id.slice(0, 5);
+    const { metadata }: KubernetesObject = objectAt(object);
+    const [givenName, prefix] = [metadata?.name ?? "", metadata?.generateName ?? ""];
+    const name = givenName || prefix.slice(0, 58) + id.slice(0, 5);
     const body = mergeJson(object, {
       metadata: { name, annotations: { [requestAnnotation]: id } },
     });
@@ -144,9 +146,9 @@ export class Cluster {
         return (await connection.ask({ method: "POST", path, query, body })) as JsonObject;
       } catch (error) {
         if (!isRepeat || !(error instanceof ApiError) || error.status !== 409) throw error;
-        const found = await connection.ask({ method: "GET", path: `${path}/${name}` });
-        if (textAt(found, "metadata", "annotations", requestAnnotation) !== id) throw error;
-        return found as JsonObject;
+        const found = objectAt(await connection.ask({ method: "GET", path: `${path}/${name}` }));
+        if (annotationOf(found, requestAnnotation) !== id) throw error;
+        return found;
       }
     });
   }
@@ -163,7 +165,9 @@ export class Cluster {
   /** The response of each API server, for what each one counts by itself. */
   public async askEach(path: string): Promise<readonly string[]> {
     const connections = await this.servers.all();
-    return Promise.all(connections.map((one) => one.askText({ method: "GET", path })));
+    return Promise.all(
+      connections.map((connection) => connection.askText({ method: "GET", path })),
+    );
   }
 
   /** The clock of an API server, in milliseconds. */

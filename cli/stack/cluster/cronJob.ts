@@ -1,18 +1,23 @@
 import { backupLabel } from "../../../components/backup/names";
-import { type Json, type JsonObject, objectAt, objectsAt } from "../../../config/base/json";
+import type {
+  Container,
+  CronJob,
+  Pod,
+  PodTemplate,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { nameOf } from "./objects";
 
-export const podOfCronJob = (cronJob: Json | undefined): JsonObject =>
-  objectAt(cronJob, "spec", "jobTemplate", "spec", "template");
+export const podOfCronJob = (cronJob: CronJob | undefined): PodTemplate =>
+  cronJob?.spec?.jobTemplate?.spec?.template ?? {};
 
 /** Whether a pod, or the template of one, belongs to a backup or a restore. */
-export const hasBackupLabel = (pod: Json): boolean =>
-  Object.keys(backupLabel).every((key) => key in objectAt(pod, "metadata", "labels"));
+export const hasBackupLabel = (pod: Pod | PodTemplate): boolean =>
+  Object.keys(backupLabel).every((key) => key in (pod.metadata?.labels ?? {}));
 
 /** Whether a CronJob backs up the volumes of an application. A chart can have one of that name too. */
-export const isVolumeBackup = (cronJob: Json | undefined): boolean =>
+export const isVolumeBackup = (cronJob: CronJob | undefined): boolean =>
   nameOf(cronJob) === "backup" && hasBackupLabel(podOfCronJob(cronJob));
 
 /** The environment variables of all containers of a CronJob. */
-export const variablesOfCronJob = (cronJob: Json | undefined): readonly JsonObject[] =>
-  objectsAt(podOfCronJob(cronJob), "spec", "containers").flatMap((one) => objectsAt(one, "env"));
+export const variablesOfCronJob = (cronJob: CronJob | undefined): NonNullable<Container["env"]> =>
+  (podOfCronJob(cronJob).spec?.containers ?? []).flatMap((container) => container.env ?? []);

@@ -9,7 +9,8 @@ import {
   clusterMarkPath,
   originOf,
 } from "../../../config/base/kubernetes/clusterMark";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import { type Json, type JsonObject, objectAt, objectsAt, textAt } from "../../../config/base/json";
+import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
 import { readParsedStack, readStackFile } from "../../../config/file/stackFile";
 import { UsageError } from "../../base/command/exitCodes";
 import type { StackContext } from "../context";
@@ -29,19 +30,19 @@ interface Suspect extends Place {
 }
 
 /** An object that the cluster may lack, or the role may not read. */
-const ifReadable = (connection: Connection, path: string): Promise<Json> =>
-  connection.ask({ method: "GET", path }).catch((error: unknown) => {
-    if (error instanceof ApiError && [403, 404].includes(error.status)) return null;
+const ifReadable = (connection: Connection, path: string): Promise<JsonObject> =>
+  connection.ask({ method: "GET", path }).then(objectAt, (error: unknown) => {
+    if (error instanceof ApiError && [403, 404].includes(error.status)) return {};
     throw error;
   });
 
 const markOf = async ({ connection }: Suspect) => {
-  const mark = await ifReadable(connection, clusterMarkPath);
-  return { stack: textAt(mark, "data", "stack"), origin: textAt(mark, "data", "origin") };
+  const mark: ConfigMap = await ifReadable(connection, clusterMarkPath);
+  return { stack: mark.data?.["stack"] ?? "", origin: mark.data?.["origin"] ?? "" };
 };
 
-const isSamePem = (one = "", other = ""): boolean =>
-  one !== "" && one.replaceAll(/\s/g, "") === other.replaceAll(/\s/g, "");
+const isSamePem = (expected = "", found = ""): boolean =>
+  expected !== "" && expected.replaceAll(/\s/g, "") === found.replaceAll(/\s/g, "");
 
 function refusal({ files, stack }: Suspect, got: string, fix?: string): UsageError {
   const unset = process.env["KUBECONFIG"] ? "unset KUBECONFIG and " : "";
@@ -53,11 +54,11 @@ function refusal({ files, stack }: Suspect, got: string, fix?: string): UsageErr
 
 /** A proxy shows a certificate of its own, so the cluster behind it is asked for its authority. */
 async function proveAuthority(suspect: Suspect, own: string, expected?: string): Promise<void> {
-  const published = await ifReadable(
+  const published: ConfigMap = await ifReadable(
     suspect.connection,
     `/api/v1/namespaces/${clusterMark.namespace}/configmaps/${authorityConfigMap}`,
   );
-  if (isSamePem(expected, textAt(published, "data", "ca.crt"))) return;
+  if (isSamePem(expected, published.data?.["ca.crt"])) return;
   const { stack } = await markOf(suspect);
   if (stack !== "" && stack !== suspect.stack)
     throw refusal(

@@ -3,15 +3,15 @@ import { refusalCode } from "../../../components/backup/names";
 import { isNotFound } from "../../../components/kubernetes/connection";
 import { containerStatuses } from "../../../components/kubernetes/imagePulls";
 import { FixableError } from "../../../config/base/fixableError";
-import {
-  type Json,
-  type JsonObject,
-  numberAt,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import { objectAt } from "../../../config/base/json";
+import type {
+  ContainerStatus,
+  CronJob,
+  Job,
+  Pod,
+  PodTemplate,
+  Volume,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { checksumOf } from "../../base/files/checksum";
 import { printable } from "../../base/terminal/printable";
@@ -42,7 +42,7 @@ export interface JobStep {
   readonly title: string;
   readonly fix: string;
   /** The CronJob whose pod it uses. */
-  readonly template: Json;
+  readonly template: CronJob;
   /** Default: that of the template. The Job then stays in the history of the CronJob. */
   readonly script?: string;
   /** Claims to mount. Default: all. */
@@ -86,16 +86,17 @@ const startLimitSeconds = 300;
 /** How long the looks at a Job may fail. */
 const blindSeconds = 300;
 
-const jobSpec = (template: Json) => objectAt(template, "spec", "jobTemplate", "spec");
+const jobSpec = (template: CronJob): NonNullable<Job["spec"]> =>
+  template.spec?.jobTemplate?.spec ?? {};
 
-export const claimsOfCronJob = (template: Json): readonly string[] =>
-  objectsAt(podOfCronJob(template), "spec", "volumes")
-    .filter((volume) => "persistentVolumeClaim" in volume)
-    .map((volume) => textAt(volume, "name"));
+export const claimsOfCronJob = (template: CronJob): readonly string[] =>
+  (podOfCronJob(template).spec?.volumes ?? [])
+    .filter((volume) => volume.persistentVolumeClaim !== undefined)
+    .map((volume) => volume.name ?? "");
 
-const podOf = ({ template }: JobStep): JsonObject => podOfCronJob(template);
+const podOf = ({ template }: JobStep): PodTemplate => podOfCronJob(template);
 
-const isPlaced = (pod: Json): boolean => isActive(pod) && nodeNameOf(pod) !== "";
+const isPlaced = (pod: Pod): boolean => isActive(pod) && nodeNameOf(pod) !== "";
 
 /** The name of a Job that is adopted follows from what it does. New disks under the same names get another. */
 async function jobNameOf(app: Application, step: JobStep): Promise<string> {
@@ -108,10 +109,12 @@ async function jobNameOf(app: Application, step: JobStep): Promise<string> {
   return `${nameOf(template)}-${checksumOf(work).slice(0, 8)}`;
 }
 
+type Affinity = NonNullable<NonNullable<Pod["spec"]>["affinity"]>;
+
 /** A backup runs beside the pod that mounts the volumes. Without that pod, such a rule matches no node. */
-async function affinityOf(app: Application, step: JobStep): Promise<JsonObject> {
-  const affinity = objectAt(podOf(step), "spec", "affinity");
-  const isUser = (pod: Json): boolean =>
+async function affinityOf(app: Application, step: JobStep): Promise<Affinity> {
+  const affinity = podOf(step).spec?.affinity ?? {};
+  const isUser = (pod: Pod): boolean =>
     isPlaced(pod) && claimNamesOf(pod).some((claim) => claimNamesOf(podOf(step)).includes(claim));
   const user = step.verifies && (await app.pods()).find(isUser);
   if (user) {
@@ -120,33 +123,34 @@ async function affinityOf(app: Application, step: JobStep): Promise<JsonObject> 
     return { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
   }
   const { podAffinity, ...others } = affinity;
-  const [term] = objectsAt(podAffinity, "requiredDuringSchedulingIgnoredDuringExecution");
+  const [term] = podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   if (term === undefined) return affinity;
-  return (await app.pods(selectorOf(term["labelSelector"]))).some(isPlaced) ? affinity : others;
+  const neighbors = await app.pods(selectorOf(term.labelSelector));
+  return neighbors.some(isPlaced) ? affinity : others;
 }
 
-function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
+function jobOf(step: JobStep, jobName: string, affinity: Affinity): Job {
   const { template, script, claims = claimsOfCronJob(template), variables = {} } = step;
   const pod = podOf(step);
   const unused = claimsOfCronJob(template).filter((claim) => !claims.includes(claim));
-  const isUsed = (volume: Json): boolean => !unused.includes(textAt(volume, "name"));
+  const isUsed = ({ name = "" }: Pick<Volume, "name">): boolean => !unused.includes(name);
   const values = { RESTIC_PROGRESS_FPS: "0.1", ...variables };
   const spec = {
-    ...objectAt(pod, "spec"),
+    ...pod.spec,
     affinity,
     // A backup removes its lock at SIGTERM. The shell of a restore ignores that signal.
     terminationGracePeriodSeconds: script === undefined ? 10 : 1,
-    volumes: objectsAt(pod, "spec", "volumes").filter(isUsed),
-    initContainers: objectsAt(pod, "spec", "initContainers").map((container) => ({
+    volumes: (pod.spec?.volumes ?? []).filter(isUsed),
+    initContainers: (pod.spec?.initContainers ?? []).map((container) => ({
       ...container,
-      volumeMounts: objectsAt(container, "volumeMounts").filter(isUsed),
+      volumeMounts: (container.volumeMounts ?? []).filter(isUsed),
     })),
-    containers: objectsAt(pod, "spec", "containers").map((container) => ({
+    containers: (pod.spec?.containers ?? []).map((container) => ({
       ...container,
       ...(script !== undefined && { command: ["/bin/sh", "-c", script] }),
-      volumeMounts: objectsAt(container, "volumeMounts").filter(isUsed),
+      volumeMounts: (container.volumeMounts ?? []).filter(isUsed),
       env: [
-        ...objectsAt(container, "env").filter((one) => !(textAt(one, "name") in values)),
+        ...(container.env ?? []).filter(({ name = "" }) => !(name in values)),
         ...Object.entries(values).map(([name, value]) => ({ name, value })),
       ],
     })),
@@ -165,28 +169,27 @@ function jobOf(step: JobStep, jobName: string, affinity: JsonObject): Json {
       ...(script !== undefined && { ttlSecondsAfterFinished: 86_400 }),
       ...(writes || verifies ? unlimited : jobSpec(template)),
       ...(writes ? writerSpec : { backoffLimit: 0 }),
-      template: { metadata: { ...objectAt(pod, "metadata"), ...marks }, spec },
+      template: { metadata: { ...pod.metadata, ...marks }, spec },
     },
   };
 }
 
 /** Why a pod has not started, as the scheduler or the kubelet reports it. */
-const obstacleOf = (pod: Json | undefined): string =>
-  textAt(objectsAt(pod, "status", "containerStatuses")[0], "state", "waiting", "message") ||
-  textAt(conditionOf(pod, "PodScheduled"), "message");
+function obstacleOf(pod: Pod | undefined): string {
+  const ofKubelet = pod?.status?.containerStatuses?.[0]?.state?.waiting?.message ?? "";
+  const ofScheduler = conditionOf(pod, "PodScheduled")?.message ?? "";
+  return ofKubelet || ofScheduler;
+}
 
-const hasStarted = (pod: Json | undefined): boolean =>
+const hasStarted = (pod: Pod | undefined): boolean =>
   ["Running", "Succeeded", "Failed"].includes(phaseOf(pod)) ||
-  containerStatuses(pod).some((status) => valueAt(status, "state", "running") !== undefined);
+  containerStatuses(pod).some((status: ContainerStatus) => status.state?.running !== undefined);
 
 /** The container that has failed. Undefined selects the main one. */
-const failedContainer = (pod: Json | undefined): string | undefined =>
-  textAt(
-    containerStatuses(pod).find(
-      (status) => numberAt(status, "state", "terminated", "exitCode") !== 0,
-    ),
-    "name",
-  ) || undefined;
+function failedContainer(pod: Pod | undefined): string | undefined {
+  const statuses: readonly ContainerStatus[] = containerStatuses(pod);
+  return statuses.find((status) => (status.state?.terminated?.exitCode ?? 0) !== 0)?.name;
+}
 
 /** The command has lost sight of a Job, and has left it alone. */
 export class JobGoesOnError extends FixableError {}
@@ -224,9 +227,11 @@ async function watch(
   const printProgress = progressPrinter(app, step);
   const running = new NotYet();
   const lookOnce = async () => {
-    const job = await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) });
-    const succeeded = numberAt(job, "status", "succeeded") > 0;
-    const failed = isWriter(job) ? hasGivenUp(job) : numberAt(job, "status", "failed") > 0;
+    const job: Job = objectAt(
+      await cluster.ask({ method: "GET", path: app.path("batch", `jobs/${name}`) }),
+    );
+    const succeeded = (job.status?.succeeded ?? 0) > 0;
+    const failed = isWriter(job) ? hasGivenUp(job) : (job.status?.failed ?? 0) > 0;
     const pod = newestBy(await app.pods(`batch.kubernetes.io/job-name=${name}`), createdAt);
     const path = app.path("core", `pods/${nameOf(pod)}/log`);
     // The log of a backup grows for days.
@@ -239,7 +244,7 @@ async function watch(
       return "";
     });
     const lines = log.split("\n").slice(0, -1);
-    for (const line of [obstacleOf(pod), ...lines.filter((one) => !isProgress(one))]) {
+    for (const line of [obstacleOf(pod), ...lines.filter((text) => !isProgress(text))]) {
       if (!printed.has(line) && !isResult(line) && !isOfSink(line))
         app.log(`  ${printable(plainLine(line))}`);
       printed.add(line);
@@ -279,14 +284,15 @@ async function watch(
 async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> {
   const hasQuota = isOfTenant(podOf(step));
   if (!step.isBackup && !hasQuota) return;
-  for (const job of await app.cluster.list(app.path("batch", "jobs"))) {
+  const jobs: readonly Job[] = await app.cluster.list(app.path("batch", "jobs"));
+  for (const job of jobs) {
     const isInTheWay = hasQuota
       ? isWriter(job)
-      : textAt(controllerOf(job), "name") === nameOf(step.template);
+      : (controllerOf(job)?.name ?? "") === nameOf(step.template);
     if (!isInTheWay) continue;
     const name = nameOf(job);
     const pod =
-      numberAt(job, "status", "active") > 0 &&
+      (job.status?.active ?? 0) > 0 &&
       (await app.pods(`batch.kubernetes.io/job-name=${name}`)).find(isActive);
     if (!pod) continue;
     if (!hasStarted(pod)) {
@@ -303,7 +309,7 @@ async function awaitEarlierJobs(app: Application, step: JobStep): Promise<void> 
 }
 
 /** A CronJob starts no Job while its status lists one. A role without this right only risks a second upload. */
-async function holdSchedule(app: Application, { template }: JobStep, job: Json): Promise<void> {
+async function holdSchedule(app: Application, { template }: JobStep, job: Job): Promise<void> {
   const active = {
     apiVersion: "batch/v1",
     kind: "Job",

@@ -6,7 +6,11 @@ import {
   textAt,
   valueAt,
 } from "../../../config/base/json";
-import type { OwnerReference } from "../../../config/base/kubernetes/kinds/builtIn";
+import type {
+  OwnerReference,
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Condition } from "../../../config/base/kubernetes/kinds/live";
 import {
   tenantBackupClass,
@@ -50,6 +54,13 @@ export const claimNamesOf = (pod: Json): readonly string[] =>
   objectsAt(pod, "spec", "volumes")
     .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
     .filter(Boolean);
+
+export const storageClassOf = (
+  claimOrVolume: PersistentVolumeClaim | PersistentVolume | undefined,
+): string => claimOrVolume?.spec?.storageClassName ?? "";
+
+/** The name of the PersistentVolume of a claim; empty until it has one. */
+export const volumeNameOf = (claim: PersistentVolumeClaim): string => claim.spec?.volumeName ?? "";
 
 /** The size that a claim requests, such as `10Gi`. */
 export const requestedSize = (claim: Json | undefined): string =>

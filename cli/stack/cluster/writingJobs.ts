@@ -1,4 +1,5 @@
-import { type Json, type JsonObject, objectAt } from "../../../config/base/json";
+import type { Job } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import type { Application } from "./application";
 import { hasBackupLabel } from "./cronJob";
 import { annotationOf, claimNamesOf, controllerOf, hasCondition, nameOf } from "./objects";
@@ -9,25 +10,26 @@ import { waitUntilGone } from "./waits";
 /** On a Job that writes, and on its pods: its targets. */
 export const writesAnnotation = "hybrid.cluster/writes";
 
-export const isWriter = (jobOrPod: Json): boolean =>
+export const isWriter = (jobOrPod: KubernetesObject): boolean =>
   annotationOf(jobOrPod, writesAnnotation) !== "";
 
 /** Whether a Job has used up its attempts. */
-export const hasGivenUp = (job: Json): boolean => hasCondition(job, "Failed");
+export const hasGivenUp = (job: Job): boolean => hasCondition(job, "Failed");
 
 /** A Job of 0.4.0 names no targets, and can write to each claim that it mounts. */
-function targetsOf(job: Json): readonly string[] {
+function targetsOf(job: Job): readonly string[] {
   if (isWriter(job)) return annotationOf(job, writesAnnotation).split(" ");
-  const pod = objectAt(job, "spec", "template");
+  const pod = job.spec?.template ?? {};
   return hasBackupLabel(pod) && controllerOf(job) === undefined ? claimNamesOf(pod) : [];
 }
 
 /** Deletes the chosen Jobs of earlier commands, and waits for the end of their pods. */
 export async function endEarlierJobs(
   app: Application,
-  isChosen: (job: JsonObject, targets: readonly string[]) => boolean,
+  isChosen: (job: Job, targets: readonly string[]) => boolean,
 ): Promise<void> {
-  for (const job of await app.cluster.list(app.path("batch", "jobs"))) {
+  const jobs: readonly Job[] = await app.cluster.list(app.path("batch", "jobs"));
+  for (const job of jobs) {
     if (!isChosen(job, targetsOf(job))) continue;
     const path = app.path("batch", `jobs/${nameOf(job)}`);
     app.log(`  ending the Job ${nameOf(job)} of an earlier command`);

@@ -1,4 +1,5 @@
-import { type Json, textAt } from "../../../config/base/json";
+import { type Json, objectAt, textAt } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { type StateResource, unwrapSecrets } from "../../../config/base/pulumi/state";
 import { isOwnMachineUrn, resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { nameOfUrn, typeOfUrn, typesOfUrn } from "../../../config/base/pulumi/urn";
@@ -50,6 +51,12 @@ export const isReal = (resource: Resource): boolean =>
 
 export const inputsOf = ({ inputs }: Resource): Json => (unwrapSecrets(inputs) ?? {}) as Json;
 export const outputsOf = ({ outputs }: Resource): Json => (unwrapSecrets(outputs) ?? {}) as Json;
+
+/** The claims among resources, as the API server last returned them. */
+export const deployedClaims = (resources: readonly Resource[]): readonly PersistentVolumeClaim[] =>
+  resources
+    .filter(({ type }) => type === resourceType.claim)
+    .map((claim) => objectAt(outputsOf(claim)));
 
 /** The providers that lead to this cluster. The owner's code can have others, also for other clusters. */
 function clusterProviders(resources: readonly Resource[]): readonly string[] {

@@ -1,10 +1,4 @@
-import {
-  type Json,
-  type JsonObject,
-  objectsAt,
-  templateText,
-  textAt,
-} from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { homeRegion } from "../../../config/model/nodes/labels";
 
 /*
@@ -53,37 +47,39 @@ export function isSameDisk(
 }
 
 /** Empty for a PersistentVolume of no CSI driver. */
-export const handleOfVolume = (volume: Json): string =>
-  textAt(volume, "spec", "csi", "volumeHandle");
+export const handleOfVolume = (volume: PersistentVolume): string =>
+  volume.spec?.csi?.volumeHandle ?? "";
+
+/** Empty for a PersistentVolume of no CSI driver. */
+export const driverOfVolume = (volume: PersistentVolume | undefined): string =>
+  volume?.spec?.csi?.driver ?? "";
 
 /** The node of a directory, or the region of a Hetzner volume. */
-export function placeOfVolume(volume: Json): string {
-  const [term] = objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
-  const [{ values = [] } = {}] = objectsAt(term, "matchExpressions");
-  return [values].flat().map(templateText).join(", ");
+export function placeOfVolume(volume: PersistentVolume): string {
+  const [term] = volume.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
+  return (term?.matchExpressions?.[0]?.values ?? []).join(", ");
 }
 
-function hasSameDirectory(first: Json, second: Json): boolean {
-  const pathOf = (volume: Json): string => textAt(volume, "spec", "local", "path");
+function hasSameDirectory(first: PersistentVolume, second: PersistentVolume): boolean {
+  const pathOf = (volume: PersistentVolume): string => volume.spec?.local?.path ?? "";
   const hasSamePath = pathOf(first) !== "" && pathOf(first) === pathOf(second);
   return hasSamePath && placeOfVolume(first) === placeOfVolume(second);
 }
 
 /** Whether two PersistentVolumes have one disk or directory. */
-export function hasSameDisk(first: Json, second: Json): boolean {
-  const driverOf = (volume: Json): string => textAt(volume, "spec", "csi", "driver");
+export function hasSameDisk(first: PersistentVolume, second: PersistentVolume): boolean {
   const [handle, other] = [handleOfVolume(first), handleOfVolume(second)];
   if (handle === "") return hasSameDirectory(first, second);
-  if (driverOf(first) !== driverOf(second)) return false;
+  if (driverOfVolume(first) !== driverOfVolume(second)) return false;
   const place = placeOfHandle(handle);
   return place ? isHandleOf(other, { ...place, isShared: place.host === "" }) : other === handle;
 }
 
 /** Another PersistentVolume with the disk of this one. */
 export const twinOf = (
-  volume: JsonObject,
-  volumes: readonly JsonObject[],
-): JsonObject | undefined =>
+  volume: PersistentVolume,
+  volumes: readonly PersistentVolume[],
+): PersistentVolume | undefined =>
   volumes.find((other) => other !== volume && hasSameDisk(volume, other));
 
 /** Whether Kubernetes has named a PersistentVolume. A name that a person chose may be that of a foreign disk. */

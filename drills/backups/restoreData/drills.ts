@@ -12,7 +12,12 @@ import { restoreData } from "../../../cli/commands/restore/data/run";
 import { formerStorage, liveStorage } from "../../../cli/backups/recovery/storage";
 import { recountQuotas } from "../../../cli/commands/restore/data/tenantObjects";
 import { recoveryText } from "../../../cli/backups/recovery/text";
-import { nameOf, namespaceOf, qualifiedName } from "../../../cli/stack/cluster/objects";
+import {
+  nameOf,
+  namespaceOf,
+  qualifiedName,
+  volumeNameOf,
+} from "../../../cli/stack/cluster/objects";
 import { extended } from "../../../cli/stack/context";
 import { bucketFolder, bucketVariables } from "../../../components/uploads/bucketUpload";
 import { backupMark } from "../../../config/model/cluster/claimBackups";
@@ -20,6 +25,7 @@ import { objectsJob } from "../../../config/model/backups/objects";
 import { recordName } from "../../../config/base/pulumi/restoreRun";
 import { backupNamespace, repositoriesFolder } from "../../../config/model/backups/server";
 import { type JsonObject, objectAt, textAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { containerSecurity } from "../../../config/base/kubernetes/containerSecurity";
 import { messageOf } from "../../../config/base/messageOf";
 import { outputOf } from "../../../config/base/processes";
@@ -310,8 +316,8 @@ const node: Drill<RealNodeStage> = {
     const storage = await formerStorage(project.data, []);
     const volumes = storage.claims
       .filter((claim) => !isLocal(claim))
-      .map((claim) => {
-        const name = textAt(claim, "spec", "volumeName");
+      .map((claim): PersistentVolume => {
+        const name = volumeNameOf(claim);
         const spec = objectAt(
           former.find((one) => nameOf(one) === name),
           "spec",

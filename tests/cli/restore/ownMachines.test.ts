@@ -7,7 +7,7 @@ import {
 } from "../../../cli/commands/restore/ownMachines";
 import { verdictOf } from "../../../cli/commands/restore/verdict";
 import { fatesOf, type Resource } from "../../../cli/stack/state/resources";
-import { type Json, mergeJson } from "../../../config/base/json";
+import { type Json, mergeJson, objectAt } from "../../../config/base/json";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { parseSettings } from "../../../config/stackSettings";
 import { exampleText } from "../../support/examples";
@@ -85,7 +85,7 @@ describe("a claim on a machine", () => {
     }));
     expect(path).toBe("/api/v1/namespaces/wiki/persistentvolumeclaims/data");
     expect(machineOfClaim(views, claim)).toBeUndefined();
-    expect(machineOfClaim(views, mergeJson(claim, body ?? {}))).toBe(views[1]);
+    expect(machineOfClaim(views, objectAt(mergeJson(claim, body ?? {})))).toBe(views[1]);
   });
 
   it("is lost in a running cluster only if the machine lacks its directory", () => {

@@ -6,7 +6,7 @@ import { isDeferred } from "../../../cli/commands/restore/data/stages";
 import { isOfTenantsKind } from "../../../cli/commands/restore/data/tenantObjects";
 import { recoveryText } from "../../../cli/backups/recovery/text";
 import { nameOf } from "../../../cli/stack/cluster/objects";
-import { textAt } from "../../../config/base/json";
+import { objectsAt, textAt } from "../../../config/base/json";
 import { bucketWith, claim, everything, lossOf, partsOf, settingsWith } from "./fixtures";
 
 describe("the plan of the data", () => {
@@ -126,7 +126,7 @@ describe("a loss during a restore", () => {
     const earlier = await planRecovery(bucketWith(), { ...loss, volumes });
     const fates = disksAfter(earlier, [claim("wiki/data"), claim("blog/content")], (asked) => ({
       lostClaims: [],
-      volumes: asked,
+      volumes: objectsAt(asked),
     }));
     expect(fates.lostClaims).toContain("wiki/data");
     expect(fates.volumes.map((one) => textAt(one, "spec", "volumeName"))).toEqual(["pvc-old"]);

@@ -11,6 +11,7 @@ import { extended } from "../../../cli/stack/context";
 import { listScript, salvageScript } from "../../../components/apps/backupScripts";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import { closeFakes } from "../../support/fakeCluster";
 import { BackupCluster, bucket, holder, scriptOf, wiki } from "../backups/cluster";
 
@@ -206,7 +207,7 @@ it("prints restic's last error as text, and demands each volume of the plan", as
 describe("the comparison with the plan", () => {
   const claimOf = (name: string): string =>
     `/api/v1/namespaces/${name}/persistentvolumeclaims/data`;
-  const volume = {
+  const volume: PersistentVolume = {
     apiVersion: "v1",
     metadata: { name: "pvc-old" },
     spec: { claimRef: { namespace: "blog", name: "data" } },

@@ -100,7 +100,7 @@ it("the nightly job and the commands select the same claims, at the same sites",
   ];
   const items = await search(claims);
   expect(items.map((one) => `${textAt(one, "key")} ${textAt(one, "site")}`)).toEqual(expected);
-  const found = findClaims({ namespaces, claims, reports: [] }, settings);
+  const found = findClaims({ namespaces, claims: objectsAt(claims), reports: [] }, settings);
   expect(found.map((one) => `${reportKeyOf(one)} ${one.site}`).sort()).toEqual(expected);
 });
 

@@ -7,19 +7,17 @@ import {
 } from "../../../../components/backup/claims/podScripts";
 import { FixableError } from "../../../../config/base/fixableError";
 import { savedDirectoryMark } from "../../../../config/model/cluster/claimBackups";
-import {
-  type Json,
-  type JsonObject,
-  mergeJson,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../../config/base/json";
+import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
+import type { PersistentVolumeClaim, Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { type JobStep, runStep } from "../../../stack/cluster/job";
 import { volumeClassOf } from "../../../../config/model/storage/volumeClasses";
-import { annotationOf, claimNamesOf, phaseOf } from "../../../stack/cluster/objects";
+import {
+  annotationOf,
+  claimNamesOf,
+  phaseOf,
+  storageClassOf,
+} from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
 import { compareFiles, filesFix, testClaim, writeFix, writeVariables } from "../../volumes/volumes";
 import { writeFiles } from "../../volumes/writeFiles";
@@ -66,8 +64,8 @@ export function writerOf(
 
 /** The volume can be on a node with taints. */
 async function tolerationsOf(jobs: ClaimJobs, log: Log): Promise<readonly JsonObject[]> {
-  const mountsIt = (pod: Json): boolean => claimNamesOf(pod).includes(jobs.found.name);
-  return objectsAt((await jobs.app(log).pods()).find(mountsIt), "spec", "tolerations");
+  const mountsIt = (pod: Pod): boolean => claimNamesOf(pod).includes(jobs.found.name);
+  return (await jobs.app(log).pods()).find(mountsIt)?.spec?.tolerations ?? [];
 }
 
 /**
@@ -94,7 +92,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     const all = listed ?? (await list(log));
     const { tags = [] } = regularOf(all).at(-1) ?? all.at(-1) ?? {};
     // The backup of a dying or a new disk finds no file that tells the user.
-    const withUser = regularOf(all).findLast((one) => valueIn(one.tags, "user"))?.tags ?? [];
+    const withUser = regularOf(all).findLast((backup) => valueIn(backup.tags, "user"))?.tags ?? [];
     return [...new Set([...tags, ...withUser.filter((tag) => /^(user|group)=/.test(tag))])];
   };
 
@@ -113,7 +111,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     return jobs.template(pod, { securityContext, tolerations: await tolerationsOf(jobs, log) });
   };
 
-  async function existingClaim(log: Log): Promise<Json> {
+  async function existingClaim(log: Log): Promise<PersistentVolumeClaim> {
     const path = jobs.app(log).path("core", `persistentvolumeclaims/${written}`);
     const claim = await context.cluster.find(path);
     if (claim !== undefined) return claim;
@@ -142,7 +140,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
       ...(below !== "." && { BELOW: below }),
     };
     const { isRoot, securityContext } = writerOf(await newestTags(log), jobs.isRestricted, false);
-    const isExclusive = [valueAt(claim, "spec", "accessModes")].flat().includes("ReadWriteOncePod");
+    const isExclusive = (claim.spec?.accessModes ?? []).includes("ReadWriteOncePod");
     // For `fsGroup`, the kubelet would change the files.
     const reader = jobs.template(claimPod(found, { isRoot, directory }), {
       securityContext: objectAt(
@@ -210,8 +208,7 @@ export function claimHolder(jobs: ClaimJobs, written = jobs.found.name, below = 
     backUp: (log) => jobs.backUp(log),
     test,
     testNeeds: async ({ id, sizeBytes }, log) => {
-      const isShare =
-        textAt(await existingClaim(log), "spec", "storageClassName") === sharedStorageClass;
+      const isShare = storageClassOf(await existingClaim(log)) === sharedStorageClass;
       const read = (): Promise<unknown> =>
         runStep(jobs.app(log), {
           template: unmounted,

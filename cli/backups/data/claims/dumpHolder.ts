@@ -7,7 +7,6 @@ import {
 } from "../../../../components/backup/claims/podScripts";
 import { FixableError } from "../../../../config/base/fixableError";
 import { databaseLabel } from "../../../../config/model/cluster/claimBackups";
-import { objectsAt, textAt } from "../../../../config/base/json";
 import { runStep, type JobStep } from "../../../stack/cluster/job";
 import { isActive } from "../../../stack/cluster/objects";
 import { bucketFix } from "../../volumes/snapshots";
@@ -28,15 +27,15 @@ export function dumpHolder(jobs: ClaimJobs): Holder {
     const pods = await jobs.app(log).pods(`${databaseLabel}=${name}`);
     const instance = pods
       .filter(isActive)
-      .flatMap((pod) => objectsAt(pod, "spec", "containers"))
-      .find((container) => container["name"] === "postgres");
+      .flatMap((pod) => pod.spec?.containers ?? [])
+      .find((container) => container.name === "postgres");
     if (instance === undefined) {
       throw new FixableError(
         `${namespace}: no instance of ${name} runs`,
         `create the database again, or see: kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
       );
     }
-    const template = jobs.template(databasePod(found, textAt(instance, "image")));
+    const template = jobs.template(databasePod(found, instance.image ?? ""));
     const target = { template, variables: { SNAPSHOT: backup.id }, givesUp: true } as const;
     if (skips) return target;
     await runStep(jobs.app(log), {

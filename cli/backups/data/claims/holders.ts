@@ -1,12 +1,11 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { exportsOf, savedDirectoriesOf } from "../../../../config/model/apps/shares";
 import { reportsOf, reportsPath } from "../../../../config/model/backups/reports";
-import { textAt } from "../../../../config/base/json";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import { savedClaimName } from "../../../../config/model/storage/sharedVolume";
 import { once } from "../../../base/once";
 import { queue } from "../../../base/queue";
-import { findNamed, qualifiedName } from "../../../stack/cluster/objects";
+import { findNamed, qualifiedName, storageClassOf } from "../../../stack/cluster/objects";
 import type { BackupContext, Holder, HolderSearch } from "../holder";
 import { claimHolder } from "./claimHolder";
 import { dumpHolder } from "./dumpHolder";
@@ -45,17 +44,19 @@ async function find(context: BackupContext): Promise<readonly Holder[]> {
     .map(savedClaimName)
     .filter((name) => !exports.includes(name));
   const holders = findClaims(listed, searchSettings(settings)).map((found) => {
-    const namespace = findNamed(namespaces, found.namespace) ?? null;
+    const namespace = findNamed(namespaces, found.namespace);
     const jobs = new ClaimJobs(context, found, namespace);
     if (found.kind === "database") return dumpHolder(jobs);
-    const claim = claims.find((one) => qualifiedName(one) === `${found.namespace}/${found.name}`);
+    const claim = claims.find(
+      (candidate) => qualifiedName(candidate) === `${found.namespace}/${found.name}`,
+    );
     const holder = { ...claimHolder(jobs), isOptedOut: !found.isBackedUp };
     // No pod mounts the claim of such a directory, so a restore stops the whole application.
     if (ownDirectories.includes(found.name))
       return { ...holder, users: { namespace: found.namespace } };
     return {
       ...holder,
-      isExport: textAt(claim, "spec", "storageClassName") === sharedStorageClass,
+      isExport: storageClassOf(claim) === sharedStorageClass,
     };
   });
   return inTurns(holders);

@@ -3,7 +3,12 @@ import { claimClientName } from "../../../../components/backup/claims/pods";
 import { FixableError } from "../../../../config/base/fixableError";
 import { claimsJobName } from "../../../../config/model/cluster/claimBackups";
 import { backupNamespace } from "../../../../config/model/backups/server";
-import { type Json, type JsonObject, mergeJson } from "../../../../config/base/json";
+import { type Json, type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
+import type {
+  CronJob,
+  Namespace,
+  PodTemplate,
+} from "../../../../config/base/kubernetes/kinds/builtIn";
 import { tenantBackupClass, tenantLabel } from "../../../../config/base/kubernetes/tenantLabel";
 import { Application } from "../../../stack/cluster/application";
 import { runStep } from "../../../stack/cluster/job";
@@ -16,7 +21,7 @@ export class ClaimJobs {
   public constructor(
     public readonly context: BackupContext,
     public readonly found: FoundClaim,
-    private readonly namespace: Json,
+    private readonly namespace: Namespace | undefined,
   ) {}
 
   public get isRestricted(): boolean {
@@ -28,10 +33,10 @@ export class ClaimJobs {
   }
 
   /** A pod of `pods.ts` in the form that `runStep` takes. @param more is merged into its spec */
-  public template(pod: object, more: JsonObject = {}): Json {
+  public template(pod: object, more: JsonObject = {}): CronJob {
     const isTenant = this.#label(tenantLabel) !== "";
     const spec = { ...more, ...(isTenant && { priorityClassName: tenantBackupClass }) };
-    const template = mergeJson(pod as Json, { spec });
+    const template: PodTemplate = objectAt(mergeJson(pod as Json, { spec }));
     // Kubernetes deletes the Job of a command that was killed.
     const job = { ttlSecondsAfterFinished: 3_600, template };
     return { metadata: { name: claimClientName }, spec: { jobTemplate: { spec: job } } };

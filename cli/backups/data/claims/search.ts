@@ -6,7 +6,12 @@ import {
 } from "../../../../components/backup/claims/search";
 import { backupMark, databaseLabel } from "../../../../config/model/cluster/claimBackups";
 import type { Report } from "../../../../config/model/backups/reports";
-import { type Json, objectsAt, ownValue, textAt } from "../../../../config/base/json";
+import { ownValue } from "../../../../config/base/json";
+import type {
+  Namespace,
+  PersistentVolumeClaim,
+} from "../../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import type { Site } from "../../../../config/sections/settings";
 import { sharedStorageClass } from "../../../../config/sections/sharedStorage";
 import {
@@ -16,6 +21,7 @@ import {
   nameOf,
   namespaceOf,
   phaseOf,
+  storageClassOf,
 } from "../../../stack/cluster/objects";
 
 /** A claim, or the database of a cluster of CloudNativePG. */
@@ -34,23 +40,28 @@ export const reportKeyOf = ({
   name,
 }: Omit<FoundClaim, "site" | "isBackedUp">): string => `${kind}.${namespace}.${name}`.slice(0, 253);
 
-const markOf = (object: Json | undefined): string =>
+const markOf = (object: KubernetesObject | undefined): string =>
   (annotationOf(object, backupMark) || labelOf(object, backupMark)).toLowerCase();
 
-function isSelected(claim: Json, namespace: Json | undefined, skipped: readonly string[]): boolean {
+function isSelected(
+  claim: PersistentVolumeClaim,
+  namespace: Namespace | undefined,
+  skipped: readonly string[],
+): boolean {
   if (phaseOf(claim) !== "Bound" || isDeleted(claim) || isDeleted(namespace)) return false;
   const mark = markOf(claim);
   if (["true", "false", "application"].includes(mark)) return mark === "true";
+  const isEphemeral = (claim.metadata?.ownerReferences ?? []).some(({ kind }) => kind === "Pod");
   return (
     markOf(namespace) !== "false" &&
     !skipped.includes(namespaceOf(claim)) &&
-    textAt(claim, "spec", "storageClassName") !== sharedStorageClass &&
-    !objectsAt(claim, "metadata", "ownerReferences").some(({ kind }) => kind === "Pod")
+    storageClassOf(claim) !== sharedStorageClass &&
+    !isEphemeral
   );
 }
 
 export function siteOfClaim(
-  claim: Json | undefined,
+  claim: PersistentVolumeClaim | undefined,
   { nodeSites, defaultSite }: Omit<SearchSettings, "skipped">,
 ): Site {
   const driver = annotationOf(claim, provisionerAnnotation);
@@ -59,8 +70,8 @@ export function siteOfClaim(
 }
 
 export interface Listed {
-  readonly namespaces: readonly Json[];
-  readonly claims: readonly Json[];
+  readonly namespaces: readonly Namespace[];
+  readonly claims: readonly PersistentVolumeClaim[];
   readonly reports: readonly Report[];
 }
 
@@ -69,7 +80,7 @@ export function findClaims(
   { namespaces, claims, reports }: Listed,
   { skipped, nodeSites, defaultSite }: SearchSettings,
 ): readonly FoundClaim[] {
-  const byName = new Map(namespaces.map((one) => [nameOf(one), one]));
+  const byName = new Map(namespaces.map((namespace) => [nameOf(namespace), namespace]));
   const former = reports
     .filter(({ owner, lastSuccess }) => lastSuccess !== undefined && byName.has(owner))
     .map(({ kind, owner, name }) => ({
@@ -92,5 +103,5 @@ export function findClaims(
         isBackedUp: true,
       };
     });
-  return [...new Map([...former, ...current].map((one) => [reportKeyOf(one), one])).values()];
+  return [...new Map([...former, ...current].map((found) => [reportKeyOf(found), found])).values()];
 }

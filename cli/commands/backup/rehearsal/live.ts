@@ -1,5 +1,5 @@
 import { FixableError } from "../../../../config/base/fixableError";
-import { objectsAt, textAt } from "../../../../config/base/json";
+import type { CronJob } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../../config/base/messageOf";
 import type { Backup, Holder, Log } from "../../../backups/data/holder";
 import { timeText } from "../../../backups/data/text";
@@ -21,12 +21,12 @@ export async function compareWithLive(
   log: Log,
 ): Promise<string | undefined> {
   if (cronJob === undefined) return compareEnd?.(log);
-  const found = await cluster.find(cronJob).catch(messageOf);
+  const found: CronJob | string | undefined = await cluster.find(cronJob).catch(messageOf);
   if (typeof found === "string") return found;
-  const start = textAt(found, "status", "lastScheduleTime");
+  const start = found?.status?.lastScheduleTime ?? "";
+  const isRunning = (found?.status?.active ?? []).length > 0;
   const hasSucceeded =
-    Date.parse(textAt(found, "status", "lastSuccessfulTime")) >= Date.parse(start) &&
-    objectsAt(found, "status", "active").length === 0;
+    !isRunning && Date.parse(found?.status?.lastSuccessfulTime ?? "") >= Date.parse(start);
   const isOfRun = ({ time }: Backup): boolean =>
     Date.parse(time) >= Date.parse(start) - skewMilliseconds;
   if (!hasSucceeded || isOfRun(tested) || (await list(log)).some(isOfRun)) return undefined;

@@ -1,6 +1,6 @@
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { FixableError } from "../../../../config/base/fixableError";
-import { type JsonObject, textAt } from "../../../../config/base/json";
+import type { Node, StorageClass } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { proxmoxHosts } from "../../../../config/model/nodes/proxmoxHosts";
 import { topologyOf } from "../../../../config/model/nodes/topology";
 import { siteOfClass } from "../../../../config/model/storage/volumeClasses";
@@ -8,7 +8,13 @@ import type { TestNeeds } from "../../../backups/data/holder";
 import { sizeText } from "../../../base/terminal/amounts";
 import { mayRunOn, shortages } from "../../../health/pods/podFit";
 import { readDisks } from "../../../health/status/disks";
-import { isActive, nameOf, nodeNameOf, qualifiedName } from "../../../stack/cluster/objects";
+import {
+  isActive,
+  nameOf,
+  nodeNameOf,
+  qualifiedName,
+  storageClassOf,
+} from "../../../stack/cluster/objects";
 import type { StackContext } from "../../../stack/context";
 
 type Context = Pick<StackContext, "cluster" | "settings" | "proxmox">;
@@ -24,16 +30,19 @@ async function freeBytes(
   // A volume of Hetzner shares no disk with the live data.
   if (siteOfClass(storageClass) === "vps") return [Infinity];
   if (siteOfClass(storageClass) === "home") {
-    const found = await cluster.find(`/apis/storage.k8s.io/v1/storageclasses/${storageClass}`);
+    const found: StorageClass | undefined = await cluster.find(
+      `/apis/storage.k8s.io/v1/storageclasses/${storageClass}`,
+    );
+    const datastore = found?.parameters?.["storage"] ?? "";
     const all = await Promise.all(proxmoxHosts(settings).map((host) => proxmox.datastores(host)));
     return all
       .flat()
-      .filter(({ storage, active }) => active && storage === textAt(found, "parameters", "storage"))
+      .filter(({ storage, active }) => active && storage === datastore)
       .map(({ avail, used }) => avail - reserve * (avail + used));
   }
   // A kubelet reports the whole partition for a volume that is a directory.
   const claims = (await cluster.list("/api/v1/persistentvolumeclaims"))
-    .filter((claim) => textAt(claim, "spec", "storageClassName") === storageClass)
+    .filter((claim) => storageClassOf(claim) === storageClass)
     .map(qualifiedName);
   const places = beside !== undefined && claims.includes(beside) ? [beside] : claims;
   return (await readDisks(cluster, await cluster.list("/api/v1/nodes")))
@@ -50,15 +59,14 @@ async function hasMemory({ cluster, settings }: Context, needs: TestNeeds): Prom
   };
   const pods = (await cluster.list("/api/v1/pods")).filter(isActive);
   const quorum = topologyOf(settings).quorum.map(({ name }) => name);
-  const fits = (node: JsonObject): boolean =>
-    (needs.storageClass === "local-path"
-      ? quorum.includes(nameOf(node))
-      : mayRunOn(pod, node, [], [])) &&
-    !shortages(
-      pod,
-      node,
-      pods.filter((one) => nodeNameOf(one) === nameOf(node)),
-    ).includes("memory");
+  const fits = (node: Node): boolean => {
+    const isEligible =
+      needs.storageClass === "local-path"
+        ? quorum.includes(nameOf(node))
+        : mayRunOn(pod, node, [], []);
+    const neighbors = pods.filter((running) => nodeNameOf(running) === nameOf(node));
+    return isEligible && !shortages(pod, node, neighbors).includes("memory");
+  };
   return (await cluster.list("/api/v1/nodes")).filter(isReady).some(fits);
 }
 

@@ -7,7 +7,7 @@ import { apiPort, clusterPort, vaultNamespace } from "../../../../components/vau
 import { sealOf } from "../../../../components/vault/seal";
 import { directories } from "../../../../components/vault/serverConfiguration";
 import { startSecret } from "../../../../components/vault/values";
-import { type JsonObject, objectsAt } from "../../../../config/base/json";
+import { objectAt } from "../../../../config/base/json";
 import { ciliumPolicy } from "../../../../config/base/kubernetes/ciliumPolicy";
 import { scriptFile } from "../../../../config/base/kubernetes/scriptFile";
 import { topologyOf } from "../../../../config/model/nodes/topology";
@@ -58,7 +58,7 @@ const scriptOf = (flavor: Flavor): string =>
 /** The claim owns the policy, and outlasts each pod that mounts it. */
 async function denyEgress({ cluster }: BackupContext, claim: string): Promise<void> {
   const path = `/api/v1/namespaces/${vaultNamespace}/persistentvolumeclaims/${claim}`;
-  const uid = uidOf(await cluster.ask({ method: "GET", path }));
+  const uid = uidOf(objectAt(await cluster.ask({ method: "GET", path })));
   const owner = { apiVersion: "v1", kind: "PersistentVolumeClaim", name: claim, uid };
   await cluster.create(
     `/apis/cilium.io/v2/namespaces/${vaultNamespace}/ciliumnetworkpolicies`,
@@ -99,7 +99,7 @@ export function vaultTest(context: BackupContext): Pick<Holder, "test" | "testNe
     },
     test: (backup, log) => {
       const app = new Application(context, vaultNamespace, log);
-      const pod = restorePod(flavor, settings, snapshots, backup.id) as JsonObject;
+      const pod = restorePod(flavor, settings, snapshots, backup.id);
       return withScratchVolume(
         app,
         { like: `data-${flavor.chart.release}-0` },
@@ -108,7 +108,7 @@ export function vaultTest(context: BackupContext): Pick<Holder, "test" | "testNe
             restartPolicy: "Never",
             automountServiceAccountToken: false,
             enableServiceLinks: false,
-            securityContext: pod["securityContext"],
+            securityContext: pod.securityContext,
             affinity: {
               nodeAffinity: onNodes(
                 quorum.map((node) => node.name),
@@ -122,13 +122,13 @@ export function vaultTest(context: BackupContext): Pick<Holder, "test" | "testNe
           await denyEgress(context, claimName);
           await runStep(app, {
             title: `downloading ${backup.id}`,
-            template: templateOf(name, {}, specOf({ ...objectsAt(pod, "initContainers")[0] })),
+            template: templateOf(name, {}, specOf({ ...pod.initContainers?.[0] })),
             script: downloadScript(snapshots, backup.id),
             fix: bucketFix,
             givesUp: true,
           });
           const spec = specOf(
-            { ...objectsAt(pod, "containers")[0], ...server },
+            { ...pod.containers?.[0], ...server },
             { name: "tmp", emptyDir: {} },
             { name: "start", secret: { secretName: startSecret, defaultMode: 0o440 } },
           );

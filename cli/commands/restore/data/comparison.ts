@@ -1,5 +1,5 @@
 import { storagePaths } from "../../../../config/model/backups/objects";
-import { type JsonObject, objectAt, textAt } from "../../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { claimOfVolume, type DataContext } from "../../../backups/loss/loss";
 import {
   claimsStep,
@@ -20,27 +20,26 @@ import {
   namespaceOf,
   qualifiedName,
   uidOf,
+  volumeNameOf,
 } from "../../../stack/cluster/objects";
 
 /* Compares the claims of the cluster with the plan. The Job that writes a backup compares the files. */
 
 const bindingSeconds = 60;
 
-const volumeOf = (claim: JsonObject): string => textAt(claim, "spec", "volumeName");
-
 /** The UIDs of the claims to which a part is written. A claim never changes its volume. */
 export async function claimIds(
   { cluster }: DataContext,
   namespace: string,
   part: LostPart,
-  all?: ReadonlyMap<string, JsonObject>,
+  all?: ReadonlyMap<string, PersistentVolumeClaim>,
 ): Promise<string> {
   const names = part.kind === "claim" && !part.isShared ? [part.name] : (part.claims ?? []);
   const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
   const claims = await Promise.all(
     names.map(async (name) => all?.get(`${namespace}/${name}`) ?? cluster.find(`${path}/${name}`)),
   );
-  return claims.map((claim) => uidOf(objectAt(claim))).join();
+  return claims.map((claim) => uidOf(claim ?? {})).join();
 }
 
 /** Each surviving disk with its claim, once Kubernetes has had the time to bind that. */
@@ -53,7 +52,7 @@ function bindings({ cluster, wait }: DataContext, { recovery, differing }: Resto
       return { id, volume, claim: claims.find((one) => qualifiedName(one) === id) };
     });
     const pending = all.find(
-      ({ id, claim }) => claim && !volumeOf(claim) && !differing.includes(id),
+      ({ id, claim }) => claim && !volumeNameOf(claim) && !differing.includes(id),
     );
     return pending && wait.clock.milliseconds() < limit ? new NotYet(pending.id) : all;
   };
@@ -82,9 +81,9 @@ export async function compareClaims(
       notes.push(
         `${id}: has no claim yet, so its surviving volume ${nameOf(volume)} is only reserved for it`,
       );
-    } else if (volumeOf(claim) !== nameOf(volume) && !record.has(step)) {
+    } else if (volumeNameOf(claim) !== nameOf(volume) && !record.has(step)) {
       const name = namespaceOf(claim);
-      const found = `${id}: expected its surviving volume ${nameOf(volume)}, got ${volumeOf(claim) || "none"}`;
+      const found = `${id}: expected its surviving volume ${nameOf(volume)}, got ${volumeNameOf(claim) || "none"}`;
       if (skipped.includes(name)) await record.finish(step, [`${found}, and was skipped`]);
       else {
         const cause = `${found}. Fix: delete only the claim, which the next run creates again: kubectl -n ${name} delete pvc ${nameOf(claim)}`;

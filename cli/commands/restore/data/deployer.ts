@@ -1,4 +1,5 @@
-import { type Json, textAt } from "../../../../config/base/json";
+import { type Json, objectAt, textAt } from "../../../../config/base/json";
+import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import { resourceType } from "../../../../config/base/pulumi/resourceTypes";
 import type { ProgramObject } from "../../../backups/loss/store";
 import type { Plan, PlannedResource } from "../../../deploy/guard/plan";
@@ -17,12 +18,15 @@ export interface Deployer {
 }
 
 export function programObject(urn: string, type: string, inputs: Json): ProgramObject {
+  const object: KubernetesObject = objectAt(inputs);
+  // A Helm release has no metadata.
+  const ofRelease = textAt(inputs, "namespace");
   return {
     urn,
     kind: type.replace(/.*:/, ""),
-    namespace: namespaceOf(inputs) || textAt(inputs, "namespace") || "default",
-    name: nameOf(inputs),
-    isAwaited: annotationOf(inputs, "pulumi.com/skipAwait") !== "true",
+    namespace: namespaceOf(object) || ofRelease || "default",
+    name: nameOf(object),
+    isAwaited: annotationOf(object, "pulumi.com/skipAwait") !== "true",
   };
 }
 

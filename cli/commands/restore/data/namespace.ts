@@ -1,7 +1,7 @@
 import { searchSettings } from "../../../../components/backup/claims/search";
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { FixableError } from "../../../../config/base/fixableError";
-import { type Json, textAt } from "../../../../config/base/json";
+import type { PostgresCluster } from "../../../../config/base/kubernetes/kinds/cloudNativePg";
 import { messageOf } from "../../../../config/base/messageOf";
 import { claimHolder } from "../../../backups/data/claims/claimHolder";
 import { dumpHolder } from "../../../backups/data/claims/dumpHolder";
@@ -267,7 +267,7 @@ export class NamespaceRestore {
   /** Waits for a cluster of CloudNativePG. Its primary has a claim of the same name. */
   async #primaryOf(name: string): Promise<string> {
     const namespace = this.waiting.name;
-    let cluster: Json | undefined;
+    let cluster: PostgresCluster | undefined;
     const isUp = async (): Promise<boolean> => {
       cluster = await this.context.cluster.find(
         `/apis/postgresql.cnpg.io/v1/namespaces/${namespace}/clusters/${name}`,
@@ -281,7 +281,7 @@ export class NamespaceRestore {
       `PostgreSQL ${namespace}/${name}`,
       `kubectl -n ${namespace} describe clusters.postgresql.cnpg.io ${name}`,
     );
-    return textAt(cluster, "status", "currentPrimary");
+    return cluster?.status?.currentPrimary ?? "";
   }
 
   async #jobs(kind: "volumes" | "database", name: string, claim: string): Promise<ClaimJobs> {
@@ -295,7 +295,7 @@ export class NamespaceRestore {
     return new ClaimJobs(
       context,
       { kind, namespace, name, site, isBackedUp: true },
-      (await context.cluster.find(path)) ?? null,
+      await context.cluster.find(path),
     );
   }
 }

@@ -1,4 +1,5 @@
-import { type JsonObject, mergeJson, objectAt } from "../../../../config/base/json";
+import { mergeJson, objectAt } from "../../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { claimOfVolume, type Loss } from "../../../backups/loss/loss";
 import type { Manifest } from "../../../backups/loss/manifest";
 import { type LostPart, type Recovery, RestoreRecord } from "../../../backups/loss/record";
@@ -14,8 +15,8 @@ export const unboundNote =
 /** For a cluster that is lost again: those disks stay unbound, and the ones that it had bound are looked for again. */
 export function disksAfter<Fates extends Pick<Loss, "lostClaims" | "volumes">>(
   earlier: Recovery | undefined,
-  claims: readonly JsonObject[],
-  fatesOf: (claims: readonly JsonObject[]) => Fates,
+  claims: readonly PersistentVolumeClaim[],
+  fatesOf: (claims: readonly PersistentVolumeClaim[]) => Fates,
 ): Fates {
   const unfilled = earlier?.claims.map(({ object }) => qualifiedName(object)) ?? [];
   const others = claims

@@ -1,12 +1,12 @@
 import { ApiError } from "../../../../components/kubernetes/connection";
 import { tenantObjectsRole } from "../../../../config/model/backups/objects";
-import {
-  type Json,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  textAt,
-} from "../../../../config/base/json";
+import { type Json, objectAt, objectsAt } from "../../../../config/base/json";
+import type {
+  ClusterRole,
+  PersistentVolume,
+  ResourceQuota,
+} from "../../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import { highestWeight } from "../../../../config/base/kubernetes/routeWeight";
 import { managedLabel, reservedPrefix } from "../../../../features/tenants/requests";
 import { clusterOf, type DataContext } from "../../../backups/loss/loss";
@@ -30,34 +30,33 @@ import { waitUntil } from "../../../stack/cluster/waits";
 import { type SavedObjects, savedObjects } from "../../../backups/recovery/storage";
 
 /** The others return with their owner, or with the program. */
-const isTenantsOwn = (object: JsonObject): boolean =>
-  (controllerOf(object) === undefined || object["kind"] === "PersistentVolumeClaim") &&
+const isTenantsOwn = (object: KubernetesObject): boolean =>
+  (controllerOf(object) === undefined || object.kind === "PersistentVolumeClaim") &&
   clusterOf(object) === "" &&
   !isDeleted(object) &&
   !nameOf(object).startsWith(reservedPrefix) &&
-  !(managedLabel in objectAt(object, "metadata", "labels")) &&
+  !(managedLabel in (object.metadata?.labels ?? {})) &&
   nameOf(object) !== "kube-root-ca.crt";
 
 /** A replacer for JSON. Admission refuses a weight of 0 or above the highest, which a stored route can have. The API server gives each backend a weight. */
 function validWeights(key: string, value: Json): Json {
   if (key !== "backendRefs") return value;
-  const used = objectsAt(value).filter(({ weight }) => weight !== 0);
+  const backends: readonly { readonly weight?: number }[] = objectsAt(value);
+  const used = backends.filter(({ weight }) => weight !== 0);
   const most = Math.max(highestWeight, ...used.map(({ weight }) => Number(weight)));
-  return used.map((one) => ({
-    ...one,
-    weight: Math.ceil((Number(one["weight"]) * highestWeight) / most),
+  return used.map((backend) => ({
+    ...backend,
+    weight: Math.ceil((Number(backend.weight) * highestWeight) / most),
   }));
 }
 
 /** An administrator applies the backup, and age does not sign it. */
-export function isOfTenantsKind({ path }: Pick<Manifest, "path">, role: Json): boolean {
+export function isOfTenantsKind({ path }: Pick<Manifest, "path">, role: ClusterRole): boolean {
   const [, group = "", resource] =
     /^\/(?:api|apis\/([\w.-]+))\/v\w+\/namespaces\/[\w-]+\/(\w+)\/\w[^/]*$/.exec(path) ?? [];
-  return objectsAt(role, "rules").some(
-    ({ apiGroups, resources }) =>
-      resource !== undefined &&
-      [apiGroups].flat().includes(group) &&
-      [resources].flat().includes(resource),
+  if (resource === undefined) return false;
+  return (role.rules ?? []).some(
+    ({ apiGroups, resources }) => apiGroups?.includes(group) && resources?.includes(resource),
   );
 }
 
@@ -67,9 +66,12 @@ const isUncounted = ({ message }: ApiError): boolean =>
 /** A quota counts a new kind only after five minutes, or after a change of its limits. */
 export async function recountQuotas(context: DataContext, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/resourcequotas`;
-  for (const quota of await context.cluster.findAll(path)) {
-    if (!Object.keys(objectAt(quota, "spec", "hard")).some((key) => key.startsWith("count/")))
-      continue;
+  const quotas: readonly ResourceQuota[] = await context.cluster.findAll(path);
+  for (const quota of quotas) {
+    const countsObjects = Object.keys(quota.spec?.hard ?? {}).some((key) =>
+      key.startsWith("count/"),
+    );
+    if (!countsObjects) continue;
     for (const limit of ["0", null])
       await patch(context, `${path}/${nameOf(quota)}`, {
         spec: { hard: { "count/podtemplates": limit } },
@@ -101,7 +103,7 @@ export async function restoreObjects(
   file: string,
   namespace: string,
   areRoutes: boolean,
-  volumes: readonly JsonObject[] = [],
+  volumes: readonly PersistentVolume[] = [],
 ): Promise<readonly string[]> {
   const manifests = [...(await objectsOfAll(context, file))]
     .filter(
@@ -113,17 +115,15 @@ export async function restoreObjects(
         .filter((object) => namespaceOf(object) === namespace && isTenantsOwn(object))
         .map((object) => fitted(manifestOf(object, path.replace(/.*\//, "")), volumes)),
     );
-  const role = await context.cluster.ask({
-    method: "GET",
-    path: `/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`,
-  });
+  const rolePath = `/apis/rbac.authorization.k8s.io/v1/clusterroles/${tenantObjectsRole}`;
+  const role: ClusterRole = objectAt(await context.cluster.ask({ method: "GET", path: rolePath }));
   const notes: string[] = [];
   for (const saved of manifests) {
     const manifest = areRoutes
       ? (JSON.parse(JSON.stringify(saved, validWeights)) as Manifest)
       : saved;
-    const { object } = manifest;
-    const title = `${textAt(object, "kind")} ${qualifiedName(object)}`;
+    const object: KubernetesObject = manifest.object;
+    const title = `${object.kind ?? ""} ${qualifiedName(object)}`;
     if (!isOfTenantsKind(manifest, role)) {
       notes.push(`${printable(title)} is not restored: a tenant cannot create this kind`);
       continue;
@@ -131,7 +131,7 @@ export async function restoreObjects(
     const isDecided = async (): Promise<boolean> => {
       try {
         // Kubernetes has created the ServiceAccount `default`, without the tenant's pull secrets.
-        await (object["kind"] === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
+        await (object.kind === "ServiceAccount" ? apply : createIfMissing)(context, manifest);
         if (areRoutes && JSON.stringify(manifest) !== JSON.stringify(saved))
           notes.push(`${title} now has weights up to ${highestWeight}, and no backend of weight 0`);
       } catch (error) {

@@ -34,5 +34,7 @@ export type Job = Live<types.output.batch.v1.Job>;
 export type Lease = Live<types.output.coordination.v1.Lease>;
 export type PodDisruptionBudget = Live<types.output.policy.v1.PodDisruptionBudget>;
 
+export type ClusterRole = Live<types.output.rbac.v1.ClusterRole>;
+
 export type StorageClass = Live<types.output.storage.v1.StorageClass>;
 export type VolumeAttachment = Live<types.output.storage.v1.VolumeAttachment>;

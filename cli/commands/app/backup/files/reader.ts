@@ -36,7 +36,8 @@ function readerJob(template: Json, name: string): Json {
     initContainers: _steps,
     ...own
   } = objectAt(pod, "spec");
-  const isKept = (one: Json): boolean => !claimsOfCronJob(template).includes(textAt(one, "name"));
+  const isKept = (one: Json): boolean =>
+    !claimsOfCronJob(objectAt(template)).includes(textAt(one, "name"));
   const spec = {
     ...own,
     restartPolicy: "Never",
