@@ -86,11 +86,11 @@ endif
 preview: $(if $(ALWAYS),,build $(PULUMI)) ## preview a stack offline with the policy pack; LIVE=1 compares it with the deployed stack
 	@$(if $(ALWAYS),+MAKEFLAGS= $(MAKE) --silent --no-print-directory AGAIN='make preview' build $(PULUMI))
 	@$(if $(call is_off,TYPES),,$(ALWAYS)tools/scripts/programTypes.sh || exit 1)
-	@$(ALWAYS)node start.js cli/preview/main.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
+	@$(ALWAYS)node start.js released/cli/preview/main.ts $(stack) $(call flag,LIVE,--live) $(options) || exit 1
 
 .PHONY: plan-guard
 plan-guard: build ## check the JSON of a preview before it is applied: PLAN=<file> (docs/plan-guard.md)
-	@node start.js cli/planGuard/main.ts $(options) -- \
+	@node start.js released/cli/planGuard/main.ts $(options) -- \
 		$(call required,PLAN,pulumi preview --json --show-sames > plan.json && make plan-guard PLAN=plan.json)
 
 # The lab renders only the owner's charts with Helm.
@@ -174,56 +174,56 @@ bench: build $(PULUMI) $(if $(call is_one_of,lab,$(value NAME)),$(LAB_TOOLS)) $(
 
 .PHONY: recover
 recover: build $(PULUMI) ## make a stack usable after a killed run: STACK=<name>
-	@node start.js $(if $(IS_LAB),lab/recover/main.ts,cli/recover/main.ts $(stack))
+	@node start.js $(if $(IS_LAB),lab/recover/main.ts,released/cli/recover/main.ts $(stack))
 
 .PHONY: upgrade
 upgrade: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## upgrade Talos and Kubernetes, node by node: STACK=<name> GPU=1 YES=1 ABANDON=1
-	@node start.js $(if $(IS_LAB),lab,cli)/upgrade/main.ts \
+	@node start.js $(if $(IS_LAB),lab,released/cli)/upgrade/main.ts \
 		$(call flag,YES,--yes) $(call flag,GPU,--gpu) $(call flag,ABANDON,--abandon) -- $(stack)
 
 .PHONY: doctor
 doctor: $(PACKAGES) ## check the requirements of a deployment, read-only: STACK=<name> OPTIONS=--json
-	@$(NODE_ON_OWN_PATH) start.js cli/doctor/main.ts --stack $(stack) $(options)
+	@$(NODE_ON_OWN_PATH) start.js released/cli/doctor/main.ts --stack $(stack) $(options)
 
 .PHONY: credentials
 credentials: build $(PULUMI) ## write kubeconfig and talosconfig with new client certificates: STACK=<name>
-	@node start.js cli/credentials/main.ts $(stack)
+	@node start.js released/cli/credentials/main.ts $(stack)
 
 .PHONY: replace-node
 replace-node: build $(PULUMI) $(TALOSCTL) $(BIN)/kubectl $(if $(IS_LAB),$(BIN)/etcdctl) ## replace the server or VM of a lost or faulty node: STACK=<name> NODE=<name>
-	@node start.js $(if $(IS_LAB),lab,cli)/replaceNode/main.ts STACK=$(stack) NODE=$(call argument,NODE) \
+	@node start.js $(if $(IS_LAB),lab,released/cli)/replaceNode/main.ts STACK=$(stack) NODE=$(call argument,NODE) \
 		$(foreach name,$(SWITCHES_replace-node),$(call flag,$(name),$(name)=1))
 
 .PHONY: state-backup
 state-backup: build $(PULUMI) ## back up the state, encrypted: STACK=<name> or all, REMOTE=<remote> (backup.yaml)
-	@node start.js cli/backup/main.ts backup --remote $(call argument,REMOTE) --stack $(call argument,STACK)
+	@node start.js released/cli/backup/main.ts backup --remote $(call argument,REMOTE) --stack $(call argument,STACK)
 
 .PHONY: state-backups
 state-backups: $(PACKAGES) ## list the backups of the state: REMOTE=<remote>
-	@node start.js cli/backup/main.ts list --remote $(call argument,REMOTE)
+	@node start.js released/cli/backup/main.ts list --remote $(call argument,REMOTE)
 
 .PHONY: state-restore
 state-restore: build $(PULUMI) ## restore the state from a backup: STACK=<name> IDENTITY=<file> AT=<time> REMOTE=<remote>
-	@node start.js cli/backup/main.ts restore --stack $(stack) --identity $(call argument,IDENTITY) --at $(call argument,AT) \
+	@node start.js released/cli/backup/main.ts restore --stack $(stack) --identity $(call argument,IDENTITY) --at $(call argument,AT) \
 		--remote $(call argument,REMOTE) $(call flag,REPLACE,--replace) $(call flag,FORGET_PENDING,--forget-pending)
 
 app = $(call required,APP,make $@ APP=<name in hybrid:apps>)
 
 .PHONY: app-backup
 app-backup: $(PACKAGES) ## back up the volumes of an application now: APP=<name> REPAIR=1 YES=1
-	@node start.js cli/appBackups/main.ts backup $(app) '$(call is_on,REPAIR)' '$(call is_on,YES)'
+	@node start.js released/cli/appBackups/main.ts backup $(app) '$(call is_on,REPAIR)' '$(call is_on,YES)'
 
 .PHONY: app-backups
 app-backups: $(PACKAGES) ## list the backups of an application: APP=<name>
-	@node start.js cli/appBackups/main.ts list $(app)
+	@node start.js released/cli/appBackups/main.ts list $(app)
 
 .PHONY: app-restore
 app-restore: $(PACKAGES) ## restore the volumes of an application: APP=<name> AT=<snapshot> VOLUME=<path> REPLACE=1
-	@node start.js cli/appBackups/restore.ts $(app) $(call argument,AT,latest) '$(call is_on,REPLACE)' $(call argument,VOLUME)
+	@node start.js released/cli/appBackups/restore.ts $(app) $(call argument,AT,latest) '$(call is_on,REPLACE)' $(call argument,VOLUME)
 
 .PHONY: render
 render: $(PACKAGES) ## write every node's machine configuration to dist/render
-	@node start.js cli/render/main.ts $(stack)
+	@node start.js released/cli/render/main.ts $(stack)
 
 .PHONY: schema
 schema: $(PACKAGES) ## write docs/configuration.md, the editors' schema and the table of rules
@@ -284,7 +284,7 @@ $(LAB_PACKAGES): drills/package.json drills/package-lock.json | $(PACKAGES)
 # CI pipelines of earlier releases run the plan guard at this path.
 $(GUARD): Makefile
 	@mkdir -p $(@D)
-	@printf 'require("../../../%s");\n' tools/loader/typescript.js cli/planGuard/main.ts >$@
+	@printf 'require("../../../%s");\n' tools/loader/typescript.js released/cli/planGuard/main.ts >$@
 
 # cli/base/tools/recipes.ts has the releases and builds of these tools. Each is installed again after a change of its module.
 INSTALL := node start.js cli/base/tools/makeRule.ts

@@ -209,14 +209,13 @@ const componentRules = [...componentFiles].map((files) => {
   ]);
 });
 
-/** The layers of `cli/`. Each may import those before it. The other folders start the commands. */
+/** The layers of `cli/`. Each may import those before it. `commandLine` and `schema` are above them all. */
 const cliLayers = ["base", "stack", "backups", "health", "deploy", "commands"];
 
 const laterFolders = (index: number): string[] => [
   ...cliLayers.slice(index + 1),
   "commandLine",
   "schema",
-  "[^./]+/main",
 ];
 
 const cliRules = cliLayers.flatMap((layer, index) =>

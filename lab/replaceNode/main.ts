@@ -1,3 +1,3 @@
 import { labCommand } from "../labCommand";
 
-labCommand("replace-node", "cli/replaceNode/main.ts");
+labCommand("replace-node", "released/cli/replaceNode/main.ts");

@@ -1,3 +1,3 @@
 import { labCommand } from "../labCommand";
 
-labCommand("upgrade", "cli/upgrade/main.ts");
+labCommand("upgrade", "released/cli/upgrade/main.ts");

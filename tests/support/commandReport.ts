@@ -40,7 +40,8 @@ export const commandReport = (): readonly string[] => [
   ...(readFileSync(path.join(root, "Makefile"), "utf8").match(/^[a-z-]+(?=:.*## )/gm) ?? []).map(
     (target) => `make ${target}`,
   ),
-  ...globSync("cli/**/main.ts", { cwd: root })
+  ...globSync("{released/,}cli/**/main.ts", { cwd: root })
+    .map((file) => file.replace(/^released\//, ""))
     .sort()
     .map((file) => `script ${file}`),
   ...rules.map(({ name }) => `rule ${name}`),

@@ -210,7 +210,7 @@ describe("STACK", () => {
     "selects the lab for %s by its name",
     (target) => {
       expect(make(target, { STACK: "lab" }).words[2]).toMatch(/^lab\//);
-      expect(make(target, { STACK: "lab old" }).words[2]).toMatch(/^cli\//);
+      expect(make(target, { STACK: "lab old" }).words[2]).toMatch(/^released\/cli\//);
     },
   );
 

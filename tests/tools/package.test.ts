@@ -52,6 +52,7 @@ describe("the modules of the package", () => {
       ...releasedFiles.map((file) => `released/${file}`),
       "config/model/network/destinations",
       "cli/main",
+      "released/cli/preview/main",
       "policies/index",
       "simulation/plugins/main",
       "lab/supervisor/main",

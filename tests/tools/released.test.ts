@@ -9,7 +9,10 @@ import type { TypeGraph } from "../support/typeBreaks";
 const read = (file: string): Buffer => readFileSync(path.join(root, file));
 const stat = (file: string) => statSync(path.join(root, file), { throwIfNoEntry: false });
 
-const modules = globSync("**/*.*", { cwd: path.join(root, "released") })
+/** These are started, and export nothing. */
+const scripts = ["{cli,lab}/*/main.ts", "cli/appBackups/restore.ts"];
+
+const modules = globSync("**/*.*", { cwd: path.join(root, "released"), exclude: scripts })
   .map((file) => file.replace(/\.ts$/, ""))
   .sort();
 
@@ -56,6 +59,15 @@ describe("tests/compatibility/guide.txt", () => {
     expect(named).toContain("config/base/kubernetes/object.ts");
     expect(named.filter((file) => !listed.includes(file) && !stat(`released/${file}`))).toEqual([]);
   });
+});
+
+it("each script in released/ starts by its former path", () => {
+  const files = globSync(scripts, { cwd: path.join(root, "released") });
+  const input = `const { moduleOf } = require("./tools/loader/typescript.js");
+    ${JSON.stringify(files)}.map((file) => require.resolve(moduleOf(process.cwd() + "/" + file))).join("\\n")`;
+  const found = String(execFileSync(process.execPath, ["-p"], { cwd: root, input }));
+  expect(files).toContain("cli/preview/main.ts");
+  expect(found.trim().split("\n")).toEqual(files.map((file) => path.join(root, "released", file)));
 });
 
 it("no new folder has the path of a released module", () => {

@@ -119,7 +119,7 @@ function compiled(file) {
   return code;
 }
 
-/** The file to load for a source file of hybrid. The package has its compiled form in lib/. */
+/** The file to load for a source file of hybrid. The package has its compiled form in lib/, or an alias in lib/released/. */
 function moduleOf(file) {
   const name = path.relative(root, file);
   if (!isPackage || name.startsWith("..") || !name.endsWith(".ts")) return file;
@@ -129,7 +129,10 @@ function moduleOf(file) {
         "Fix: for a Git URL, run 'npm ci --allow-git=root --ignore-scripts=false'. Otherwise install a tarball of 'npm pack --ignore-scripts=false'",
     );
   }
-  return path.join(root, "lib", name.replace(/\.ts$/, ".js"));
+  const compiledName = name.replace(/\.ts$/, ".js");
+  const own = path.join(root, "lib", compiledName);
+  const alias = path.join(root, "lib", "released", compiledName);
+  return !existsSync(own) && existsSync(alias) ? alias : own;
 }
 
 /** In a clone, the name `hybrid` means its sources, as in tsconfig.json. The owner's code then also runs with the package. */

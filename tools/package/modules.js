@@ -15,7 +15,7 @@ const filesIn = (folder) =>
 
 const talosSdk = "sdks/talos";
 
-/** The other aliases are for features, which only a clone can have. */
+/** The other aliases are scripts, or for features, which only a clone can have. */
 const isExported = (alias) => /^released\/(catalog|components|config)\//.test(alias);
 
 /** The modules that an owner can import. They and their imports get type declarations. */
@@ -26,10 +26,14 @@ const publicModules = () =>
     .map((file) => file.replace(/^\.\/lib\/(.+)\.js$/, "$1.ts"))
     .concat(filesIn("released").filter(isExported));
 
+/** The scripts of earlier releases, which run a command. */
+const isScript = (alias) => /^released\/cli\/\w+\/(main|restore)\.ts$/.test(alias);
+
 /** No import names these. */
 const entryPoints = () => [
   "cli/main.ts",
   "policies/index.ts",
+  ...filesIn("released").filter(isScript),
   ...filesIn("features").filter((file) =>
     /^features\/[^/]+\/(component|rules|doctor|command|purge|backup|loss|up|lab)\.ts$/.test(file),
   ),

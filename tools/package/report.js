@@ -14,9 +14,10 @@ const { typeGraph } = require("./typeGraph.js");
 
 const entries = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).exports);
 const isFile = (entry) => /^\.\/(catalog|components|config)\//.test(entry);
+const isScript = (file) => /^(cli|lab)\/\w+\/(main|restore)\.ts$/.test(file);
 const aliases = () =>
   readdirSync("released", { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".ts"))
+    .filter((file) => file.endsWith(".ts") && !isScript(file))
     .sort();
 const guideModules = () =>
   readFileSync("tests/compatibility/guide.txt", "utf8").match(/^\w.*/gm) ?? [];

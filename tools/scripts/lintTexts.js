@@ -8,7 +8,7 @@ const texts = globSync(
     "{README,CONTRIBUTING}.md",
     "*.yaml",
     "{docs,examples,policies}/**/*.{md,yml,yaml}",
-    "{cli,components,config,drills,features,lab,policies,simulation}/**/*.ts",
+    "{cli,components,config,drills,features,lab,policies,released,simulation}/**/*.ts",
   ],
   { exclude },
 );

@@ -1,0 +1,2 @@
+// The manuals of earlier releases name this path.
+import "../../../drills/nodes/talos/main";
