@@ -74,7 +74,7 @@ export const certManager = {
       ],
     },
     {
-      ...component("webhook", 2, [10_250, 6080, 9402], [10, 32, 96]),
+      ...component("webhook", 2, [10250, 6080, 9402], [10, 32, 96]),
       hostNetwork: "webhook.hostNetwork",
     },
     {

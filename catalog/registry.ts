@@ -10,10 +10,10 @@ const cacheDirectory = "/var/cache/registry";
 
 /** Kubernetes assigns node ports below 30086 only when all others are taken. */
 export const registryCaches = [
-  { upstream: "docker.io", url: "https://registry-1.docker.io", port: 30_051 },
-  { upstream: "ghcr.io", url: "https://ghcr.io", port: 30_052 },
-  { upstream: "quay.io", url: "https://quay.io", port: 30_053 },
-  { upstream: "registry.k8s.io", url: "https://registry.k8s.io", port: 30_054 },
+  { upstream: "docker.io", url: "https://registry-1.docker.io", port: 30051 },
+  { upstream: "ghcr.io", url: "https://ghcr.io", port: 30052 },
+  { upstream: "quay.io", url: "https://quay.io", port: 30053 },
+  { upstream: "registry.k8s.io", url: "https://registry.k8s.io", port: 30054 },
 ].map((cache) => ({ ...cache, name: cache.upstream.replaceAll(".", "-") }));
 
 /** The only user, and the keys of its secrets. The program creates them; no key of an owner has a dot. */

@@ -16,7 +16,7 @@ function entriesOf(workload: ChartWorkload): readonly Entry[] {
   return [
     [replicas?.path, "count"],
     ...containers.map(({ resources }): Entry => [resources, "resources"]),
-    ...[...enabledBy, replicas?.enabledBy].map((one): Entry => [one?.path, "boolean"]),
+    ...[...enabledBy, replicas?.enabledBy].map((toggle): Entry => [toggle?.path, "boolean"]),
     ...others.map((path): Entry => [path, "other"]),
   ];
 }

@@ -56,7 +56,7 @@ export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonl
         given.filter(([key, json]) => sections.get(key) !== json).length +
         Number(isWhole && sections.size !== given.length),
     }))
-    .toSorted((one, other) => one.changes - other.changes);
+    .toSorted((left, right) => left.changes - right.changes);
   if (nearest ? nearest.changes === 0 : !isWhole) return [];
   const settings = (isWhole ? copy : { ...nearest?.settings, ...copy }) as Settings;
   const written = [...sectionsOf(settings)].flatMap(([key, json]) =>
@@ -69,12 +69,12 @@ export function copyProblems(copy: Partial<Settings>, isWhole: boolean): readonl
     const found = withTolerance(
       problems
         .filter(({ isWarning, path }) => !isWarning || isChanged(String(parsePath(path)[0])))
-        .map((one) => ({ deployedAs: deployedWith(settings, one.path), ...one })),
+        .map((problem) => ({ deployedAs: deployedWith(settings, problem.path), ...problem })),
       toleranceOfRun(exportedResources),
     );
-    for (const one of found.filter(({ isWarning }) => isWarning)) {
-      const fix = fixInCode(remedyOf(one), (path) => `settings.${path}`);
-      void warn(`settings.${one.path}: ${one.message}. Fix: ${fix}`);
+    for (const problem of found.filter(({ isWarning }) => isWarning)) {
+      const fix = fixInCode(remedyOf(problem), (path) => `settings.${path}`);
+      void warn(`settings.${problem.path}: ${problem.message}. Fix: ${fix}`);
     }
     return found.filter(isError);
   };

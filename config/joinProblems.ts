@@ -34,14 +34,14 @@ export function joinProblems(
   const visible = all.filter(isError);
   const errors = file === undefined ? visible : withRenamedKeys(visible, stack, file);
   // A second fix for a removed entry would change the entry after it.
-  const removals = new Map(errors.toReversed().map((one) => [removedEntry(one), one]));
-  const isRemoved = (one: Problem): boolean =>
-    [...one.path.matchAll(/\]/g)].some(
-      ({ index }) => (removals.get(one.path.slice(0, index + 1)) ?? one) !== one,
+  const removals = new Map(errors.toReversed().map((problem) => [removedEntry(problem), problem]));
+  const isRemoved = (problem: Problem): boolean =>
+    [...problem.path.matchAll(/\]/g)].some(
+      ({ index }) => (removals.get(problem.path.slice(0, index + 1)) ?? problem) !== problem,
     );
   return errors.filter(
-    (one) =>
-      one.line !== undefined ||
-      !(isRemoved(one) || errors.some((other) => followsFrom(one, other))),
+    (problem) =>
+      problem.line !== undefined ||
+      !(isRemoved(problem) || errors.some((other) => followsFrom(problem, other))),
   );
 }

@@ -190,7 +190,7 @@ function readConfig(
   const found = [
     // The state gives the better fix for a version.
     ...warnings.filter(
-      ({ path }) => !path.endsWith(".version") || !ofState.some((one) => one.path === path),
+      ({ path }) => !path.endsWith(".version") || !ofState.some((problem) => problem.path === path),
     ),
     ...ofState,
     ...(file === undefined ? [] : encryptionWarnings(file)),

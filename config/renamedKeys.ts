@@ -19,7 +19,7 @@ function renamedText(errors: readonly Problem[], file: ParsedStackFile): string 
     }),
   );
   return [...names]
-    .sort(([[one]], [[other]]) => other - one)
+    .sort(([[left]], [[right]]) => right - left)
     .reduce(
       (text, [[start, end], name]) => text.slice(0, start) + name + text.slice(end),
       file.text,
@@ -30,7 +30,8 @@ function renamedText(errors: readonly Problem[], file: ParsedStackFile): string 
 function errorsOf(file: ParsedStackFile): readonly Problem[] {
   const encrypted = encryptedPaths(file).map((path) => `${z.core.toDotPath(path)}.`);
   return [...file.problems, ...validate(file.sections, file.features).problems].filter(
-    ({ path, isWarning }) => !isWarning && !encrypted.some((one) => `${path}.`.startsWith(one)),
+    ({ path, isWarning }) =>
+      !isWarning && !encrypted.some((prefix) => `${path}.`.startsWith(prefix)),
   );
 }
 
@@ -52,13 +53,13 @@ export function withRenamedKeys(
   const renamed = parseStackFile(text, file.features);
   const [before, after] = [errorsOf(file), errorsOf(renamed)];
   const kept = errors.filter(
-    (one) => one.rename !== undefined || !has(before, one) || has(after, one),
+    (problem) => problem.rename !== undefined || !has(before, problem) || has(after, problem),
   );
   const added = after
-    .filter((one) => !has(before, one) && !has(errors, one))
-    .map((one) => {
-      const edit = printedEdit(one, stack, renamed);
-      return edit === undefined ? one : { ...one, ...textFix(edit) };
+    .filter((problem) => !has(before, problem) && !has(errors, problem))
+    .map((problem) => {
+      const edit = printedEdit(problem, stack, renamed);
+      return edit === undefined ? problem : { ...problem, ...textFix(edit) };
     });
   return withRenamedKeys([...kept, ...added], stack, renamed, round + 1);
 }

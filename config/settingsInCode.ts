@@ -114,7 +114,9 @@ export function validatedSettings(given: ClusterSettings | Settings): Settings {
   const { sections, locate } = withFilesBeside(".", written);
   const name = valueAt(written, "cluster", "name");
   const resourcesOfCluster = (): unknown =>
-    exportedResources()?.filter((one) => valueAt(one, "inputs", "cluster", "name") === name);
+    exportedResources()?.filter(
+      (resource) => valueAt(resource, "inputs", "cluster", "name") === name,
+    );
   sections["cluster"] = withDeployedVersions(sections["cluster"], stack, resourcesOfCluster, warn);
   const tolerates = toleranceOfRun(exportedResources);
   const { settings, problems, warnings } = validate(sections, undefined, undefined, tolerates);

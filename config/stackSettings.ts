@@ -55,7 +55,9 @@ export function parseSettings(
       (problem) => encrypted.find((path) => `${problem.path}.`.startsWith(`${path}.`)) ?? problem,
     ),
   );
-  const found = [...causes].map((one) => (typeof one === "string" ? notDecrypted(one) : one));
+  const found = [...causes].map((cause) =>
+    typeof cause === "string" ? notDecrypted(cause) : cause,
+  );
   const errors = joinProblems(locate([...found, ...warnings]), { stack, file }, warn);
   if (settings === undefined || errors.length > 0) throw new ConfigError(errors, stack, file);
   return settings;

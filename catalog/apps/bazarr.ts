@@ -17,7 +17,7 @@ auth["type"] = ${hasProxy ? "None" : 'auth.get("type") or "form"'}
 if not auth.get("password"):
     auth.update(username="admin", password=hashlib.md5(os.environ["ADMIN_PASSWORD"].encode()).hexdigest())
 settings.setdefault("analytics", {"enabled": False})
-for use, host, port, key in ${JSON.stringify(managers.map((one) => [one.use, one.host, one.port, one.keyVariable]))}:
+for use, host, port, key in ${JSON.stringify(managers.map((manager) => [manager.use, manager.host, manager.port, manager.keyVariable]))}:
     manager = settings.setdefault(use, {})
     if not manager.get("apikey"):
         manager.update(ip=host, port=port, apikey=os.environ[key])

@@ -21,7 +21,7 @@ runner.token_expires_at = nil
 runner.save!
 ' || echo 'runner: GitLab did not register it, for the reason above. Fix: restart GitLab' >&2`;
 
-const registry = { path: "/v2", port: 5_000 } as const;
+const registry = { path: "/v2", port: 5000 } as const;
 
 const hasRegistry = ({ own }: EntryFacts): boolean => own["registry"] === true;
 

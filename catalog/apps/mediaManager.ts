@@ -101,7 +101,7 @@ export const mediaManager: ReadyMade = {
             CLIENT_SECRET: "$(OIDC_CLIENT_SECRET)",
             CONFIGURATION_ENDPOINT: "$(OIDC_DISCOVERY_URL)",
           })),
-        ...Object.fromEntries(services.flatMap((one) => Object.entries(connection(one)))),
+        ...Object.fromEntries(services.flatMap((service) => Object.entries(connection(service)))),
       },
       secrets: {
         MEDIAMANAGER_AUTH__TOKEN_SECRET: { generate: 64 },

@@ -14,7 +14,7 @@ export const prowlarr: ReadyMade = {
   ...servarrLogin,
   settings: (facts) => {
     const synced = mediaSiblings(facts, "radarr", "sonarr");
-    const lines = synced.map((one) => syncedApplication(facts.name, one));
+    const lines = synced.map((manager) => syncedApplication(facts.name, manager));
     return {
       image: "ghcr.io/home-operations/prowlarr:2.6.1.5509",
       ...servarrSettings("prowlarr", facts, synced, lines),

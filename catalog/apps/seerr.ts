@@ -33,7 +33,7 @@ if (mediaServerType === 4) {
 if (!initialized) await seerr("settings/initialize", {});`);
 
 const connect = (managers: readonly MediaAddress[]): string =>
-  inNode(`for (const [use, hostname, port, variable] of ${JSON.stringify(managers.map((one) => [one.use, one.host, one.port, one.keyVariable]))}) {
+  inNode(`for (const [use, hostname, port, variable] of ${JSON.stringify(managers.map((manager) => [manager.use, manager.host, manager.port, manager.keyVariable]))}) {
   if ((await seerr("settings/" + use)).length > 0) continue;
   const apiKey = env[variable];
   const ask = (path) => call("http://" + hostname + ":" + port + "/api/v3/" + path, apiKey);

@@ -22,7 +22,7 @@ export const syncthing: ReadyMade = {
     port: 8384,
     // Devices authenticate each other by their keys. Without these ports, they connect through public relays.
     ports: ["tcp", "udp"].map((protocol) => ({
-      port: 22_000,
+      port: 22000,
       protocol,
       publish: hostname !== undefined || hasLanAddress,
     })),

@@ -29,7 +29,8 @@ const longestMonth = (months: readonly number[]): number =>
 function numbersIn(text: string, { first, last, names }: Field): readonly number[] | undefined {
   const numberOf = (part: string): number => {
     const index = (names as readonly string[]).indexOf(part.toLowerCase());
-    return index >= 0 ? first + index : /^\d+$/.test(part) ? Number(part) : Number.NaN;
+    if (index >= 0) return first + index;
+    return /^\d+$/.test(part) ? Number(part) : Number.NaN;
   };
   const selected: number[] = [];
   for (const part of text.split(",")) {
@@ -85,7 +86,9 @@ export function nextDays([
   weekday = "*",
 ]: readonly string[]): readonly string[] {
   const next = (text: string, field: Field, last: number): string => {
-    const days = numbersIn(text, field)?.map((one) => (one < last ? one + 1 : field.first));
+    const days = numbersIn(text, field)?.map((number) =>
+      number < last ? number + 1 : field.first,
+    );
     return /^[*?]$/.test(text) ? text : [...new Set(days)].join();
   };
   return [next(day, fields[2], 28), month, next(weekday, fields[4], 6)];

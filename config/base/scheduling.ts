@@ -103,6 +103,6 @@ export function toleratedNodes<Node extends SchedulerNode>(
   const bypass = valueAt(podSpec, "nodeName") ? [{ operator: "Exists", effect: "NoSchedule" }] : [];
   const tolerations = [...listAt(podSpec, "tolerations"), ...bypass];
   return nodes.filter(({ taints = [] }) =>
-    taints.every((taint) => tolerations.some((one) => tolerates(one, taint))),
+    taints.every((taint) => tolerations.some((toleration) => tolerates(toleration, taint))),
   );
 }

@@ -39,10 +39,12 @@ export function checkSections(
 ): CheckedSections {
   const ofTypes = unknownServerTypes(valid, input);
   const ofSchema = schemaProblems(withRequestedSections(input, features), features)
-    .filter(({ path }) => !ofVendors.some((one) => one.path === path))
+    .filter(({ path }) => !ofVendors.some((problem) => problem.path === path))
     .concat(ofVendors)
-    .map((one) => ofTypes.find(({ path }) => path === one.path) ?? one);
-  const own = enabled.map((one) => withTolerance(ownProblems(one, valid, enabled), tolerates));
+    .map((problem) => ofTypes.find(({ path }) => path === problem.path) ?? problem);
+  const own = enabled.map((feature) =>
+    withTolerance(ownProblems(feature, valid, enabled), tolerates),
+  );
   return {
     ofSchema,
     ofFeatures: [...missingNeeds(enabled, features), ...own.flat()],
@@ -59,22 +61,23 @@ export function checkSettings(
 ): readonly Problem[] {
   // The checks see an invalid GPU as missing.
   const isOfInvalidGpu = ({ path }: Problem): boolean =>
-    path === "inference.hostname" && ofSchema.some((one) => /^nodes\[\d+]\.gpu$/.test(one.path));
+    path === "inference.hostname" &&
+    ofSchema.some((problem) => /^nodes\[\d+]\.gpu$/.test(problem.path));
   const found = [
     ...ofSchema,
-    ...checks.flatMap((check) => check(settings)).filter((one) => !isOfInvalidGpu(one)),
+    ...checks.flatMap((check) => check(settings)).filter((problem) => !isOfInvalidGpu(problem)),
     ...featureHelmValues(settings, enabled, features),
     ...(enabled.some(({ feature }) => feature.scrapesApps) ? [] : unreadMetrics(settings)),
     // An invalid value is not missing.
     ...modelProviderProblems(
       settings,
       enabled.some(({ key }) => key === "login"),
-    ).filter(({ path }) => !ofSchema.some((one) => one.path === path)),
+    ).filter(({ path }) => !ofSchema.some((problem) => problem.path === path)),
     ...ofFeatures,
   ];
   const ofPlans = settings.features?.flatMap(({ plan }) => plan.warnings ?? []) ?? [];
   return [
     ...withTolerance(found, tolerates),
-    ...ofPlans.map((one): Problem => ({ ...one, isWarning: true })),
+    ...ofPlans.map((problem): Problem => ({ ...problem, isWarning: true })),
   ];
 }

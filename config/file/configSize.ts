@@ -26,8 +26,8 @@ function placeholder(secret: unknown): string {
 
 /** JSON as Go writes it. */
 const goJson = (value: unknown): string =>
-  JSON.stringify(value, (_, one: unknown) =>
-    isEncrypted(one) ? placeholder(one) : one,
+  JSON.stringify(value, (_, part: unknown) =>
+    isEncrypted(part) ? placeholder(part) : part,
   ).replaceAll(
     /[<>&\u2028\u2029]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
@@ -61,7 +61,7 @@ function largeParts(value: unknown, path: Path): readonly Part[] {
   const isOpaque = isEncrypted(value) || holdsAppSecrets([shortKey(String(key)), ...below]);
   if (typeof value !== "object" || value === null || isOpaque) return [{ path, bytes }];
   const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
-  const parts = entries.flatMap(([name, one]) => largeParts(one, [...path, name]));
+  const parts = entries.flatMap(([name, part]) => largeParts(part, [...path, name]));
   const covered = parts.reduce((sum, part) => sum + part.bytes, 0);
   const isSpecific = covered > bytes / 2 && (parts.length <= namedKeys || path.length === 1);
   return isSpecific ? parts : [{ path, bytes }];
@@ -75,7 +75,7 @@ export const labelOf = ([key = "", ...below]: Path): string =>
 export function largestKeys(config: Entries, lineOf: (path: Path) => number | undefined): string {
   const parts = Object.entries(config).flatMap(([key, value]) => largeParts(value, [key]));
   const largest = parts
-    .sort((one, other) => other.bytes - one.bytes)
+    .sort((left, right) => right.bytes - left.bytes)
     .slice(0, namedKeys)
     .map(
       ({ path, bytes }) => `${labelOf(path)} (${formatCount(bytes)} bytes, line ${lineOf(path)})`,

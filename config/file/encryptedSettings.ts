@@ -94,7 +94,7 @@ export function decryptSettings(
     }),
   );
   return [...values]
-    .sort(([[one]], [[other]]) => other - one)
+    .sort(([[left]], [[right]]) => right - left)
     .reduce((result, [[start, end], value]) => {
       const lineEnds = result.slice(start, end).replaceAll(/[^\n]/g, "");
       return result.slice(0, start) + JSON.stringify(value) + lineEnds + result.slice(end);

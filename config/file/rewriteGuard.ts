@@ -20,7 +20,7 @@ export function refuseMisreadValues(
   const has = (key: string): boolean => file.yaml.nodeAt([key]) !== undefined;
   if (has("encryptionsalt") && !has("secretsprovider")) return;
   const misread = file.problems.filter(({ isMisread }) => isMisread);
-  for (const one of misread) if (one.isWarning) warn(formatProblem(one, stack, file));
+  for (const problem of misread) if (problem.isWarning) warn(formatProblem(problem, stack, file));
   const errors = misread.filter(({ isWarning }) => !isWarning);
   if (errors.length > 0) throw new StackFileError(new ConfigError(errors, stack, file).message);
 }

@@ -133,7 +133,9 @@ function mergeError(document: Document, { key, value }: Pair): string | undefine
   const resolved = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
   const sources = isSeq(value) ? value.items : [value];
   // An alias without an anchor has its own error.
-  const wrong = sources.find((one) => resolved(one) !== undefined && !isMap(resolved(one)));
+  const wrong = sources.find(
+    (source) => resolved(source) !== undefined && !isMap(resolved(source)),
+  );
   if (wrong === undefined) return undefined;
   const name = isScalar(wrong) ? /^&?([\w-]+)$/.exec(wrong.source ?? "")?.[1] : undefined;
   return name === undefined

@@ -49,7 +49,8 @@ function parseTtl(text = ""): number | undefined {
   );
 }
 
-const isRecordType = (type: string): type is RecordType => recordTypes.some((one) => one === type);
+const isRecordType = (type: string): type is RecordType =>
+  recordTypes.some((known) => known === type);
 
 /** Reads the entries of one zone file in their order. */
 class ZoneReader {
@@ -92,7 +93,7 @@ class ZoneReader {
 
   /** Reports each warning for its first line only. */
   #warn(message: string, fix: string): void {
-    if (this.problems.some((one) => one.message === message)) return;
+    if (this.problems.some((problem) => problem.message === message)) return;
     this.problems.push({ line: this.#line, message, fix, isWarning: true });
   }
 
@@ -197,13 +198,13 @@ class ZoneReader {
       return undefined;
     }
     if (data.length > 1 && data.some(({ isQuoted }) => !isQuoted)) {
-      const words = data.map((one) => one.text).join(" ");
+      const words = data.map((field) => field.text).join(" ");
       const message = `expected a text in double quotes, got ${formatValue(words)}, whose spaces DNS would drop`;
       this.#reject(message, "put the whole text in double quotes");
       return undefined;
     }
     // Readers of SPF, DKIM and DMARC join the strings too, and a full string continues in the next.
-    const isSplit = data.slice(0, -1).some((one) => one.text.length < 255);
+    const isSplit = data.slice(0, -1).some((field) => field.text.length < 255);
     if (isSplit && !/^(v=(spf|DKIM|DMARC)1|[kp]=)/i.test(text)) {
       const message = `got ${data.length} strings, which are served as the one text ${formatValue(text)}`;
       this.#warn(message, "write one string, or a record for each");
@@ -246,6 +247,8 @@ export function parseZoneFile(text: string, zone: string): ZoneFile {
   for (const entry of entries) reader.read(entry);
   const namingLines = entries
     .filter(({ fields }) => !fields[0]?.text.startsWith("$"))
-    .flatMap((one, index, all) => (!one.isIndented && all[index + 1]?.isIndented ? one.line : []));
+    .flatMap((entry, index, all) =>
+      !entry.isIndented && all[index + 1]?.isIndented ? entry.line : [],
+    );
   return { records: [...reader.records.values()], problems: reader.problems, namingLines };
 }

@@ -36,7 +36,7 @@ interface Origin {
 
 function originOf(path: string, sources: readonly ZoneSource[]): Origin | undefined {
   const [, zone, index, key, value = "0"] = ownPath.exec(path) ?? [];
-  const source = sources.find((one) => one.zone === Number(zone));
+  const source = sources.find((zoneFile) => zoneFile.zone === Number(zone));
   const record = source?.records[Number(index) - source.offset];
   if (source === undefined || record === undefined) return undefined;
   const line = record.lines[Number(value)];
@@ -47,7 +47,7 @@ function originOf(path: string, sources: readonly ZoneSource[]): Origin | undefi
 function editOf(remedy: Remedy, { source, record, line, key, isNew }: Origin): string {
   if (key === "ttlSeconds") return "write a TTL within these limits";
   const lines = key === undefined ? record.lines : [line];
-  const heir = lines.some((one) => source.namingLines?.includes(one))
+  const heir = lines.some((recordLine) => source.namingLines?.includes(recordLine))
     ? "; first copy its name to the indented records below it"
     : "";
   if (remedy.kind === "edit") return remedy.edit + heir;
@@ -68,7 +68,7 @@ function problemsOf({ zone, file }: ZoneSource, found: readonly ZoneFileProblem[
   const errors = found.filter(({ isWarning }) => !isWarning);
   const shown = (some: readonly ZoneFileProblem[]): Problem[] =>
     some
-      .toSorted((one, other) => one.line - other.line)
+      .toSorted((left, right) => left.line - right.line)
       .slice(0, maximumProblems)
       .map(({ line, message, fix, isWarning }) => ({
         path,

@@ -20,6 +20,6 @@ export const withoutDecrypted = (text: string): string =>
   values.size === 0
     ? text
     : masked(text, secretMask, {
-        anywhere: [...values].filter((one) => one.length > 3),
+        anywhere: [...values].filter((value) => value.length > 3),
         quoted: [...values],
       });

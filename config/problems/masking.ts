@@ -15,10 +15,10 @@ interface Hidden {
 export function masked(text: string, mask: string, { anywhere, quoted = [] }: Hidden): string {
   const anyOf = (values: readonly string[]): string => {
     const patterns = values
-      .flatMap((one) => [one, JSON.stringify(one).slice(1, -1)])
-      .filter((one) => /[\p{L}\d]/u.test(one) && text.includes(one))
-      .toSorted((one, other) => other.length - one.length)
-      .map((one) => one.replaceAll(/\W/g, "\\$&"));
+      .flatMap((form) => [form, JSON.stringify(form).slice(1, -1)])
+      .filter((form) => /[\p{L}\d]/u.test(form) && text.includes(form))
+      .toSorted((left, right) => right.length - left.length)
+      .map((form) => form.replaceAll(/\W/g, "\\$&"));
     return `(?<![a-zA-Z0-9])(?:${patterns.join("|") || "(?!)"})(?![a-zA-Z0-9])`;
   };
   const value = anyOf(quoted);

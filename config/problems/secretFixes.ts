@@ -21,7 +21,7 @@ const commandsOf = <Key extends string>(keys: readonly Key[]): Readonly<Record<K
   Object.fromEntries(
     coreSecrets
       .filter(({ key }) => keys.includes(key as Key))
-      .map((one) => [one.key, secretCommand(one)]),
+      .map((secret) => [secret.key, secretCommand(secret)]),
   ) as Record<Key, string>;
 
 export const secretCommands = commandsOf(secretKeys);

@@ -32,7 +32,7 @@ const variableName = z
 const configKey = z
   .string()
   .regex(/^[A-Za-z][A-Za-z0-9_-]{0,62}$/, "a configuration key such as 'smtpPassword'");
-const port = z.int().min(1).max(65_535);
+const port = z.int().min(1).max(65535);
 const userId = spelt(
   z.int().min(0).max(65_535),
   texts(/^(0|[1-9]\d*):\1$/, (text) => Number.parseInt(text)),

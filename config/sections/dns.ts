@@ -138,7 +138,7 @@ const provider = z.discriminatedUnion("name", [
     zones: providerZones,
     ownerId: providerOwner,
     server: addressOrName.describe("Primary name server of the zones."),
-    port: z.int().min(1).max(65_535).default(53).describe("Its TCP port."),
+    port: z.int().min(1).max(65535).default(53).describe("Its TCP port."),
     keyName: spelt(
       z.string().regex(/^[a-z0-9_][a-z0-9_-]*(\.[a-z0-9_-]+)*$/, "a key name such as 'hybrid'"),
       hostNames,

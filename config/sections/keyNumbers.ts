@@ -26,7 +26,7 @@ export const unusedNumberWarnings = (
     .map((id) => {
       const meant = nearest(
         id.slice(0, 200).replace(/^apps?:/, "app/"),
-        used.filter((one) => numbers?.[one] === undefined),
+        used.filter((usedId) => numbers?.[usedId] === undefined),
       );
       const fix =
         meant === undefined

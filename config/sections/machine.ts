@@ -76,5 +76,5 @@ export const diskSelector = ({
   wwid === undefined ? ["serial", serial] : ["wwid", wwid];
 
 /** `wwid eui.0001`, for messages and comparisons. */
-export const diskName = (one: Pick<DiskSettings, "wwid" | "serial">): string =>
-  diskSelector(one).join(" ");
+export const diskName = (selected: Pick<DiskSettings, "wwid" | "serial">): string =>
+  diskSelector(selected).join(" ");

@@ -12,7 +12,7 @@ export const defaultStorageEuros = 2;
 const openPort = z.string().refine((text) => {
   const [, first, last = first, source] =
     /^(\d+)(?:-(\d+))?\/(?:tcp|udp)(?: from (\S+))?$/.exec(text) ?? [];
-  const isRange = Number(first) >= 1 && Number(first) <= Number(last) && Number(last) <= 65_535;
+  const isRange = Number(first) >= 1 && Number(first) <= Number(last) && Number(last) <= 65535;
   return isRange && (source === undefined || anyCidr.safeParse(source).success);
 }, "a port such as '25/tcp' or '22/tcp from 203.0.113.7/32'");
 

@@ -154,7 +154,7 @@ const network = z.strictObject({
     .array(
       z.strictObject({
         protocol: z.enum(["tcp", "udp"]).describe("Transport protocol."),
-        port: z.int().min(1).max(65_535).describe("Port number."),
+        port: z.int().min(1).max(65535).describe("Port number."),
         description: z
           .string()
           .min(1)

@@ -7,7 +7,7 @@ export const smtpSchema = z.strictObject({
   port: z
     .int()
     .min(1)
-    .max(65_535)
+    .max(65535)
     .default(587)
     .describe("Its port. Hetzner blocks 25 and 465 for new accounts."),
   security: z

@@ -26,7 +26,7 @@ export interface StackSchema {
 
 /** @throws Error if two features, or a feature and the core, use the same key */
 function refuseDuplicates(what: string, keys: readonly string[]): void {
-  const key = keys.find((one, index) => keys.indexOf(one) !== index);
+  const key = keys.find((candidate, index) => keys.indexOf(candidate) !== index);
   if (key === undefined) return;
   throw new Error(
     `features/index.ts: expected each ${what} once, got "${key}" twice. Fix: rename it in its feature`,
@@ -35,16 +35,16 @@ function refuseDuplicates(what: string, keys: readonly string[]): void {
 
 function compose(features: Features): StackSchema {
   const list = Object.values(features);
-  const secrets = [...coreSecrets, ...list.flatMap((one) => one.secrets ?? [])];
+  const secrets = [...coreSecrets, ...list.flatMap((feature) => feature.secrets ?? [])];
   const secretKeys = secrets.map(({ key }) => key);
   const ownKeys = [...Object.keys(settingsSchema.shape), ...Object.keys(features), ...secretKeys];
-  const appKeys = list.flatMap((one) => Object.entries(one.appKeys ?? {}));
+  const appKeys = list.flatMap((feature) => Object.entries(feature.appKeys ?? {}));
   refuseDuplicates("key of the stack file", ownKeys);
   refuseDuplicates("key of an application", [
     ...Object.keys(appSchema.shape),
     ...appKeys.map(([key]) => key),
   ]);
-  const allCharts = [...Object.values(charts), ...list.flatMap((one) => one.charts)];
+  const allCharts = [...Object.values(charts), ...list.flatMap((feature) => feature.charts)];
   const core = settingsSchema.extend({
     helmValues: helmValuesSchema([...new Set(allCharts.map(({ name }) => name))]),
     // The type of an application has the keys of the core only.
@@ -55,7 +55,7 @@ function compose(features: Features): StackSchema {
   const own = Object.entries(features).map(
     ([key, { schema }]) => [key, schema.optional()] as const,
   );
-  const rules = list.flatMap((one) => Object.entries(one.changes ?? {}));
+  const rules = list.flatMap((feature) => Object.entries(feature.changes ?? {}));
   const sections = core.extend(Object.fromEntries(own));
   return {
     core,

@@ -41,7 +41,9 @@ export const exportedResources = (): readonly JsonObject[] | undefined => export
 
 /** The engine returns no options of resources, so this asks the CLI. If that fails, the result is empty. */
 const urnsWith = (option: "protect" | "retainOnDelete"): ReadonlySet<string> =>
-  new Set(exportedResources()?.flatMap((one) => (one[option] ? [textAt(one, "urn")] : [])));
+  new Set(
+    exportedResources()?.flatMap((resource) => (resource[option] ? [textAt(resource, "urn")] : [])),
+  );
 
 /** URNs of the protected resources in the state of this stack. The engine also enforces each protection itself. */
 export const protectedUrns = (): ReadonlySet<string> => urnsWith("protect");

@@ -17,7 +17,9 @@ const includingKeys = [
 ];
 
 function kustomizationIn(directory: string): Manifest {
-  const file = fileNames.map((name) => path.join(directory, name)).find((one) => existsSync(one));
+  const file = fileNames
+    .map((name) => path.join(directory, name))
+    .find((candidate) => existsSync(candidate));
   return file === undefined ? {} : (manifestsIn(readFileSync(file, "utf8"))[0] ?? {});
 }
 

@@ -23,7 +23,7 @@ function limitsOf(settings: PartialSettings, site: Site): readonly number[] {
     .map(({ node }) => {
       const label = patchesFor(node, settings.talosPatches)
         .map((patch) => valueAt(patch, "machine", "nodeLabels", attachmentsLabel))
-        .findLast((one) => one !== undefined);
+        .findLast((patched) => patched !== undefined);
       return attachmentLimit(site, label);
     });
 }

@@ -56,7 +56,7 @@ function containerProblems(
   }
   for (const { written, source } of mountsOf(app, container)) {
     if (source !== undefined) continue;
-    const known = pathsOf(app).map((one) => one.path);
+    const known = pathsOf(app).map((mount) => mount.path);
     refuse(
       "mounts",
       `expected a path of 'volumes', 'shared', 'scratch', 'files', 'templates' or 'secretFiles', got ${formatValue(written)}`,

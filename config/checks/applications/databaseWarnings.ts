@@ -80,8 +80,8 @@ export const databaseBackups: Check = (settings) =>
     .flatMap(({ path, app }) =>
       [
         ...serverFindings(app),
-        ...containersOf(app).flatMap((one) =>
-          isSetupStep(one) ? [] : containerFindings(app, one),
+        ...containersOf(app).flatMap((container) =>
+          isSetupStep(container) ? [] : containerFindings(app, container),
         ),
       ]
         .filter(([key], index, all) => all.findIndex(([other]) => other === key) === index)

@@ -56,8 +56,8 @@ const deviceIn = new Map([
 
 function deviceProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   const directory = app.devices
-    ?.map((one) => one.replace(/\/+$/, ""))
-    .find((one) => deviceIn.has(one));
+    ?.map((device) => device.replace(/\/+$/, ""))
+    .find((device) => deviceIn.has(device));
   if (directory !== undefined) {
     const message = `expected devices, got the directory ${formatValue(directory)}; the pod would not start`;
     const edit =

@@ -58,14 +58,24 @@ function obstacle(mount: Mount, all: readonly Mount[]): string | undefined {
   // runc allows only the files that LXCFS replaces.
   if (target === "/proc" || (!isFile(mount) && target.startsWith("/proc/")))
     return "which belongs to the kernel";
-  const files = [...runtimeFiles, ...all.filter(isFile).map((one) => one.target)];
-  const file = files.find((one) => target.startsWith(`${one}/`));
+  const files = [...runtimeFiles, ...all.filter(isFile).map((fileMount) => fileMount.target)];
+  const file = files.find((filePath) => target.startsWith(`${filePath}/`));
   if (file !== undefined) return `which is below the file ${file}`;
   if (!isFile(mount)) return runtimeFiles.includes(target) ? "which is a file" : undefined;
   // The rules for a key of a ConfigMap.
   if (/^\.(\.|$)/.test(fileKey(written)))
     return "which starts with a name that Kubernetes reserves";
   return fileKey(written).length > 253 ? "which has too many directories" : undefined;
+}
+
+function editForSamePath(mount: Mount, earlier: Mount): string {
+  if (isFile(mount) && !isFile(earlier)) {
+    return `give the file a path in that directory, such as ${mount.target}/config,`;
+  }
+  if (mount.key === "shared" && earlier.key === "volumes") {
+    return `choose another path, or remove ${earlier.written} from 'volumes'`;
+  }
+  return "choose another path";
 }
 
 /** @param at the key of the messages. Default: that of each mount */
@@ -79,15 +89,7 @@ function mountProblems(path: string, mounts: readonly Mount[], at?: string): rea
     );
   return [
     ...duplicates(mounts, ({ target }) => target).map(([mount, earlier]) =>
-      refuse(
-        mount,
-        `which is also ${nouns[earlier.key]}`,
-        isFile(mount) && !isFile(earlier)
-          ? `give the file a path in that directory, such as ${mount.target}/config,`
-          : mount.key === "shared" && earlier.key === "volumes"
-            ? `choose another path, or remove ${earlier.written} from 'volumes'`
-            : "choose another path",
-      ),
+      refuse(mount, `which is also ${nouns[earlier.key]}`, editForSamePath(mount, earlier)),
     ),
     ...mounts.flatMap((mount) => {
       const reason = obstacle(mount, mounts);

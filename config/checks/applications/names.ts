@@ -25,8 +25,8 @@ function namesInPod({ path, app }: AppEntry<App>): readonly Problem[] {
     secretFiles: Object.keys(app.secretFiles ?? {}),
   };
   const sameName = (key: keyof typeof paths, nameOf: (path: string) => string) =>
-    duplicates(paths[key], nameOf).map(([one, earlier]) => {
-      const message = `expected paths with different names, got ${formatValue(earlier)} and ${formatValue(one)}, which are both named ${formatValue(nameOf(one))}`;
+    duplicates(paths[key], nameOf).map(([later, earlier]) => {
+      const message = `expected paths with different names, got ${formatValue(earlier)} and ${formatValue(later)}, which are both named ${formatValue(nameOf(later))}`;
       return appProblem(path, key, message, "change the path that is new");
     });
   const unusable = paths.volumes.flatMap((volume) => {
@@ -127,7 +127,7 @@ export const appNames: Check = (settings) => {
     })),
   );
   const shared = duplicates(resources, ({ resource }) => resource)
-    .filter(([one, earlier]) => one.app.name !== earlier.app.name)
+    .filter(([later, earlier]) => later.app.name !== earlier.app.name)
     .map(([{ path, app, resource }, earlier]) => {
       const message = `expected another name, got ${formatValue(app.name)}; hybrid:${earlier.path} has the ${resource} too`;
       return appProblem(path, "name", message, "rename the application that is new");

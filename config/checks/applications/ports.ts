@@ -27,13 +27,14 @@ import { clusterServiceOn } from "../network/publishedPorts";
 function repeatedPorts({ path, app }: AppEntry<App>): readonly Problem[] {
   const http = app.port === undefined ? [] : [...new Set([`${app.port}/tcp`, "80/tcp"])];
   const web = webItemOf(app.port, app.ports);
-  const seen = new Set(web !== undefined ? http : app.port === undefined ? [] : ["80/tcp"]);
-  return portsOf({ ports: app.ports?.filter((one) => one !== web) }).flatMap((range) => {
+  const ofService = app.port === undefined ? [] : ["80/tcp"];
+  const seen = new Set(web === undefined ? ofService : http);
+  return portsOf({ ports: app.ports?.filter((item) => item !== web) }).flatMap((range) => {
     const ports = eachPort(range).map(portText);
     const port = ports.find(
-      (one) => seen.has(one) || (range.publicPort !== undefined && http.includes(one)),
+      (text) => seen.has(text) || (range.publicPort !== undefined && http.includes(text)),
     );
-    for (const one of ports) seen.add(one);
+    for (const text of ports) seen.add(text);
     if (port === undefined) return [];
     const cause = http.includes(port) ? ", which the application has for HTTP" : " twice";
     return appProblem(
@@ -54,13 +55,13 @@ function rangeProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   return (app.ports ?? []).flatMap(({ port, to, publish }, index) => {
     const key = `ports[${index}]`;
     if (to === undefined) return [];
-    const last = Math.min(port + maximumRange - 1, 65_535);
+    const last = Math.min(port + maximumRange - 1, 65535);
     if (to < port || to > last) {
       const message = `expected a port from ${port} to ${last}, got ${to}`;
       const edit = `choose a range of at most ${maximumRange} ports, here and in the program's settings,`;
       return appProblem(path, `${key}.to`, message, edit);
     }
-    const highest = 65_535 - (to - port);
+    const highest = 65535 - (to - port);
     if (typeof publish !== "number" || publish <= highest) return [];
     const message = `expected at most ${highest} as the first port of the range, got ${publish}`;
     return appProblem(path, `${key}.publish`, message, "set 'publish' to a lower number");
@@ -98,7 +99,7 @@ function grpcProblems({ path, app, entry }: ResolvedApp): readonly Problem[] {
 /** Checks that each published port is free on the nodes that open it. */
 export const appPorts: Check = (settings) => {
   const all = completeAppsOf(settings);
-  const entries = all.filter((one) => rangeProblems(one).length === 0);
+  const entries = all.filter((app) => rangeProblems(app).length === 0);
   const onEntry = new Map(["80/tcp", "443/tcp"].map((port) => [port, "the Gateway"]));
   if ((settings.dns?.zones ?? []).length > 0) {
     for (const port of ["53/tcp", "53/udp"]) onEntry.set(port, "the name servers");
@@ -115,7 +116,7 @@ export const appPorts: Check = (settings) => {
       eachPort(range)
         .flatMap((port): readonly Problem[] => {
           const [users, nodes] = isHomeOnly(app) ? [atHome, "home nodes"] : [onEntry, "VPS"];
-          const isNodePort = port.port >= 30_000 && port.port <= 32_767;
+          const isNodePort = port.port >= 30000 && port.port <= 32767;
           const user = isNodePort
             ? "the node ports of Kubernetes, 30000 to 32767"
             : (clusterServiceOn(port) ?? users.get(portText(port)));
@@ -130,7 +131,7 @@ export const appPorts: Check = (settings) => {
   return [
     ...all.flatMap(rangeProblems),
     ...entries.flatMap(repeatedPorts),
-    ...entries.flatMap((one) => webPortProblems(one, settings)),
+    ...entries.flatMap((app) => webPortProblems(app, settings)),
     ...taken,
     ...all.flatMap(routeProblems),
     ...all.flatMap(grpcProblems),

@@ -8,6 +8,14 @@ import type { AppEntry } from "../../model/apps/validEntries";
 import { type Check, type PartialSettings, runsWorkloadsAtHome } from "../common/check";
 import { lanEdit } from "../network/lanAddress";
 
+/** The edit that puts an application behind the login. @param login its key of that name */
+function editForLogin(login: unknown, { features }: PartialSettings): string {
+  if (login === false) return "remove 'login: false'";
+  const hasLoginFeature = features?.some(({ key }) => key === "login");
+  if (hasLoginFeature && login === undefined) return "move the application to hybrid:apps";
+  return "add hybrid:login (docs/login.md)";
+}
+
 function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonly Problem[] {
   const entry = entryOf(app);
   if (entry === undefined) return [];
@@ -45,12 +53,7 @@ function problemsOf({ path, app }: AppEntry, settings: PartialSettings): readonl
   }
   const isProtected = isHomeOnly(app) || loginModeOf(valueAt(app, "login")) === "proxy";
   if (openToStrangers !== undefined && facts.hostname !== undefined && !isProtected) {
-    const isLoginOff = valueAt(app, "login") === false;
-    const withLogin = isLoginOff
-      ? "remove 'login: false'"
-      : settings.features?.some(({ key }) => key === "login") && valueAt(app, "login") === undefined
-        ? "move the application to hybrid:apps"
-        : "add hybrid:login (docs/login.md)";
+    const withLogin = editForLogin(valueAt(app, "login"), settings);
     const other = loginModeOf(entry.login) === "proxy" ? withLogin : "remove 'hostname'";
     problems.push({
       path: `${path}.hostname`,

@@ -57,8 +57,8 @@ function secretProblems(
     }
     const owner = all.find((other) => other.app.name === source.app)?.app;
     const offered = secretsOf(owner ?? {})
-      .filter((one) => !(isFromVault(one.source) || "app" in one.source))
-      .map((one) => one.variable);
+      .filter((secret) => !(isFromVault(secret.source) || "app" in secret.source))
+      .map((secret) => secret.variable);
     if (owner === undefined || offered.includes(source.secret)) return [];
     return refuse(
       `expected a secret that '${source.app}' generates or reads with {config: <key>}, got ${formatValue(source.secret)}`,

@@ -32,15 +32,15 @@ export const appServices: Check = (settings) => {
       refuse("ports", message, `remove 'ports' ${at}`);
     }
     for (const skipped of (app.skipBackup ?? []).filter(
-      (one) => !(one in volumes) && !replacedVolumes.includes(one),
+      (directory) => !(directory in volumes) && !replacedVolumes.includes(directory),
     )) {
       const message = `expected paths of 'volumes', got ${formatValue(skipped)}`;
       refuse("skipBackup", message, `correct or remove the path ${at}`);
     }
     const copied = { sqlite: app.sqlite ?? [], backupCopies: Object.keys(app.backupCopies ?? {}) };
     for (const [key, paths] of Object.entries(copied)) {
-      for (const one of paths.filter((file) => volumeOf(file, volumes) === undefined)) {
-        const message = `expected paths below one of 'volumes', got ${formatValue(one)}`;
+      for (const outside of paths.filter((file) => volumeOf(file, volumes) === undefined)) {
+        const message = `expected paths below one of 'volumes', got ${formatValue(outside)}`;
         refuse(key, message, `correct or remove the path ${at}`);
       }
     }

@@ -19,8 +19,11 @@ import type { Check } from "../common/check";
 function databasePaths(app: App): readonly string[] {
   const files = [...(app.sqlite ?? []), ...Object.keys(app.backupCopies ?? {})];
   const ofServers = containersOf(app)
-    .filter((one) => !isSetupStep(one) && (engineOf(one) !== undefined || isOtherServer(one)))
-    .flatMap((one) => mountsOf(app, one))
+    .filter(
+      (container) =>
+        !isSetupStep(container) && (engineOf(container) !== undefined || isOtherServer(container)),
+    )
+    .flatMap((container) => mountsOf(app, container))
     .filter(({ target }) =>
       /^\/(var\/lib|bitnami|data(\/db)?$|usr\/share\/\w+\/data)/.test(target),
     );
@@ -53,7 +56,7 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
   const { replacedVolumes = [] } = app;
   const databases = databasePaths(app);
   const unconfirmable = (entry.copiedToShare ?? []).filter(
-    (one) => !replacedVolumes.includes(one) && !app.cleanedShares?.[one],
+    (directory) => !replacedVolumes.includes(directory) && !app.cleanedShares?.[directory],
   );
   return [
     ...sharedDirectoriesOf(app, exports).flatMap(({ mountPath, share, storage, directory }) => {
@@ -97,11 +100,11 @@ function problemsOf({ path, entry, app }: ResolvedApp, exports: Exports): readon
         deployedAs: [[":App$", app.name, mountPath, /"claimName":"shared/]] as const,
       };
     }),
-    ...unconfirmable.map((one) =>
+    ...unconfirmable.map((directory) =>
       appWarning(
         path,
         "copiedToShare",
-        `expected the path of a ready-made volume that 'shared' replaces, got ${formatValue(one)}`,
+        `expected the path of a ready-made volume that 'shared' replaces, got ${formatValue(directory)}`,
         "correct or remove the path",
       ),
     ),

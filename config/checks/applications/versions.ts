@@ -60,7 +60,7 @@ function skew({ path, entry, app, readyMade }: Subject): readonly Problem[] {
   const { releasedTogether = [], title } = readyMade;
   const wanted = numberOf(app.image);
   const isOwn = (name: string): boolean =>
-    entry.containers?.some((one) => one.name === name) ?? false;
+    entry.containers?.some((container) => container.name === name) ?? false;
   const behind = helpersOf(app)
     .filter(({ name }) => releasedTogether.includes(name))
     .filter(({ image }) => tagOf(image) !== tagOf(app.image))
@@ -83,7 +83,7 @@ function skew({ path, entry, app, readyMade }: Subject): readonly Problem[] {
 
 function unmovedDigests({ path, entry, app, readyMade, pinned }: Subject): readonly Problem[] {
   const names = (readyMade.pinnedTogether ?? []).filter(
-    (name) => !entry.containers?.some((one) => one.name === name),
+    (name) => !entry.containers?.some((container) => container.name === name),
   );
   if (names.length === 0 || tagOf(app.image) === tagOf(pinned)) return [];
   const key = entry.version === undefined ? "image" : "version";

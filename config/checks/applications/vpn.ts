@@ -68,7 +68,7 @@ function trafficProblems({ path, app }: AppEntry<App>): readonly Problem[] {
   const targets = [app.egress].flat();
   if (!targets.includes("internet")) {
     const message = `expected "internet" beside 'vpn', got ${formatValue(app.egress)}; no policy sees into the tunnel`;
-    const kept = targets.filter((one) => networksBesideVpn({ egress: [one] }).length > 0);
+    const kept = targets.filter((target) => networksBesideVpn({ egress: [target] }).length > 0);
     const edit = `set 'egress: [${["internet", ...kept].join(", ")}]'`;
     problems.push(appProblem(path, "egress", message, edit));
   }

@@ -32,7 +32,9 @@ function matches(resource: JsonObject, [urnPart, ...values]: ResourcePattern): b
 export const tolerateDeployed =
   (readState: ReadState): Tolerance =>
   (patterns) =>
-    patterns.every((pattern) => readState()?.some((one) => matches(one, pattern)) ?? true);
+    patterns.every(
+      (pattern) => readState()?.some((resource) => matches(resource, pattern)) ?? true,
+    );
 
 /** Environment variable of an offline preview whose empty state stands for that of a real stack. */
 export const unknownStateVariable = "HYBRID_UNKNOWN_STATE";
@@ -51,8 +53,8 @@ export const withTolerance = (
   problems: readonly Problem[],
   tolerates?: Tolerance,
 ): readonly Problem[] =>
-  problems.map((one) =>
-    !one.isWarning && one.deployedAs && tolerates?.(one.deployedAs)
-      ? { ...one, isWarning: true }
-      : one,
+  problems.map((problem) =>
+    !problem.isWarning && problem.deployedAs && tolerates?.(problem.deployedAs)
+      ? { ...problem, isWarning: true }
+      : problem,
   );

@@ -68,7 +68,7 @@ export const gatewayHostnames: Check = (settings) => {
   }
   if (listeners.length > maximumHostnames) {
     const path = "gateway.hostnames";
-    const sections = new Set(routed.map((one) => `hybrid:${one.path.replace(/\[.*/, "")}`));
+    const sections = new Set(routed.map((route) => `hybrid:${route.path.replace(/\[.*/, "")}`));
     const message = `expected at most ${maximumHostnames} host names, got ${listeners.length}${listeners.length > hostnames.length ? ` with those of ${[...sections].join(", ")}` : ""}`;
     const fix = editFix("replace host names by a wildcard below a zone of hybrid:dns");
     problems.push({ path, message, ...fix });

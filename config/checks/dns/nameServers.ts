@@ -62,7 +62,9 @@ export const dnsNameServers: Check = (settings) => {
       ...editFix("add {host: ns1.<zone>, node: <name of a VPS>} for each VPS"),
     });
   }
-  const unused = galeraNodes.filter((name) => nameServers.every((one) => one?.node !== name));
+  const unused = galeraNodes.filter((name) =>
+    nameServers.every((nameServer) => nameServer?.node !== name),
+  );
   const seen = new Map<string, string>();
   for (const [index, server] of nameServers.entries()) {
     for (const key of ["host", "node"] as const) {

@@ -38,7 +38,7 @@ const namesAtHome = (settings: PartialSettings): readonly (string | undefined)[]
   hasSite(settings, "vps") || !hasSite(settings, "home")
     ? []
     : [
-        ...featureHostnames(settings).map((one) => one.hostname),
+        ...featureHostnames(settings).map((route) => route.hostname),
         ...publicHostnames(appsOf(settings).map(({ app }) => app)),
         ...(settings.gateway?.hostnames ?? []),
       ];

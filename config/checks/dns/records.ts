@@ -30,6 +30,8 @@ export const dnsRecords: Check = (settings) => {
     ],
     hasOwnAuthority: settings.certificates?.acme !== undefined,
     hasCnames: dns.target !== undefined && !isAddress(dns.target),
-    addresses: recordTargets(settings).map((one) => (isAddress(one ?? "") ? one : undefined)),
+    addresses: recordTargets(settings).map((target) =>
+      isAddress(target ?? "") ? target : undefined,
+    ),
   });
 };

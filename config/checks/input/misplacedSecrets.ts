@@ -34,8 +34,8 @@ const named: readonly (readonly [path: RegExp, step: string])[] = [
 
 function meantSecret(path: string, secrets: readonly SecretSpec[]): SecretSpec | undefined {
   const key = elsewhere.find(([pattern]) => pattern.test(path))?.[1];
-  if (key !== undefined) return secrets.find((one) => one.key === key);
-  const ofSection = secrets.filter((one) => one.key.startsWith(path.replace(/[.[].*/, "")));
+  if (key !== undefined) return secrets.find((secret) => secret.key === key);
+  const ofSection = secrets.filter((secret) => secret.key.startsWith(path.replace(/[.[].*/, "")));
   return ofSection.length === 1 ? ofSection[0] : undefined;
 }
 

@@ -217,8 +217,8 @@ function problemsOf(issue: Issue, subject: Subject, written: unknown): Problem[]
     issue.code === "invalid_union" &&
     issue.errors.find(([first]) => typeof first?.path[0] === "number");
   if (ofEntries && formatValue(found).endsWith("…")) {
-    return ofEntries.flatMap((one) =>
-      problemsOf({ ...one, path: [...issue.path, ...one.path] }, subject, written),
+    return ofEntries.flatMap((ofEntry) =>
+      problemsOf({ ...ofEntry, path: [...issue.path, ...ofEntry.path] }, subject, written),
     );
   }
   const isHidden = holdsAppSecrets(issue.path) && issue.path.at(-1) !== "generate";

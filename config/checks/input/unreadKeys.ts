@@ -44,7 +44,7 @@ function problemsOf(
 
 /** A ready-made application reads the variables that its keys give it. The login checks its own key. */
 export const unreadKeys: Check = (settings) =>
-  completeAppsOf(settings).flatMap((one) => problemsOf(one, settings));
+  completeAppsOf(settings).flatMap((app) => problemsOf(app, settings));
 
 /** For a stack in which no feature reads the key `metrics`. */
 export const unreadMetrics: Check = (settings) =>

@@ -40,8 +40,8 @@ export const clusterNetworks: Check = ({ network, nodes = [] }) => {
   for (const [key, cidr] of Object.entries({ podCidr, serviceCidr })) {
     if (cidr === undefined || accepted.some((special) => contains(special.cidr, cidr))) continue;
     const path = `network.${key}`;
-    const allowed = privateNetworks.filter((one) => !one.cidr.includes(":"));
-    const message = `expected a network in ${allowed.map((one) => one.cidr).join(", ")}, got ${formatValue(cidr)}; pods could not reach its public addresses`;
+    const allowed = privateNetworks.filter((range) => !range.cidr.includes(":"));
+    const message = `expected a network in ${allowed.map((range) => range.cidr).join(", ")}, got ${formatValue(cidr)}; pods could not reach its public addresses`;
     problems.push({ path, message, ...settingFix(path, placeholder("private network")) });
   }
   return problems;

@@ -38,5 +38,8 @@ export const gatewayAnnouncement: Check = (settings) => {
     valueAt(entry, "name") === variable && valueAt(entry, "value") === "Local";
   if ([valueOf("operator.extraEnv")].flat().some(isLocal))
     refuseEntry("operator.extraEnv", variable);
-  return problems.map((one) => ({ ...one, deployedAs: [[":Release::", "cilium", /["=]Local"/]] }));
+  return problems.map((problem) => ({
+    ...problem,
+    deployedAs: [[":Release::", "cilium", /["=]Local"/]],
+  }));
 };

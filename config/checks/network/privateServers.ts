@@ -57,6 +57,6 @@ export const privateServers: Check = (settings) => {
   ];
   // Several backups can follow from `hybrid:backup`.
   return problems.filter(
-    ({ path }, index) => problems.findIndex((one) => one.path === path) === index,
+    ({ path }, index) => problems.findIndex((problem) => problem.path === path) === index,
   );
 };

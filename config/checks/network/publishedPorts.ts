@@ -20,25 +20,26 @@ const tcp = (first: number, service: string, last = first): ClusterPorts => ({
 
 /** Ports of the cluster. Nodes use them over KubeSpan, and administrators from `network.adminCidrs`. */
 const clusterPorts: readonly ClusterPorts[] = [
-  tcp(2_379, "etcd", 2_380),
-  tcp(4_240, "Cilium's health check"),
-  tcp(4_244, "Hubble", 4_245),
-  tcp(6_443, "the Kubernetes API, open to network.adminCidrs"),
-  tcp(7_445, "KubePrism"),
-  tcp(10_250, "the kubelet"),
-  tcp(10_256, "kube-proxy's health check"),
-  tcp(10_257, "the controller manager"),
-  tcp(10_259, "the scheduler"),
-  tcp(50_000, "the Talos API, open to network.adminCidrs"),
-  tcp(50_001, "Talos' trustd"),
-  { protocol: "udp", first: 8_472, last: 8_472, service: "VXLAN, which runs over KubeSpan" },
-  { protocol: "udp", first: 51_820, last: 51_820, service: "KubeSpan, always open" },
+  tcp(2379, "etcd", 2380),
+  tcp(4240, "Cilium's health check"),
+  tcp(4244, "Hubble", 4245),
+  tcp(6443, "the Kubernetes API, open to network.adminCidrs"),
+  tcp(7445, "KubePrism"),
+  tcp(10250, "the kubelet"),
+  tcp(10256, "kube-proxy's health check"),
+  tcp(10257, "the controller manager"),
+  tcp(10259, "the scheduler"),
+  tcp(50000, "the Talos API, open to network.adminCidrs"),
+  tcp(50001, "Talos' trustd"),
+  { protocol: "udp", first: 8472, last: 8472, service: "VXLAN, which runs over KubeSpan" },
+  { protocol: "udp", first: 51820, last: 51820, service: "KubeSpan, always open" },
 ];
 
 /** The service of the cluster that has a port; undefined for other ports. */
 export const clusterServiceOn = ({ port, protocol }: AppPort): string | undefined =>
-  clusterPorts.find((one) => one.protocol === protocol && port >= one.first && port <= one.last)
-    ?.service;
+  clusterPorts.find(
+    (range) => range.protocol === protocol && port >= range.first && port <= range.last,
+  )?.service;
 
 /**
  * Limits of a Hetzner firewall. The third limit, 500 effective rules (networks times rules), cannot be

@@ -94,21 +94,23 @@ export function vendorKeys(sections: Readonly<Record<string, unknown>>): readonl
 
 function diskProblems({ path: entry, node }: NodeAt<HomeNodeSettings>): readonly Problem[] {
   const { disk, dataDisk, volumesGiB } = node.machine ?? {};
-  const problems = Object.entries({ disk, dataDisk }).flatMap(([key, one]): readonly Problem[] => {
-    const given = [one?.wwid, one?.serial].filter((value) => value !== undefined);
-    // A map with an invalid value has all keys, and the schema reports that value.
-    const isValid = one !== undefined && !Object.values(one).includes(undefined);
-    if (!isValid || given.length === 1) return [];
-    const path = `${entry}.machine.${key}`;
-    const message = `expected one of wwid and serial, got ${given.length === 0 ? "neither" : "both"}; Talos erases the first disk that matches`;
-    return [
-      {
-        path,
-        message,
-        ...editFix(`let 'hybrid node add ${node.address ?? "<address>"}' write hybrid:${path}`),
-      },
-    ];
-  });
+  const problems = Object.entries({ disk, dataDisk }).flatMap(
+    ([key, selector]): readonly Problem[] => {
+      const given = [selector?.wwid, selector?.serial].filter((value) => value !== undefined);
+      // A map with an invalid value has all keys, and the schema reports that value.
+      const isValid = selector !== undefined && !Object.values(selector).includes(undefined);
+      if (!isValid || given.length === 1) return [];
+      const path = `${entry}.machine.${key}`;
+      const message = `expected one of wwid and serial, got ${given.length === 0 ? "neither" : "both"}; Talos erases the first disk that matches`;
+      return [
+        {
+          path,
+          message,
+          ...editFix(`let 'hybrid node add ${node.address ?? "<address>"}' write hybrid:${path}`),
+        },
+      ];
+    },
+  );
   if (problems.length > 0 || disk?.sizeGiB === undefined) return problems;
   if (dataDisk !== undefined && diskName(dataDisk) === diskName(disk)) {
     const path = `${entry}.machine.dataDisk`;
@@ -149,10 +151,10 @@ function diskProblems({ path: entry, node }: NodeAt<HomeNodeSettings>): readonly
 export const machines: Check = (settings) =>
   homeNodesOf(settings)
     .filter(({ node }) => node.machine !== undefined)
-    .flatMap((one): readonly Problem[] => {
-      const { name = "" } = one.node;
-      if (!topologyOf(settings).hosts.includes(name)) return diskProblems(one);
-      const path = `${one.path}.name`;
+    .flatMap((machine): readonly Problem[] => {
+      const { name = "" } = machine.node;
+      if (!topologyOf(settings).hosts.includes(name)) return diskProblems(machine);
+      const path = `${machine.path}.name`;
       const message = `expected another name than that of a Proxmox host, got ${formatValue(name)}; both are zones in Kubernetes`;
-      return [{ path, message, ...settingFix(path, `${name}-0`) }, ...diskProblems(one)];
+      return [{ path, message, ...settingFix(path, `${name}-0`) }, ...diskProblems(machine)];
     });

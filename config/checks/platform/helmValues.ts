@@ -74,8 +74,8 @@ function checkValue(
   if (kind !== undefined) return checkByKind[kind](path, value);
   const names = known.flatMap(([keys]) => keys.slice(0, 1));
   return checkEntries(path, value, (key, entry) => {
-    const below = known.flatMap(([[first, ...rest], one]): KnownValue[] =>
-      first === key ? [[rest, one]] : [],
+    const below = known.flatMap(([[first, ...rest], knownValue]): KnownValue[] =>
+      first === key ? [[rest, knownValue]] : [],
     );
     if (below.length > 0) return checkValue(`${path}.${key}`, entry, below);
     const [first = "", second] = key.split(".");
@@ -111,10 +111,10 @@ export function featureHelmValues(
   return [...new Map(all.map((chart) => [chart.name, chart]))].flatMap(([name, chart]) => {
     if (values[name] === undefined) return [];
     const owners = Object.entries(features)
-      .filter(([, feature]) => feature.charts.some((one) => one.name === name))
+      .filter(([, feature]) => feature.charts.some((ofFeature) => ofFeature.name === name))
       .map(([key]) => key);
     const on = enabled.filter(({ key }) => owners.includes(key));
-    const isUndecided = on.some(({ key }) => !planned.some((one) => one.key === key));
+    const isUndecided = on.some(({ key }) => !planned.some((feature) => feature.key === key));
     if (isUndecided || installed.includes(name)) return checkChart(chart, values[name]);
     const path = `helmValues.${name}`;
     const message =

@@ -67,7 +67,7 @@ function certificateOf({ path, app }: AppEntry, settings: PartialSettings): read
       ? `${isUncertifiable(hostname, settings) ? "choose a name below a domain that you own, and " : ""}add hybrid:dns.provider with the zone of this name (docs/dns.md); or, ${lanEdit(app, settings) ?? "remove 'hostname'"}`
       : `choose a name below ${zone}`;
   return homeHostnames([app])
-    .filter((hostname) => !zones.some((one) => isWithin(hostname, one)))
+    .filter((hostname) => !zones.some((managed) => isWithin(hostname, managed)))
     .map((hostname) => {
       const message = `expected a name in a zone of hybrid:dns, got ${formatValue(hostname)}; with 'access: home', only a DNS-01 challenge can get its certificate`;
       return appProblem(path, "hostname", message, editFor(hostname));

@@ -56,11 +56,11 @@ const tooSmallNodes = (
     const { memoryMiB, role } = node;
     if (memoryMiB === undefined || role === undefined || !runsWorkloads(node)) return [];
     const systemMiB = systemMiBOf(node);
-    const pods = boundPods(settings, installed, node).filter((one) => requestOf(one) > 0);
+    const pods = boundPods(settings, installed, node).filter((pod) => requestOf(pod) > 0);
     const minimumMiB = systemMiB + sum(pods.map(requestOf));
     if (pods.length === 0 || memoryMiB >= minimumMiB) return [];
     const path = `${nodePath}.memoryMiB`;
-    const parts = pods.map((one) => `${one.name} ${requestOf(one)}`).join(", ");
+    const parts = pods.map((pod) => `${pod.name} ${requestOf(pod)}`).join(", ");
     const message = `expected at least ${minimumMiB} (${parts}, system ${systemMiB}), got ${memoryMiB}`;
     return [{ path, message, ...settingFix(path, minimumMiB) }];
   });

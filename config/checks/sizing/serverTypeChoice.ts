@@ -20,7 +20,7 @@ export function fittingTypes(
     .filter(([, { soldIn }]) => region !== undefined && soldIn.includes(region))
     .map(([name]) => name)
     .filter((name) => (policy?.serverTypes?.includes(name) ?? true) && fits(name))
-    .toSorted((one, other) => euros(one) - euros(other));
+    .toSorted((left, right) => euros(left) - euros(right));
 }
 
 /**
@@ -39,6 +39,6 @@ export function closestType(
     return Math.abs(memoryGiB - size.memoryGiB) * 100 + Math.abs(cores - size.cores);
   };
   return fittingTypes(settings, location, fits).toSorted(
-    (one, other) => difference(one) - difference(other),
+    (left, right) => difference(left) - difference(right),
   )[0];
 }

@@ -19,7 +19,7 @@ function isOwnBucket(host: string, settings: PartialSettings): boolean {
   const plan = settings.features?.find(({ key }) => key === "buckets")?.plan;
   const namespace = serviceNamespace(host) ?? /^[^.]+\.([^.]+)$/.exec(host)?.[1];
   return (
-    plan?.namespaces?.some((one) => one === namespace) === true ||
+    plan?.namespaces?.some((planned) => planned === namespace) === true ||
     featureHostnames(settings).some(({ key, hostname }) => key === "buckets" && hostname === host)
   );
 }

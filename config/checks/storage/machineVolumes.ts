@@ -71,7 +71,10 @@ function sizeWarnings(settings: PartialSettings): readonly Problem[] {
   }));
   // The volumes of features can be on any machine.
   const groups = [
-    ...machines.map((one) => ({ nodes: [one], others: machines.length === 1 ? ofFeatures : [] })),
+    ...machines.map((machine) => ({
+      nodes: [machine],
+      others: machines.length === 1 ? ofFeatures : [],
+    })),
     ...(machines.length > 1 && ofFeatures.length > 0
       ? [{ nodes: machines, others: ofFeatures }]
       : []),
@@ -84,7 +87,7 @@ function sizeWarnings(settings: PartialSettings): readonly Problem[] {
       sum(nodes.map(volumesGiBOf)),
     ];
     if (wanted <= room) return [];
-    const [largest] = claims.toSorted((one, other) => other.sizeGiB - one.sizeGiB);
+    const [largest] = claims.toSorted((left, right) => right.sizeGiB - left.sizeGiB);
     const message = `expected at most ${room} GiB of volumes on ${names.join(", ")}, got ${wanted}; a full partition stops all applications on it`;
     const edit = `give the largest volumes, of ${largest?.owner ?? ""}, another place (docs/machines.md#volumes)`;
     return [{ path: "nodes", message, ...editFix(edit), isWarning: true }];

@@ -1,7 +1,7 @@
 import { shareKey } from "../../model/storage/machineShares";
 import { type Exports, machineSharesOf } from "../../model/apps/shares";
 import { editFix, type Fix, placeholder, removalFix, settingFix } from "../../problems/fix";
-import { isUntainted, vendorOf } from "../../model/nodes/topology";
+import { isUntainted, type TopologyNode, vendorOf } from "../../model/nodes/topology";
 import { machinesWithVolumes } from "../../model/storage/volumeClasses";
 import { formatValue, type Problem } from "../../problems/problem";
 import type { AnyShare } from "../../sections/sharedStorage";
@@ -82,17 +82,16 @@ function formProblems(
     );
 }
 
+function reasonAgainstShare(node: TopologyNode | undefined): string {
+  if (node === undefined) return "is not in hybrid:nodes";
+  if (vendorOf(node) !== "nobody") return node.site === "vps" ? "is a VPS" : "is a VM";
+  return isUntainted(node) ? "has no partition for volumes" : "runs no applications";
+}
+
 function nodeProblem(path: string, name: string, settings: PartialSettings): Problem {
   const [other] = shareNodesOf(settings);
-  const { node } = nodesOf(settings).find((one) => one.node.name === name) ?? {};
-  const reason =
-    node === undefined
-      ? "is not in hybrid:nodes"
-      : vendorOf(node) !== "nobody"
-        ? `is a ${node.site === "vps" ? "VPS" : "VM"}`
-        : isUntainted(node)
-          ? "has no partition for volumes"
-          : "runs no applications";
+  const { node } = nodesOf(settings).find((entry) => entry.node.name === name) ?? {};
+  const reason = reasonAgainstShare(node);
   return {
     path,
     message: `expected a machine of your own that runs applications and has volumes, got ${formatValue(name)}, which ${reason}`,

@@ -73,7 +73,7 @@ function newShareProblems(
   return sharedDirectoriesOf(app, exports)
     .filter(({ mountPath }) => !app.copiedToShare?.includes(mountPath))
     .flatMap(({ mountPath: mount, storage, directory }) => {
-      const atPath = mounts.filter((one) => one.path === mount);
+      const atPath = mounts.filter((mounted) => mounted.path === mount);
       // A restore fills another disk with the files of the same share.
       const isOfShare = (claim: string): boolean =>
         storage !== undefined &&
@@ -81,7 +81,10 @@ function newShareProblems(
           ? savedNameIn(claim) === savedClaimName(storage)
           : claim === sharedClaimName(storage));
       if (
-        atPath.some((one) => isOfShare(one.claim) && one.directory === directory && !one.isReadOnly)
+        atPath.some(
+          (mounted) =>
+            isOfShare(mounted.claim) && mounted.directory === directory && !mounted.isReadOnly,
+        )
       )
         return [];
       const refuse = (message: string, step: string): Problem => ({
@@ -149,11 +152,8 @@ export const volumeProblems = (
     }
     const bound = kept.find(({ machine }) => machine !== app.volumesOn);
     if (bound !== undefined) {
-      const edit = app.sharesOn
-        ? `use no share of ${app.sharesOn} in its 'shared'`
-        : bound.machine
-          ? `set 'node: ${bound.machine}'`
-          : "set 'node' to a VM";
+      const backToDisk = bound.machine ? `set 'node: ${bound.machine}'` : "set 'node' to a VM";
+      const edit = app.sharesOn ? `use no share of ${app.sharesOn} in its 'shared'` : backToDisk;
       return [
         {
           path: `${path}.node`,
@@ -198,7 +198,10 @@ export const takeoverProblems = (
   entries
     .filter(
       ({ app }) =>
-        !isExternal(app) && deployed.some((one) => one.name === app.name && one.hasExternalPods),
+        !isExternal(app) &&
+        deployed.some(
+          (deployedApp) => deployedApp.name === app.name && deployedApp.hasExternalPods,
+        ),
     )
     .map(({ path, app: { name } }) => ({
       path: `${path}.workloads`,
@@ -248,7 +251,7 @@ function removal(app: DeployedApp, added: readonly App[]): string {
   const [successor] = added
     .map((other) => ({ name: other.name, kinds: sharedKinds(app, other) }))
     .filter(({ kinds }) => kinds.length > 0)
-    .toSorted((one, other) => other.kinds.length - one.kinds.length);
+    .toSorted((left, right) => right.kinds.length - left.kinds.length);
   if (successor !== undefined) {
     const empty = successor.kinds.map((kind) =>
       kind === "volumes" ? "empty volumes" : `an empty ${kind}`,
@@ -283,7 +286,9 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
   const isReplaced = unused.every(({ name }) => replaced.includes(name));
   const generated = generatedVariables(app);
   const secrets = generatedSecrets.filter((variable) => !generated.includes(variable));
-  const names = hostnames.filter((one) => one !== app.lanUrl && !app.hostnames.includes(one));
+  const names = hostnames.filter(
+    (hostname) => hostname !== app.lanUrl && !app.hostnames.includes(hostname),
+  );
   const hasData = volumes.length + storesOf(services).length > 0;
   const getsDatabase = wanted.includes("database") && !services.includes("database");
   const mounted = (before.mounts ?? []).filter(({ claim }) => claim !== "").map(({ path }) => path);
@@ -296,7 +301,9 @@ function editConsequences(before: DeployedApp, app: App): readonly string[] {
     unused.length > 0 &&
       uncopiedOf(before.volumes, app).length === 0 &&
       `no longer mounts all of its volumes. ${isReplaced ? "It reads the shared directory instead" : "A new path starts empty"}.\n  These volumes keep their data${billing(unused)}, until you delete them (docs/apps.md#delete-data): ${listed(unused)}. They get no further backups.`,
-    ...services.filter((one) => !wanted.includes(one)).map((one) => lostService[one]),
+    ...services
+      .filter((service) => !wanted.includes(service))
+      .map((service) => lostService[service]),
     getsDatabase &&
       volumes.length > 0 &&
       "gets a database. Nothing moves data from its volumes, such as SQLite, into it.",

@@ -34,8 +34,8 @@ interface Subject {
 
 /** @param apps can have invalid values */
 const subjectsOf = (apps: readonly unknown[]): readonly Subject[] =>
-  apps.flatMap((one, index): readonly Subject[] => {
-    const own = cleanForm(appSchema, one);
+  apps.flatMap((given, index): readonly Subject[] => {
+    const own = cleanForm(appSchema, given);
     const entry = entryOf(own);
     if (entry === undefined || !isRecord(own) || isExternal(own)) return [];
     const facts = factsOf(own, {});
@@ -50,11 +50,11 @@ const subjectsOf = (apps: readonly unknown[]): readonly Subject[] =>
 function keptWarning({ index, name, entry }: Subject, kept: Release, pinned: Release): Problem {
   const stop = skippedStop(entry, kept, pinned);
   const isAhead = isOlder(pinned, kept);
-  const reason = isAhead
-    ? `this release of hybrid has the older ${pinned.tag}`
-    : stop === undefined
+  const obstacle =
+    stop === undefined
       ? `${pinned.tag} is a new major version`
       : `the update to ${pinned.tag} must stop at ${stop.tag}`;
+  const reason = isAhead ? `this release of hybrid has the older ${pinned.tag}` : obstacle;
   const hole = holeOf(entry, kept);
   return {
     path: `apps[${index}].version`,
@@ -129,7 +129,7 @@ export function withKeptVersions<Entry>(
     const { index, name, entry, key, image } = subject;
     const ofBackup = textAt(restored, name);
     const running = ofBackup || (deployed.get(name)?.get(name) ?? "");
-    const [from, to] = [running, image].map((one) => releaseIn(entry, one));
+    const [from, to] = [running, image].map((reference) => releaseIn(entry, reference));
     if (from === undefined || to === undefined) return [];
     if (key !== undefined) return stopWarning(subject, from, to);
     const isKept = keptRelease(entry, image, running) !== undefined;

@@ -69,7 +69,7 @@ export function backupChange(
       `hybrid:${setting}: new backups go to ${wanted.bucket}/${wanted.prefix}. ${afterMove}. Those in ${former} stay until you delete them, and a restore no longer finds them (docs/backups.md#move-the-backups)`,
     ];
   }
-  const days = Math.max(...deployed.map((one) => one.days));
+  const days = Math.max(...deployed.map((backup) => backup.days));
   if (wanted.retentionDays >= days) return [];
   return [
     `hybrid:${setting}.retentionDays: changes from ${days} to ${wanted.retentionDays}. Older backups are then deleted for good. To keep them, set it to ${days}`,

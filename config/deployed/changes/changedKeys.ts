@@ -36,9 +36,10 @@ function numberOfValue(key: LastingKey, value: string, { number, seed, kept }: K
   if (value === kept) return 1;
   if (seed === undefined) return undefined;
   const candidates = Array.from({ length: 2 * laterNumbers }, (_, n) => number + laterNumbers - n);
-  return [...candidates.filter((one) => one > 1), ...(kept === undefined ? [1] : [])].find(
-    (one) => deriveText(seed, key.purpose, key.name, one, value.length) === value,
-  );
+  return [
+    ...candidates.filter((keyNumber) => keyNumber > 1),
+    ...(kept === undefined ? [1] : []),
+  ].find((keyNumber) => deriveText(seed, key.purpose, key.name, keyNumber, value.length) === value);
 }
 
 /** Refuses another value of a key, unless the owner has asked for it. No message contains a value. */
@@ -51,7 +52,7 @@ export function changedKeyProblems(key: LastingKey, values: KeyValues): readonly
   const problem = (message: string, fix: string): readonly Problem[] => [
     { path: "keyNumbers", label: `key ${id}`, message, ...textFix(fix) },
   ];
-  const numbered = (one: number): string => `set '${id}: ${one}' in hybrid:keyNumbers`;
+  const numbered = (keyNumber: number): string => `set '${id}: ${keyNumber}' in hybrid:keyNumbers`;
   const found = numberOfValue(key, current, values);
   if (found === number) {
     if (current.length === key.length) return [];

@@ -33,9 +33,9 @@ export const deployedStack: () => Promise<Required<DeployedStack>> = ofRun(() =>
 function refuse(problems: readonly Problem[]): void {
   if (problems.length === 0) return;
   const stack = pulumi.getStack();
-  const named = problems.map((one) => ({
-    ...one,
-    message: withReferences(one.message, "--stack <stack>", () => `--stack ${stack}`),
+  const named = problems.map((problem) => ({
+    ...problem,
+    message: withReferences(problem.message, "--stack <stack>", () => `--stack ${stack}`),
   }));
   throw new ConfigError(named, stack);
 }

@@ -274,7 +274,7 @@ function discoveryWarnings(
 /** The cluster leaves an external OpenBao, or its mount there. */
 function externalVaultWarnings(wanted: FixedSettings, deployed: FixedSettings): readonly string[] {
   const key = ["vault.external.url", "vault.external.mount"].find(
-    (one) => (deployed[one] ?? wanted[one]) !== wanted[one],
+    (setting) => (deployed[setting] ?? wanted[setting]) !== wanted[setting],
   );
   if (key === undefined) return [];
   const next = wanted[key] === undefined ? "the cluster's own Vault" : formatValue(wanted[key]);

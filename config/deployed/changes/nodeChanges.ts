@@ -52,7 +52,8 @@ function smallerDisk(
   const region = regionOf(server.location);
   const fitting = Object.entries<ServerType>(serverTypes)
     .filter(
-      ([, type]) => type.diskGiB >= server.diskGiB && type.soldIn.some((one) => one === region),
+      ([, type]) =>
+        type.diskGiB >= server.diskGiB && type.soldIn.some((soldRegion) => soldRegion === region),
     )
     .map(([name]) => name);
   const path = `${entry}.serverType`;
@@ -226,7 +227,7 @@ function takenOver(
 ): readonly RefusedChange[] {
   const address = node.site === "home" ? node.address : node.primaryIpv4?.address;
   const hasId = (old: DeployedNode): boolean => isVm(old) && isVm(node) && old.vmId === node.vmId;
-  const old = removed.find((one) => one.address === address || hasId(one));
+  const old = removed.find((removedNode) => removedNode.address === address || hasId(removedNode));
   if (old === undefined) return [];
   const path = `${entry}.name`;
   const found = `${old.name} still has the ${hasId(old) ? "VM id" : "address"} of this entry, got ${formatValue(node.name)}, which needs another one, because a run removes ${old.name} last`;

@@ -173,7 +173,7 @@ export function shapeProblems(settings: Settings, deployed: DeployedStack): read
 /** Changes of fixed settings and of the topology. If both name a key, the topology is the cause. */
 export function changeProblems(settings: Settings, deployed: DeployedStack): readonly Problem[] {
   const ofShape = shapeProblems(settings, deployed);
-  const isOwn = ({ path }: Problem): boolean => !ofShape.some((one) => one.path === path);
+  const isOwn = ({ path }: Problem): boolean => !ofShape.some((problem) => problem.path === path);
   return [...fixedSettingProblems(settings, deployed).filter(isOwn), ...ofShape];
 }
 

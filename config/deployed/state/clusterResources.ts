@@ -9,7 +9,7 @@ const componentType =
 const ownerAmong = (names: readonly string[], urn: string): string =>
   names
     .filter((name) => `${nameOf(urn)}-`.startsWith(`${name}-`))
-    .toSorted((one, other) => other.length - one.length)[0] ?? "";
+    .toSorted((left, right) => right.length - left.length)[0] ?? "";
 
 /**
  * The state without the resources of other clusters. If state and program have one cluster, it is the same, whatever

@@ -16,9 +16,9 @@ type Sections = Readonly<Record<string, unknown>>;
 
 function isDeployedWithoutDatabase(resources: readonly JsonObject[], name: string): boolean {
   const namespace = resources.find(
-    (one) =>
-      textAt(one, "urn").includes("hybrid:app:App$kubernetes:core/v1:Namespace::") &&
-      textAt(one, "inputs", "metadata", "name") === name,
+    (resource) =>
+      textAt(resource, "urn").includes("hybrid:app:App$kubernetes:core/v1:Namespace::") &&
+      textAt(resource, "inputs", "metadata", "name") === name,
   );
   const app = namespace && resources.find(({ urn }) => urn === namespace["parent"]);
   return app !== undefined && valueAt(app, "inputs", "database") !== true;
@@ -28,9 +28,10 @@ const appsIn = ({ apps }: Sections): readonly unknown[] => (Array.isArray(apps) 
 
 /** The entries whose database depends on the state. */
 const undecidedApps = (sections: Sections) =>
-  appsIn(sections).flatMap((one, index) => {
-    if (!isRecord(one) || one["use"] === undefined || one["database"] !== undefined) return [];
-    const app = cleanForm(appSchema, one) as { readonly use: string; readonly name?: string };
+  appsIn(sections).flatMap((written, index) => {
+    if (!isRecord(written) || written["use"] === undefined || written["database"] !== undefined)
+      return [];
+    const app = cleanForm(appSchema, written) as { readonly use: string; readonly name?: string };
     const entry = entryOf(app);
     if (!entry?.wasReleasedWithoutDatabase || entry.hasOwnDatabase?.(factsOf(app, {}))) return [];
     return [{ index, title: entry.title, name: app.name ?? app.use }];
@@ -78,7 +79,7 @@ export function withDeployedDatabases(
     };
   });
   const apps = appsIn(sections).map((app, index) =>
-    kept.some((one) => one.index === index) ? { ...(app as object), database: false } : app,
+    kept.some((keptApp) => keptApp.index === index) ? { ...(app as object), database: false } : app,
   );
   return { sections: { ...sections, apps }, problems };
 }

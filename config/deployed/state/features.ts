@@ -16,7 +16,7 @@ type FixedSettings = Readonly<Record<string, string | number>>;
 
 const fixedSettingsOf = (features: readonly PlannedFeature[]): readonly PlannedFixedSetting[] =>
   features.flatMap(({ key, plan }) =>
-    (plan.fixedSettings ?? []).map((one) => ({ ...one, path: `${key}.${one.path}` })),
+    (plan.fixedSettings ?? []).map((setting) => ({ ...setting, path: `${key}.${setting.path}` })),
   );
 
 /** The entries of the enabled features in the stack output `fixedSettings`. */

@@ -31,7 +31,7 @@ export function keptSecretsIn(
   const isKept = (urn: string): boolean => {
     const isChildOf = (type: string): boolean => urn.includes(`${type}$${passwordType}::`);
     if (isChildOf(resourceType.persistentAuth))
-      return !auths.some((one) => nameOfUrn(urn).startsWith(`${one}-`));
+      return !auths.some((authName) => nameOfUrn(urn).startsWith(`${authName}-`));
     if (urn.endsWith("-digest-salt")) return false;
     // No variable has a hyphen in its name.
     if (isChildOf(resourceType.app)) return apps.has(nameOfUrn(urn).replace(/-[^-]+$/, ""));

@@ -128,7 +128,7 @@ function serverOf(common: Common, server: JsonObject, ownsPrimaryIp: boolean): D
 
 function vmOf(common: Common, vm: JsonObject): DeployedVm {
   const [device] = objectsAt(vm, "networkDevices");
-  const disk = objectsAt(vm, "disks").find((one) => one["interface"] === "scsi0");
+  const disk = objectsAt(vm, "disks").find((vmDisk) => vmDisk["interface"] === "scsi0");
   const labels = patchValue(common, "machine", "nodeLabels");
   return {
     ...common,

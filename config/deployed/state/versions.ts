@@ -13,7 +13,7 @@ export const versionKeys = versionsSchema.keyof().options;
 /** The versions of the last deployment, from the resources of a state. */
 export function deployedVersions(resources: unknown): ClusterVersions | undefined {
   const all: readonly unknown[] = Array.isArray(resources) ? resources : [];
-  const cluster = all.find((one) => valueAt(one, "type") === resourceType.hybridCluster);
+  const cluster = all.find((resource) => valueAt(resource, "type") === resourceType.hybridCluster);
   return versionsSchema.safeParse(valueAt(cluster, "inputs", "cluster")).data;
 }
 

@@ -68,7 +68,7 @@ export const featureHostnames = ({
     [
       ...new Set([
         ...(plan.hostnames ?? []),
-        ...[...(plan.routes ?? []), ...(plan.tenantListeners ?? [])].map((one) => one.hostname),
+        ...[...(plan.routes ?? []), ...(plan.tenantListeners ?? [])].map((route) => route.hostname),
       ]),
     ].map((hostname) => ({ key, hostname })),
   );

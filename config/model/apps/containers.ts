@@ -19,7 +19,7 @@ export interface AppContainer extends Omit<Written, "sidecar"> {
   readonly script?: string | undefined;
 }
 
-export const cachePort = 6_379;
+export const cachePort = 6379;
 
 export const cacheVariables = {
   REDIS_URL: `redis://127.0.0.1:${cachePort}`,

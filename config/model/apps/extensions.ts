@@ -7,7 +7,7 @@ export const extensionsOf = (
   name: string,
 ): readonly { readonly key: string; readonly extension: AppExtension }[] =>
   features.flatMap(({ key, appExtensions }) => {
-    const extension = appExtensions?.find((one) => one.app === name)?.extension;
+    const extension = appExtensions?.find((ofApp) => ofApp.app === name)?.extension;
     return extension === undefined ? [] : [{ key, extension }];
   });
 
@@ -21,16 +21,16 @@ export function mergedExtension(
   ownVariables: readonly string[],
 ): AppExtension {
   const variables = <Value>(
-    pick: (one: AppExtension) => Readonly<Record<string, Value>> | undefined,
+    pick: (extension: AppExtension) => Readonly<Record<string, Value>> | undefined,
   ): Record<string, Value> =>
     Object.fromEntries(
       extensions
-        .flatMap((one) => Object.entries(pick(one) ?? {}))
+        .flatMap((extension) => Object.entries(pick(extension) ?? {}))
         .filter(([name]) => !ownVariables.includes(name)),
     );
-  const hosts = extensions.flatMap((one) => one.hosts ?? []);
-  const devices = extensions.flatMap((one) => one.devices ?? []);
-  const proxy = extensions.find((one) => one.proxy !== undefined)?.proxy;
+  const hosts = extensions.flatMap((extension) => extension.hosts ?? []);
+  const devices = extensions.flatMap((extension) => extension.devices ?? []);
+  const proxy = extensions.find((extension) => extension.proxy !== undefined)?.proxy;
   return {
     env: variables(({ env }) => env),
     secrets: variables(({ secrets }) => secrets),

@@ -18,8 +18,10 @@ export const appKeysOf = (features: Features): Readonly<Record<string, z.ZodType
   );
 
 /** A map of the owner adds to that of a ready-made application. Any other value replaces it. */
-export const overridden = (ofEntry: unknown, own: unknown): unknown =>
-  own === undefined ? ofEntry : isRecord(ofEntry) && isRecord(own) ? { ...ofEntry, ...own } : own;
+export function overridden(ofEntry: unknown, own: unknown): unknown {
+  if (own === undefined) return ofEntry;
+  return isRecord(ofEntry) && isRecord(own) ? { ...ofEntry, ...own } : own;
+}
 
 /** Spaces around a word are dropped, unless the schema accepts them. */
 function cleanValue(schema: z.ZodType, value: unknown, key: string): unknown {

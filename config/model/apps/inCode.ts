@@ -64,7 +64,7 @@ export function resolveInCode(own: AppSettings, cluster: Cluster): AppInCode {
       return secrets.length === 0;
     });
   });
-  const sections = Object.fromEntries(enabled.map((one) => [one.key, one.own]));
+  const sections = Object.fromEntries(enabled.map((feature) => [feature.key, feature.own]));
   const schema = z.looseObject(appKeysOf(features));
   const keys = featureKeysOf(own, { ...cluster, ...sections }, features);
   const inStackFile = { ...resolved.app, ...schema.parse(keys) };

@@ -27,7 +27,7 @@ export function webPortOf(app: { port?: number | undefined; ports?: unknown }): 
 
 /** The value of `ports` that asks for the address. The Gateway can have port 80 of the nodes. */
 export const lanPortsFor = (port: number): readonly object[] => [
-  { port, publish: port === 80 ? 8_080 : true },
+  { port, publish: port === 80 ? 8080 : true },
 ];
 
 /** The nodes that can answer at the published ports of an application: only one that runs its pod does. */

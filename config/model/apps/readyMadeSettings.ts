@@ -60,7 +60,7 @@ function relayOf(section: unknown): Relay | undefined {
 export function factsOf(own: Keys, cluster: object): EntryFacts {
   const { name, hostname } = identityOf(own);
   const mode = loginModeOf(own["login"]);
-  const groups = listOf(valueAt(own, "login", "groups")).map((one) => String(one).trim());
+  const groups = listOf(valueAt(own, "login", "groups")).map((group) => String(group).trim());
   const relay = own["smtp"] === false ? undefined : relayOf(valueAt(cluster, "smtp"));
   const inPod = mode === "proxy" || isOn(own["scaleToZero"]) ? [podProxy] : [];
   const facts: EntryFacts = {
@@ -155,18 +155,21 @@ export function withReadyMade<Own extends Partial<AppSettings>>(own: Own, cluste
     ...mapOf(mine[key]),
   });
   const addedList = (key: string): readonly unknown[] => {
-    const nameOf = (one: unknown): unknown => valueAt(one, "name") ?? one;
+    const nameOf = (item: unknown): unknown => valueAt(item, "name") ?? item;
     const all = [...listOf(settings[key]), ...listOf(mine[key])];
-    return [...new Map(all.map((one) => [nameOf(one), one])).values()];
+    return [...new Map(all.map((item) => [nameOf(item), item])).values()];
   };
   const kept = Object.keys({ ...own.volumes, ...mapOf(own.shared ?? settings["shared"]) });
-  const isFree = (path: unknown): boolean => !kept.some((one) => isWithin(String(path), one));
+  const isFree = (path: unknown): boolean =>
+    !kept.some((directory) => isWithin(String(path), directory));
   const scratch = new Set([...listOf(settings["scratch"]).filter(isFree), ...listOf(own.scratch)]);
-  const portOf = (one: unknown): string =>
-    JSON.stringify([valueAt(one, "port"), valueAt(one, "protocol") ?? "tcp"]);
+  const portOf = (item: unknown): string =>
+    JSON.stringify([valueAt(item, "port"), valueAt(item, "protocol") ?? "tcp"]);
   const addedPorts = (key: string): readonly unknown[] => [
     ...listOf(mine[key]),
-    ...listOf(settings[key]).filter((one) => !listOf(mine[key]).map(portOf).includes(portOf(one))),
+    ...listOf(settings[key]).filter(
+      (item) => !listOf(mine[key]).map(portOf).includes(portOf(item)),
+    ),
   ];
   const added = (keys: readonly string[], join: (key: string) => unknown): Keys =>
     Object.fromEntries(keys.filter((key) => key in settings).map((key) => [key, join(key)]));

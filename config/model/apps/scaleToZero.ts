@@ -21,9 +21,9 @@ export const knativeServiceName = (app: string): string => `${app}-server`;
 export const kourier = {
   labels: { app: "3scale-kourier-gateway" },
   /** For the Gateway. */
-  external: { service: "kourier", port: 8_080 },
+  external: { service: "kourier", port: 8080 },
   /** For pods. It also serves the private services. */
-  internal: { service: "kourier-internal", port: 8_081 },
+  internal: { service: "kourier-internal", port: 8081 },
 } as const;
 
 /** The container that Knative adds to each pod. */
@@ -34,8 +34,8 @@ const knativePods = (...apps: readonly string[]) =>
 
 /** Ingress rules of the pods of a Knative Service: requests in HTTP/1 and HTTP/2, and their number. */
 export const fromKnative = [
-  { fromEndpoints: knativePods(kourier.labels.app, "activator"), toPorts: [8_012, 8_013].map(tcp) },
-  { fromEndpoints: knativePods("autoscaler"), toPorts: [tcp(9_090)] },
+  { fromEndpoints: knativePods(kourier.labels.app, "activator"), toPorts: [8012, 8013].map(tcp) },
+  { fromEndpoints: knativePods("autoscaler"), toPorts: [tcp(9090)] },
 ] as const;
 
 /** Egress rule of the callers of a Knative Service. */

@@ -34,15 +34,19 @@ type Holder = Pick<AppSettings, "secrets" | "containers" | "setup" | "vpn">;
 
 /** The variables with a generated value. */
 export const generatedVariables = (app: Holder): readonly string[] => [
-  ...new Set(secretsOf(app).flatMap((one) => ("generate" in one.source ? one.variable : []))),
+  ...new Set(
+    secretsOf(app).flatMap((secret) => ("generate" in secret.source ? secret.variable : [])),
+  ),
 ];
 
 /** The secrets of all containers of an application; first those of the main one. */
 export function secretsOf({ secrets, containers, setup, vpn }: Holder): readonly AppSecret[] {
   const maps = [
     ["", secrets] as const,
-    ...(containers ?? []).map((one, index) => [`containers[${index}].`, one.secrets] as const),
-    ...(setup ?? []).map((one, index) => [`setup[${index}].`, one.secrets] as const),
+    ...(containers ?? []).map(
+      (container, index) => [`containers[${index}].`, container.secrets] as const,
+    ),
+    ...(setup ?? []).map((step, index) => [`setup[${index}].`, step.secrets] as const),
     ["vpn.", vpn && vpnSecrets(vpn)] as const,
   ];
   return maps.flatMap(([prefix, map = {}]) =>

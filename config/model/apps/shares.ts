@@ -12,7 +12,7 @@ import { type Exports, named, sharedDirectoriesOf } from "../storage/sharedDirec
 export { type Exports, sharedDirectoriesOf };
 
 export const distinctExports = <One extends AnyShare>(all: readonly One[]): readonly One[] => [
-  ...new Map(all.map((one) => [sharedClaimName(one), one])).values(),
+  ...new Map(all.map((share) => [sharedClaimName(share), share])).values(),
 ];
 
 export const exportsOf = ({ sharedStorage, shares = {} }: Exports): readonly AnyShare[] => [

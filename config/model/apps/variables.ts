@@ -36,13 +36,18 @@ export function builtInVariables(app: App): readonly Variable[] {
   });
 }
 
+/** The Secret that holds the value of a source. */
+function secretNameOf(app: App, source: object): string {
+  if ("vault" in source) return app.name;
+  return "inference" in source ? modelKeySecret.name : programSecret;
+}
+
 const ownVariables = (app: App, { role, env, secrets = {} }: AppContainer): readonly Variable[] => [
   ...texts(env),
   ...Object.entries(secrets).map(([name, source]) => ({
     name,
     secret: {
-      name:
-        "vault" in source ? app.name : "inference" in source ? modelKeySecret.name : programSecret,
+      name: secretNameOf(app, source),
       key: secretKey(name, source, role === "main"),
     },
   })),
@@ -52,7 +57,9 @@ const ownVariables = (app: App, { role, env, secrets = {} }: AppContainer): read
 const merged = (...lists: readonly (readonly Variable[])[]): readonly Variable[] =>
   lists
     .flat()
-    .filter(({ name }, index, all) => all.findLastIndex((one) => one.name === name) === index);
+    .filter(
+      ({ name }, index, all) => all.findLastIndex((variable) => variable.name === name) === index,
+    );
 
 /** The variables of the main container. */
 const appVariables = (app: App): readonly Variable[] =>
@@ -69,9 +76,9 @@ export function visibleVariables(app: App, container?: AppContainer): readonly V
   if (container === undefined || container.role === "main") return shared;
   // `NAME: $(NAME)` asks for the application's variable.
   const own = ownVariables(app, container).filter(
-    (one) =>
-      !("value" in one && one.value === `$(${one.name})`) ||
-      !shared.some(({ name }) => name === one.name),
+    (variable) =>
+      !("value" in variable && variable.value === `$(${variable.name})`) ||
+      !shared.some(({ name }) => name === variable.name),
   );
   return merged(shared, own);
 }

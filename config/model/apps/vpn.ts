@@ -8,14 +8,14 @@ export type Vpn = NonNullable<AppSettings["vpn"]>;
 
 /** The providers that Gluetun connects to with WireGuard, with the port of their servers. */
 export const wireGuardPorts: Readonly<Record<string, number>> = {
-  airvpn: 1_637,
-  fastestvpn: 51_820,
-  ivpn: 58_237,
-  mullvad: 51_820,
-  nordvpn: 51_820,
-  protonvpn: 51_820,
-  surfshark: 51_820,
-  windscribe: 1_194,
+  airvpn: 1637,
+  fastestvpn: 51820,
+  ivpn: 58237,
+  mullvad: 51820,
+  nordvpn: 51820,
+  protonvpn: 51820,
+  surfshark: 51820,
+  windscribe: 1194,
 };
 
 export const usesWireGuard = ({ env }: Vpn): boolean =>
@@ -50,7 +50,7 @@ export const networksBesideVpn = (app: Pick<AppSettings, "egress">): readonly st
 ];
 
 /** Gluetun's own servers on the loopback address. Its default for the first, 8000, is a port of many applications. */
-export const vpnOwnPorts = { control: 9_998, health: 9_999 } as const;
+export const vpnOwnPorts = { control: 9998, health: 9999 } as const;
 
 /**
  * @param ports those that accept connections beside the tunnel

@@ -127,10 +127,16 @@ export const otherDirectories = "shared directories";
 function exportData(settings: Settings): readonly DataEntry[] {
   const saved = savedExportsOf(settings);
   const name = `${savedDirectoriesOf(settings).length > 0 ? "other " : ""}${otherDirectories}`;
-  const hasOthers = exportsOf(settings).some((one) => !saved.map(placeOf).includes(placeOf(one)));
+  const hasOthers = exportsOf(settings).some(
+    (exported) => !saved.map(placeOf).includes(placeOf(exported)),
+  );
   return [
-    ...saved.map((one) =>
-      directoryData(`${one.node ? "share" : "export"} ${placeOf(one)}`, sharesNamespace, settings),
+    ...saved.map((exported) =>
+      directoryData(
+        `${exported.node ? "share" : "export"} ${placeOf(exported)}`,
+        sharesNamespace,
+        settings,
+      ),
     ),
     ...(hasOthers ? [{ name, kind: "directory", backup: optIn } as const] : []),
   ];

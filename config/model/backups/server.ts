@@ -10,7 +10,7 @@ export const backupNamespace = "hybrid-backup";
 
 /** Deployment and Service of the backup server of a site. */
 export const serverName = (site: Site): string => `server-${site}`;
-export const serverPort = 8_000;
+export const serverPort = 8000;
 
 /** The CronJob that verifies and expires backups. Commands use it as the template of their jobs. */
 export const maintenanceName = "maintenance";
@@ -62,5 +62,5 @@ export function backupSites(
       (node) => node !== undefined && runsWorkloads(node),
     ),
   ];
-  return (["home", "vps"] as const).filter((site) => withData.some((one) => one?.site === site));
+  return (["home", "vps"] as const).filter((site) => withData.some((app) => app?.site === site));
 }

@@ -58,8 +58,8 @@ export function featureClaimsOf(features: Settings["features"] = []): readonly P
   for (const { key: owner, plan } of features) {
     const onClaim = (storageClass: string, count: number, size = 0): void =>
       void claims.push({ owner, storageClass, sizeGiB: count * size, count });
-    for (const one of [...(plan.objects ?? []), ...(plan.releases ?? [])])
-      visitStorage("kind" in one ? one.kind : "", one, {
+    for (const planned of [...(plan.objects ?? []), ...(plan.releases ?? [])])
+      visitStorage("kind" in planned ? planned.kind : "", planned, {
         onClaim,
         onHetznerClass: () => undefined,
         unknowns,

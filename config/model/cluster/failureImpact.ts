@@ -117,7 +117,8 @@ export function failureImpact(stack: Stack, failure: Failure): FailureImpact {
     nodes.filter((node) => node.site === site && isRunning(node));
   const podsAt = (site: Site): PodState => {
     const running = runningAt(site).filter(isUntainted);
-    return running.length === 0 ? "down" : running.some(isManaged) ? "managed" : "unmanaged";
+    if (running.length === 0) return "down";
+    return running.some(isManaged) ? "managed" : "unmanaged";
   };
   const connectedQuorum = largestGroup(quorum, isConnected);
   const boundApps = appsOnMachines(settings, failure.nodes ?? []);

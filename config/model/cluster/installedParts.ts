@@ -177,7 +177,7 @@ export function installedParts(settings: InstallationSettings): readonly Install
     ...(inference?.hostname === undefined ? [] : [inferencePart(settings)]),
     ...(settings.apps?.some(isHomeOnly) ? [homeAccessPart] : []),
     ...(settings.appBackups === undefined ? [] : [backupPart]),
-    ...(exportsOf(settings as Exports).some((one) => valueAt(one, "backup") === true)
+    ...(exportsOf(settings as Exports).some((exported) => valueAt(exported, "backup") === true)
       ? [sharesPart]
       : []),
     ...features.map(({ key, plan }) => ({

@@ -59,7 +59,9 @@ export function workloadsOf(
   const at: ValueAt = (path) => (isEmpty ? undefined : valueAt(merged as Json, ...path.split(".")));
   return chart.workloads
     .filter(({ enabledBy = [] }) =>
-      enabledBy.every((one) => (at(one.path) ?? (values === undefined || one.default)) !== false),
+      enabledBy.every(
+        (toggle) => (at(toggle.path) ?? (values === undefined || toggle.default)) !== false,
+      ),
     )
     .filter(({ disabledBy }) => disabledBy === undefined || at(disabledBy) !== true)
     .map((workload) => withValues(workload, at));
@@ -107,14 +109,16 @@ export function installedPods(settings: MemorySettings): readonly InstalledPods[
   });
   const siteOf = ({ placement }: PlannedPods, own: Site | undefined): Site | undefined => {
     if (placement !== "vps" && placement !== "home") return undefined;
-    return own ?? (sites.length === 0 ? placement : placement === "vps" ? core : bulkSite);
+    if (own !== undefined) return own;
+    if (sites.length === 0) return placement;
+    return placement === "vps" ? core : bulkSite;
   };
   return installedParts(settings).flatMap(({ section, releases, pods, site }) =>
     releases
       .flatMap((release) => workloadsOf(release, settings.helmValues?.[release.chart.name]))
       .flatMap(podsOf)
       .concat(pods)
-      .map((one) => ({ ...one, section, site: siteOf(one, one.site ?? site) })),
+      .map((pod) => ({ ...pod, section, site: siteOf(pod, pod.site ?? site) })),
   );
 }
 
@@ -129,6 +133,6 @@ function countOnOneVps({ placement, site, isSpread, replicas = 1 }: InstalledPod
 export function memoryOnOneVps(settings: MemorySettings): MemoryDemand {
   const pods = installedPods(settings);
   const total = (kind: keyof PlannedPods["size"]): number =>
-    sum(pods.map((one) => countOnOneVps(one) * one.size[kind]));
+    sum(pods.map((pod) => countOnOneVps(pod) * pod.size[kind]));
   return { requestsMiB: total("requestMiB"), limitsMiB: total("limitMiB") };
 }

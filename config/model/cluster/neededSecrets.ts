@@ -88,5 +88,5 @@ export function neededCoreSecrets(settings: SecretConsumers): readonly SecretSpe
     ...(settings.dns?.provider === undefined ? [] : ["dnsToken"]),
     ...(settings.smtp?.username === undefined ? [] : [smtpPasswordKey]),
   ];
-  return coreSecrets.filter((one) => keys.includes(one.key) && isNeeded(one));
+  return coreSecrets.filter((secret) => keys.includes(secret.key) && isNeeded(secret));
 }

@@ -37,7 +37,9 @@ function leadsToGateway(record: ParsedRecord, context: Context, seen: string[] =
     if (target === undefined) return addresses.includes(content) || addresses.includes(undefined);
     const next = recordsAt(target, zones).filter(routesTraffic);
     if (next.length > 0) {
-      return next.every((one) => leadsToGateway(one, context, [...seen, record.name]));
+      return next.every((nextRecord) =>
+        leadsToGateway(nextRecord, context, [...seen, record.name]),
+      );
     }
     const names = [...hostnames, ...nameServers.map(({ host }) => host)];
     return names.includes(target) || names.includes(target.replace(/^[^.]+/, "*"));
@@ -128,7 +130,7 @@ function caaConflicts(certificate: string, zones: readonly ParsedZone[]): readon
       ...settingFix(path, content.replace("128", "0")),
     }));
   const withTag = (name: string): readonly string[] =>
-    record.values.map(({ content }) => content).filter((one) => one.split(" ")[1] === name);
+    record.values.map(({ content }) => content).filter((content) => content.split(" ")[1] === name);
   const tag =
     certificate.startsWith("*.") && withTag("issuewild").length > 0 ? "issuewild" : "issue";
   if (withTag(tag).length === 0 || withTag(tag).some(allowsAuthority)) return critical;

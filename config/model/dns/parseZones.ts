@@ -173,7 +173,7 @@ export function parseZones(dns: DnsSettings): ParsedZones {
     const parsed = zone.records.map((record, index) =>
       parseRecord(`${zone.path}.records[${index}]`, record, zone, named),
     );
-    problems.push(...parsed.flatMap((one) => one.problems));
+    problems.push(...parsed.flatMap((result) => result.problems));
     return {
       path: zone.path,
       name: zone.name,

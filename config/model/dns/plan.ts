@@ -30,8 +30,10 @@ export interface ZonePlan {
 }
 
 /** Compares by character codes, independent of the locale. */
-const compareText = (left: string, right: string): number =>
-  left < right ? -1 : left > right ? 1 : 0;
+function compareText(left: string, right: string): number {
+  if (left === right) return 0;
+  return left < right ? -1 : 1;
+}
 
 /** All problems of the zones and their records. */
 export function zoneProblems(

@@ -134,8 +134,8 @@ function exists(name: string, { zones, nameServers, gateway }: Context): boolean
     ...gateway.hostnames,
   ];
   const wildcardParents = names
-    .filter((one) => one.startsWith("*."))
-    .map((one) => one.slice(2))
+    .filter((hostname) => hostname.startsWith("*."))
+    .map((hostname) => hostname.slice(2))
     .filter((parent) => !zoneNames.includes(parent));
   const delegated = zones.flatMap((zone) =>
     zone.records.filter((record) => isDelegation(record, zone)).map((record) => record.name),
@@ -185,7 +185,7 @@ const hiddenRecords: Rule = (zone, { zones }) => {
   const childZones = zones.filter(({ name }) => name !== zone.name && isWithin(name, zone.name));
   return zone.records.flatMap((record): Problem[] => {
     const { name, type, path } = record;
-    const child = childZones.find((one) => isWithin(name, one.name));
+    const child = childZones.find((childZone) => isWithin(name, childZone.name));
     if (child !== undefined) {
       if (type === "NS" && name === child.name) return [];
       const message = `expected a name in the zone ${zone.name}, got ${formatValue(name)}, which is in the zone ${child.name}`;
@@ -244,7 +244,7 @@ export function recordConflicts(zones: ParsedZones, gateway: GatewayNames): read
         ...zone,
         records: zone.records
           .filter(stays)
-          .map((one) => ({ ...one, values: one.values.filter(stays) })),
+          .map((record) => ({ ...record, values: record.values.filter(stays) })),
       }));
       return [...found, ...rest.flatMap((zone) => rule(zone, { ...zones, gateway, rest }))];
     },

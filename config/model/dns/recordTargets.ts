@@ -13,13 +13,10 @@ export function recordTargets(settings: ValidParts<CoreSettings>): readonly (str
   if (gateway?.proxy !== undefined) return [gateway.proxy.address];
   const { entry } = topologyOf(settings);
   if (entry.address !== undefined) return [entry.address];
-  return entry.nodes.map((node) =>
-    node.site === "home"
-      ? node.address
-      : node.site === "vps"
-        ? node.primaryIpv4?.address
-        : undefined,
-  );
+  return entry.nodes.map((node) => {
+    if (node.site === "home") return node.address;
+    return node.site === "vps" ? node.primaryIpv4?.address : undefined;
+  });
 }
 
 /** The second one is that of DS-Lite (RFC 6333). */

@@ -17,7 +17,7 @@ export function needsFeature(
   const text = JSON.stringify(app);
   return (
     plan.precedesApps === true ||
-    appExtensions.some((one) => one.app === app.name) ||
+    appExtensions.some((extension) => extension.app === app.name) ||
     addresses.some((address) => text.includes(address))
   );
 }

@@ -24,7 +24,7 @@ export interface EnabledFeature {
 
 /** The key of a feature that another one needs. @throws Error if the list does not have it */
 function keyOf(needed: Feature, features: Features): string {
-  const key = Object.keys(features).find((one) => features[one] === needed);
+  const key = Object.keys(features).find((candidate) => features[candidate] === needed);
   if (key !== undefined) return key;
   throw new Error(
     `features/index.ts: expected the feature "${needed.title}", which another one needs, got none. Fix: add its line`,
@@ -50,7 +50,10 @@ export function withRequestedSections(sections: Sections, features: Features = {
   const isImplied = (feature: Feature): boolean =>
     needed.includes(feature) && relationsOf(feature).isImplied;
   const added = entries
-    .filter(([key, one]) => sections[key] === undefined && (isRequested(one) || isImplied(one)))
+    .filter(
+      ([key, feature]) =>
+        sections[key] === undefined && (isRequested(feature) || isImplied(feature)),
+    )
     .map(([key]) => [key, {}] as const);
   const all = { ...sections, ...Object.fromEntries(added) };
   // An added section has its own needs.
@@ -63,9 +66,9 @@ export function enabledFeatures(
   features: Features = {},
 ): readonly EnabledFeature[] {
   const sections = withRequestedSections(withFeatureKeys(input, features), features);
-  const ordered = Object.entries(features).flatMap(([key, one]) => [
-    ...needsOf(one, sections[key]),
-    one,
+  const ordered = Object.entries(features).flatMap(([key, feature]) => [
+    ...needsOf(feature, sections[key]),
+    feature,
   ]);
   return [...new Set(ordered)]
     .map((feature) => {
@@ -74,7 +77,7 @@ export function enabledFeatures(
         key,
         feature,
         written: sections[key],
-        needs: relationsOf(feature, sections[key]).needs.map((one) => keyOf(one, features)),
+        needs: relationsOf(feature, sections[key]).needs.map((needed) => keyOf(needed, features)),
       };
     })
     .filter(({ written }) => written !== undefined);
@@ -84,10 +87,10 @@ export function enabledFeatures(
 export const withSections = (
   enabled: readonly EnabledFeature[],
 ): readonly (EnabledFeature & { readonly own: unknown })[] =>
-  enabled.flatMap((one) => {
-    const { schema } = one.feature;
-    const { success, data: own } = schema.safeParse(cleanForm(schema, one.written));
-    return success ? [{ ...one, own }] : [];
+  enabled.flatMap((enabledFeature) => {
+    const { schema } = enabledFeature.feature;
+    const { success, data: own } = schema.safeParse(cleanForm(schema, enabledFeature.written));
+    return success ? [{ ...enabledFeature, own }] : [];
   });
 
 /** The valid parts of a section; undefined if it is not even a map. */
@@ -96,9 +99,9 @@ const validOwn = ({ feature, written }: EnabledFeature): unknown =>
 
 /** The secrets that the enabled features need, also if other parts of their sections are invalid. */
 export const neededSecrets = (enabled: readonly EnabledFeature[]): readonly SecretSpec[] =>
-  enabled.flatMap((one) =>
-    (one.feature.secrets ?? []).filter((secret) => {
-      const own = validOwn(one);
+  enabled.flatMap((enabledFeature) =>
+    (enabledFeature.feature.secrets ?? []).filter((secret) => {
+      const own = validOwn(enabledFeature);
       return own !== undefined && (secret.isNeeded?.(own) ?? true);
     }),
   );
@@ -108,13 +111,13 @@ export const unusedSecrets = (
   enabled: readonly EnabledFeature[],
   isSet: (key: string) => boolean,
 ): readonly Problem[] =>
-  enabled.flatMap((one) =>
-    (one.feature.secrets ?? [])
-      .filter((secret) => isSet(secret.key) && !neededSecrets([one]).includes(secret))
+  enabled.flatMap((enabledFeature) =>
+    (enabledFeature.feature.secrets ?? [])
+      .filter((secret) => isSet(secret.key) && !neededSecrets([enabledFeature]).includes(secret))
       .map(({ key, description }) => ({
         path: key,
-        message: `has no effect with these settings of hybrid:${one.key}. ${description}`,
-        ...changesFix([{ path: key }], `complete hybrid:${one.key}`),
+        message: `has no effect with these settings of hybrid:${enabledFeature.key}. ${description}`,
+        ...changesFix([{ path: key }], `complete hybrid:${enabledFeature.key}`),
         isWarning: true,
       })),
   );
@@ -147,7 +150,9 @@ export function ownProblems(
   all: readonly EnabledFeature[] = [enabled],
 ): readonly Problem[] {
   const keys = all.map(({ key }) => key);
-  const written = Object.fromEntries(all.map((one) => [one.key, one.written]));
+  const written = Object.fromEntries(
+    all.map((enabledFeature) => [enabledFeature.key, enabledFeature.written]),
+  );
   const own = validOwn(enabled);
   return own === undefined ? [] : (enabled.feature.check?.(own, core, keys, written) ?? []);
 }

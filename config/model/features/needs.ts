@@ -20,7 +20,7 @@ export function featuresUsedBy(
     return (
       needsFeature(entry, feature) ||
       extensions.some(({ key }) => key === feature.key) ||
-      [app, ...sleeping].some((one) => keys.some((key) => isOn(valueAt(one, key))))
+      [app, ...sleeping].some((candidate) => keys.some((key) => isOn(valueAt(candidate, key))))
     );
   });
 }

@@ -10,23 +10,26 @@ import { relationsOf, withFormerRequests } from "./relations";
 
 const appExtensionsOf = (key: string, apps: readonly ResolvedApp[]) =>
   apps.flatMap(({ app, extensions }) =>
-    extensions.flatMap((one) =>
-      one.key === key ? { app: app.name, extension: one.extension } : [],
+    extensions.flatMap((ofFeature) =>
+      ofFeature.key === key ? { app: app.name, extension: ofFeature.extension } : [],
     ),
   );
 
 /** Each feature after those that it follows. @throws Error for a circle */
 function inOrder(planned: readonly PlannedFeature[]): readonly PlannedFeature[] {
-  const withNeeds = (one: PlannedFeature, trail: readonly string[]): readonly PlannedFeature[] => {
-    if (trail.includes(one.key)) {
+  const withNeeds = (
+    feature: PlannedFeature,
+    trail: readonly string[],
+  ): readonly PlannedFeature[] => {
+    if (trail.includes(feature.key)) {
       throw new Error(
-        `features/${one.key}: follows itself: ${[...trail, one.key].join(", ")}. Fix: remove one of these needs or requests`,
+        `features/${feature.key}: follows itself: ${[...trail, feature.key].join(", ")}. Fix: remove one of these needs or requests`,
       );
     }
-    const earlier = planned.filter(({ key }) => one.needs?.includes(key));
-    return [...earlier.flatMap((other) => withNeeds(other, [...trail, one.key])), one];
+    const earlier = planned.filter(({ key }) => feature.needs?.includes(key));
+    return [...earlier.flatMap((other) => withNeeds(other, [...trail, feature.key])), feature];
   };
-  return [...new Set(planned.flatMap((one) => withNeeds(one, [])))];
+  return [...new Set(planned.flatMap((feature) => withNeeds(feature, [])))];
 }
 
 interface Request extends FeatureRequest {
@@ -58,9 +61,9 @@ export function plansOf(
   core: CoreSettings,
   features: Features = {},
 ): readonly PlannedFeature[] {
-  const sections = withSections(enabled).map((one) => ({
-    ...one,
-    own: one.feature.withDefaults?.(one.own, core) ?? one.own,
+  const sections = withSections(enabled).map((section) => ({
+    ...section,
+    own: section.feature.withDefaults?.(section.own, core) ?? section.own,
   }));
   const apps = knownAppsOf(core) ?? resolveApps(core, extendBy(sections, core));
   const planOf = (
@@ -68,35 +71,37 @@ export function plansOf(
     received: readonly FeatureRequest[] = [],
     others: readonly EnabledSection[] = sections,
   ): Plan => withFormerRequests(feature.plan(own, core, received, others));
-  let drafts = sections.map((one) => ({
-    ...one,
+  let drafts = sections.map((section) => ({
+    ...section,
     received: [] as readonly FeatureRequest[],
-    plan: planOf(one),
+    plan: planOf(section),
   }));
   let requests = requestsOf(drafts, features);
   for (let round = 0; ; round += 1) {
-    const next = drafts.map((one) => {
-      const received = requests.flatMap(({ to, ...request }) => (to === one.key ? [request] : []));
-      if (isDeepStrictEqual(received, one.received)) return one;
+    const next = drafts.map((draft) => {
+      const received = requests.flatMap(({ to, ...request }) =>
+        to === draft.key ? [request] : [],
+      );
+      if (isDeepStrictEqual(received, draft.received)) return draft;
       if (round > drafts.length) {
         throw new Error(
-          `features/${one.key}: its requests change with their own effects. Fix: derive the requests of its plan from the stack file only`,
+          `features/${draft.key}: its requests change with their own effects. Fix: derive the requests of its plan from the stack file only`,
         );
       }
-      return { ...one, received, plan: planOf(one, received) };
+      return { ...draft, received, plan: planOf(draft, received) };
     });
-    if (next.every((one, index) => one === drafts[index])) break;
+    if (next.every((draft, index) => draft === drafts[index])) break;
     drafts = next;
     requests = requestsOf(drafts, features);
   }
   const planned = drafts.map(({ key, feature, needs, own, plan, received }) => {
     const appExtensions = appExtensionsOf(key, apps);
     const providers = drafts
-      .filter((one) => relationsOf(one.feature).precedesRequesters && one.key !== key)
-      .map((one) => one.key)
+      .filter((draft) => relationsOf(draft.feature).precedesRequesters && draft.key !== key)
+      .map((draft) => draft.key)
       .filter((provider) => requests.some(({ from, to }) => from === key && to === provider));
     const followed = (plan.follows ?? []).filter((other) =>
-      drafts.some((one) => one.key === other),
+      drafts.some((draft) => draft.key === other),
     );
     return {
       key,
@@ -110,10 +115,13 @@ export function plansOf(
     };
   });
   return inOrder(
-    planned.map((one) => {
-      const feature = features[one.key];
-      if (feature === undefined || !relationsOf(feature).readsPlans) return one;
-      return { ...one, plan: planOf({ ...one, feature }, one.received, planned) };
+    planned.map((plannedFeature) => {
+      const feature = features[plannedFeature.key];
+      if (feature === undefined || !relationsOf(feature).readsPlans) return plannedFeature;
+      return {
+        ...plannedFeature,
+        plan: planOf({ ...plannedFeature, feature }, plannedFeature.received, planned),
+      };
     }),
   );
 }

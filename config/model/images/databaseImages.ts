@@ -3,7 +3,7 @@ import { tagOf } from "../../base/versions";
 
 /* The images of database servers, and where they keep their data. */
 
-export const databasePorts = { postgres: 5_432, mysql: 3_306, mongo: 27_017, redis: 6_379 };
+export const databasePorts = { postgres: 5432, mysql: 3306, mongo: 27017, redis: 6379 };
 
 export interface DataLayout {
   readonly directory: string;
@@ -84,5 +84,5 @@ export const postgresRootOf = (
   roots: readonly string[],
 ): string | undefined =>
   (stated === undefined ? [layoutOf(image)?.directory, postgresDirectory] : [stated]).find(
-    (one) => officialFamilyOf(image) === "postgres" && roots.includes(one ?? ""),
+    (directory) => officialFamilyOf(image) === "postgres" && roots.includes(directory ?? ""),
   );

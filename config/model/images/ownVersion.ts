@@ -40,8 +40,9 @@ export function withOwnVersion(
     ...holder,
     image: imageInVersion(entry, holder.image, version),
   });
-  const containers = (settings["containers"] as readonly Container[] | undefined)?.map((one) =>
-    entry.releasedTogether?.includes(one.name) ? inVersion(one) : one,
+  const containers = (settings["containers"] as readonly Container[] | undefined)?.map(
+    (container) =>
+      entry.releasedTogether?.includes(container.name) ? inVersion(container) : container,
   );
   return { ...inVersion(settings), ...(containers && { containers }) };
 }

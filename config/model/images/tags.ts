@@ -44,23 +44,23 @@ export function releaseOf(tag: string): Release | undefined {
   };
 }
 
-export const compareTexts = (one: string, other: string): number =>
-  one.localeCompare(other, "en", { numeric: true });
+export const compareTexts = (left: string, right: string): number =>
+  left.localeCompare(right, "en", { numeric: true });
 
 /** A tag with the number of its build never moves: `25.12-ls237` is `25.12.0`. */
 export const isOneBuild = ({ build = "" }: Release): boolean => /-(ls|r)\d/.test(build);
 
 /** Negative if `one` is older. `1.27` stands for each `1.27.x`, so it equals them. */
-export function compareReleases(one: Release, other: Release): number {
-  const missing = isOneBuild(one) && isOneBuild(other) ? 0 : Number.NaN;
-  for (let index = 0; index < Math.max(one.numbers.length, other.numbers.length); index += 1) {
-    const difference = (one.numbers[index] ?? missing) - (other.numbers[index] ?? missing);
+export function compareReleases(left: Release, right: Release): number {
+  const missing = isOneBuild(left) && isOneBuild(right) ? 0 : Number.NaN;
+  for (let index = 0; index < Math.max(left.numbers.length, right.numbers.length); index += 1) {
+    const difference = (left.numbers[index] ?? missing) - (right.numbers[index] ?? missing);
     if (difference) return difference;
   }
-  if (one.prerelease === other.prerelease)
-    return one.revision && other.revision && one.variant === other.variant
-      ? compareTexts(one.revision, other.revision)
+  if (left.prerelease === right.prerelease)
+    return left.revision && right.revision && left.variant === right.variant
+      ? compareTexts(left.revision, right.revision)
       : 0;
-  if (one.prerelease === undefined) return 1;
-  return other.prerelease === undefined ? -1 : compareTexts(one.prerelease, other.prerelease);
+  if (left.prerelease === undefined) return 1;
+  return right.prerelease === undefined ? -1 : compareTexts(left.prerelease, right.prerelease);
 }

@@ -31,7 +31,7 @@ export const lineOf = ({ numbers, variant }: Release): Release => ({
   build: undefined,
 });
 
-export const isOlder = (one: Release, other: Release): boolean => compareReleases(one, other) < 0;
+export const isOlder = (left: Release, right: Release): boolean => compareReleases(left, right) < 0;
 
 /** The first required stop that an update would skip. */
 export const skippedStop = (entry: ReadyMade, from: Release, to: Release): Release | undefined =>
@@ -81,6 +81,6 @@ export function holeOf(
 
 /** The release that a deployed application without `version` and `image` keeps in place of the pinned one. */
 export function keptRelease(entry: ReadyMade, pinned: string, image: string): Release | undefined {
-  const [from, to] = [image, pinned].map((one) => releaseIn(entry, one));
+  const [from, to] = [image, pinned].map((reference) => releaseIn(entry, reference));
   return from && to && needsOwner(entry, from, to) ? from : undefined;
 }

@@ -29,7 +29,9 @@ export const isNetwork = ({ host }: Destination): boolean => host.includes("/");
 export function destinationRules(destinations: readonly Destination[]) {
   const peers = (some: readonly Destination[]) => {
     const toCIDR = some.filter(isNetwork).map(({ host }) => host);
-    const toFQDNs = some.filter((one) => !isNetwork(one)).map(({ host }) => ({ matchName: host }));
+    const toFQDNs = some
+      .filter((host) => !isNetwork(host))
+      .map(({ host }) => ({ matchName: host }));
     return [
       ...(toCIDR.length > 0 ? [{ toCIDR }] : []),
       ...(toFQDNs.length > 0 ? [{ toFQDNs }] : []),

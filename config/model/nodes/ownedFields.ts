@@ -289,8 +289,8 @@ export function patchedFields(settings: Settings): readonly PatchedField[] {
       }
     }
   }
-  return [...found.values()].toSorted((one, other) =>
-    one.path.localeCompare(other.path, "en", { numeric: true }),
+  return [...found.values()].toSorted((left, right) =>
+    left.path.localeCompare(right.path, "en", { numeric: true }),
   );
 }
 

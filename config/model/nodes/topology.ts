@@ -22,8 +22,10 @@ export interface TopologyNode {
 /** Who makes the machine of a node. `nobody`: it exists already. */
 export type Vendor = "hetzner" | "proxmox" | "nobody";
 
-export const vendorOf = ({ site, machine }: TopologyNode): Vendor =>
-  site === "vps" ? "hetzner" : machine === undefined ? "proxmox" : "nobody";
+export function vendorOf({ site, machine }: TopologyNode): Vendor {
+  if (site === "vps") return "hetzner";
+  return machine === undefined ? "proxmox" : "nobody";
+}
 
 /** A node on an existing machine. */
 export type MachineNode = HomeNodeSettings & { readonly machine: MachineSettings };
@@ -178,11 +180,13 @@ export function topologyOf<Node extends TopologyNode>(
   const alwaysOn = at(core).filter(isUntainted);
   const atHome = at("home").filter(isUntainted);
   const address = settings.gateway?.address;
-  const entry: Entry<Node> = sites.includes("vps")
-    ? { site: "vps", mode: "hostNetwork", nodes: at("vps") }
-    : address === undefined
+  const entryAtHome: Entry<Node> =
+    address === undefined
       ? { site: "home", mode: "hostNetwork", nodes: alwaysOn }
       : { site: "home", mode: "l2", nodes: alwaysOn, address };
+  const entry: Entry<Node> = sites.includes("vps")
+    ? { site: "vps", mode: "hostNetwork", nodes: at("vps") }
+    : entryAtHome;
   const needsHomeEntry = (settings.apps ?? []).some(
     (app) => app?.access === "home" && app.hostname !== undefined,
   );

@@ -32,12 +32,12 @@ const mergedKeys = (documents: readonly Json[], ...path: readonly string[]): rea
 function keysByVolume(documents: readonly Json[]): ReadonlyMap<string, readonly Json[]> {
   const idOf = (document: Json): string | undefined =>
     prefixes.get(textAt(document, "kind"))?.concat(textAt(document, "name"));
-  const ids = new Set([...systemVolumes, ...documents.flatMap((one) => idOf(one) ?? [])]);
-  const legacy = documents.filter((one) => textAt(one, "kind") === "");
+  const ids = new Set([...systemVolumes, ...documents.flatMap((document) => idOf(document) ?? [])]);
+  const legacy = documents.filter((document) => textAt(document, "kind") === "");
   return new Map(
     [...ids].map((id) => {
       const keys = mergedKeys(
-        documents.filter((one) => idOf(one) === id),
+        documents.filter((document) => idOf(document) === id),
         "encryption",
       );
       if (keys.length > 0) return [id, keys];

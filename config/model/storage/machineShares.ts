@@ -47,8 +47,9 @@ export const shareMarks = {
 
 /** Where a deployment has put a share; undefined if it has none. @param objects those of its state */
 export function placeIn(objects: readonly Json[], share: MachineShare): MachineShare | undefined {
-  const mark = (one: Json, key: string): string => textAt(one, "metadata", "annotations", key);
-  const linker = objects.find((one) => mark(one, shareMarks.key) === shareKey(share));
+  const mark = (object: Json, key: string): string =>
+    textAt(object, "metadata", "annotations", key);
+  const linker = objects.find((object) => mark(object, shareMarks.key) === shareKey(share));
   if (linker === undefined) return undefined;
   const node = textAt(linker, "spec", "template", "spec", "nodeSelector", "kubernetes.io/hostname");
   return { ...share, node, filesystem: mark(linker, shareMarks.disk) || undefined };

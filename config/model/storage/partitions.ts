@@ -51,8 +51,8 @@ function provision(
       startMiB,
       sizeMiB: (partitions[index]?.startMiB ?? diskMiB - 1) - startMiB,
     }))
-    .sort((one, other) => one.sizeMiB - other.sizeMiB);
-  const existing = partitions.find((one) => one.label === label);
+    .sort((left, right) => left.sizeMiB - right.sizeMiB);
+  const existing = partitions.find((partition) => partition.label === label);
   if (existing !== undefined) {
     if (existing.isEncrypted !== isEncrypted) {
       return `block dev type mismatch: ${isEncrypted ? "xfs != luks" : "luks != xfs"}`;
@@ -65,7 +65,7 @@ function provision(
   const largest = gaps.at(-1)?.sizeMiB ?? 0;
   const sizeMiB = Math.min(largest, resolve(maxSize, largest));
   if (sizeMiB < 0) return "partition size cannot be negative";
-  const gap = gaps.find((one) => one.sizeMiB >= sizeMiB);
+  const gap = gaps.find((free) => free.sizeMiB >= sizeMiB);
   if (gap === undefined || largest < resolve(minSize, largest)) return "not enough space";
   return { label, startMiB: gap.startMiB, sizeMiB, isEncrypted };
 }
@@ -84,7 +84,7 @@ export const mountVolumes = (
         return { partitions, errors: { ...errors, [volume.label]: result } };
       }
       const all = [...partitions.filter(({ label }) => label !== volume.label), result];
-      return { partitions: all.sort((one, other) => one.startMiB - other.startMiB), errors };
+      return { partitions: all.sort((left, right) => left.startMiB - right.startMiB), errors };
     },
     { partitions: existing, errors: {} },
   );
@@ -102,14 +102,16 @@ export function volumesOf(
     isEncrypted: valueAt(document, "encryption") !== undefined,
   });
   const all = (kind: string): readonly Json[] =>
-    documents.filter((one) => textAt(one, "kind") === kind);
-  const ephemeral = all("VolumeConfig").find((one) => textAt(one, "name") === "EPHEMERAL");
+    documents.filter((document) => textAt(document, "kind") === kind);
+  const ephemeral = all("VolumeConfig").find(
+    (document) => textAt(document, "name") === "EPHEMERAL",
+  );
   const ofUser = all("UserVolumeConfig")
-    .map((one) => ({
-      ...volume(`u-${textAt(one, "name")}`, one),
-      match: textAt(one, "provisioning", "diskSelector", "match"),
+    .map((document) => ({
+      ...volume(`u-${textAt(document, "name")}`, document),
+      match: textAt(document, "provisioning", "diskSelector", "match"),
     }))
-    .toSorted((one, other) => resolve(one.maxSize, 2 ** 40) - resolve(other.maxSize, 2 ** 40));
+    .toSorted((left, right) => resolve(left.maxSize, 2 ** 40) - resolve(right.maxSize, 2 ** 40));
   return {
     volumes: [
       { ...volume("EPHEMERAL", ephemeral), match: "system_disk" },

@@ -40,7 +40,9 @@ export const volumeNodesAtHome = ({ nodes = [] }: Cluster): readonly TopologyNod
  */
 export function volumeClassOf(cluster: Cluster, site: Site, nodeName?: string): string {
   if (site === "vps") return hcloudStorageClass;
-  const named = cluster.nodes?.find((one) => nodeName !== undefined && one?.name === nodeName);
+  const named = cluster.nodes?.find(
+    (candidate) => nodeName !== undefined && candidate?.name === nodeName,
+  );
   const node = named ?? volumeNodesAtHome(cluster)[0];
   return node?.machine === undefined ? proxmoxStorageClass : machineStorageClass;
 }

@@ -67,7 +67,7 @@ const withPort = /^([a-z0-9.-]+):([1-9]\d{0,4})(?:\/(tcp|udp))?$/;
 
 function isHostWithPort(text: string): boolean {
   const [, host, port] = withPort.exec(text) ?? [];
-  return Number(port) <= 65_535 && [ipv4, dnsName].some((one) => one.safeParse(host).success);
+  return Number(port) <= 65535 && [ipv4, dnsName].some((format) => format.safeParse(host).success);
 }
 
 const expectedPort = "a host with a port from 1 to 65535, such as 'nas.example.org:445'";

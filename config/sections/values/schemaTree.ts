@@ -49,8 +49,18 @@ export function resolveSchema(schema: z.ZodType, value: unknown): SchemaNode | u
   if (inner instanceof z.ZodDiscriminatedUnion) return unionOption(inner as Union, value);
   // A key such as `database` has words as its short forms, and one map.
   const options = inner instanceof z.ZodUnion && isRecord(value) ? inner.options : [];
-  const maps = options.filter((one) => !(one instanceof z.ZodLiteral || one instanceof z.ZodEnum));
+  const maps = options.filter(
+    (option) => !(option instanceof z.ZodLiteral || option instanceof z.ZodEnum),
+  );
   return { schema: maps.length === 1 ? (maps[0] as z.ZodType) : inner, value };
+}
+
+/** The schema of one entry of a list or a map. */
+function childOf(schema: z.ZodType, key: PropertyKey): z.ZodType | undefined {
+  if (schema instanceof z.ZodArray) return schema.element as z.ZodType;
+  if (schema instanceof z.ZodRecord) return schema.valueType as z.ZodType;
+  if (!(schema instanceof z.ZodObject)) return undefined;
+  return (schema.shape as Readonly<Record<PropertyKey, z.ZodType | undefined>>)[key];
 }
 
 /** The schema at a path, which may be a union, and the value. */
@@ -64,15 +74,8 @@ function unresolvedAt(
   const node = resolveSchema(schema, value);
   if (node === undefined) return undefined;
   const below = (node.value as Readonly<Record<PropertyKey, unknown>> | undefined)?.[next];
-  const child =
-    node.schema instanceof z.ZodArray
-      ? node.schema.element
-      : node.schema instanceof z.ZodRecord
-        ? node.schema.valueType
-        : node.schema instanceof z.ZodObject
-          ? (node.schema.shape as Readonly<Record<PropertyKey, z.ZodType | undefined>>)[next]
-          : undefined;
-  return child === undefined ? undefined : unresolvedAt(child as z.ZodType, below, rest);
+  const child = childOf(node.schema, next);
+  return child === undefined ? undefined : unresolvedAt(child, below, rest);
 }
 
 /** The schema that validates the value at a path, without unions, and the value. */
