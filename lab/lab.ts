@@ -122,8 +122,8 @@ export class Lab {
     this.#configFile = path.join(this.#stackDirectory, `Pulumi.${this.#stack}.yaml`);
     const home = path.join(directory, "home");
     this.#stateDirectory = path.join(directory, "state");
-    for (const one of [this.#stateDirectory, path.join(directory, "log")]) {
-      mkdirSync(one, { recursive: true, mode: 0o700 });
+    for (const subdirectory of [this.#stateDirectory, path.join(directory, "log")]) {
+      mkdirSync(subdirectory, { recursive: true, mode: 0o700 });
     }
     installPlugins({ home, world: directory, plugins: "lab/plugins/main.ts" });
     this.#env = {

@@ -85,5 +85,5 @@ export async function upOnLab(lab: Lab, request: UpRequest): Promise<UpResult> {
     update === ""
       ? [`${await unchangedCount(lab)} unchanged`, result.stdout.match(/^warning: .*/gm) ?? []]
       : [changesOf(update), warningsOf(update)];
-  return { changes, warnings: warnings.map((one) => forSourceFile(one, request.record)) };
+  return { changes, warnings: warnings.map((warning) => forSourceFile(warning, request.record)) };
 }

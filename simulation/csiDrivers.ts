@@ -35,7 +35,7 @@ function hetzner(cloud: HetznerCloud): CsiDriver {
     leastGiB: 10,
     create: (name, sizeGb, node) => {
       const { location } = serverOf(node) ?? missing(node);
-      const existing = cloud.all("volume").find((one) => one.name === name);
+      const existing = cloud.all("volume").find((volume) => volume.name === name);
       return `${(existing ?? volumes.createVolume(cloud, { name, sizeGb, location })).id}`;
     },
     remove: (handle) => {

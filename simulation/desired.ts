@@ -89,7 +89,10 @@ const newServerApis = ({ machines }: Records, network: Network): readonly Desire
 function resetApis(store: Store, network: Network): readonly DesiredMachineApi[] {
   const { machines, configurations } = recordsOf(store);
   const [signer = ""] =
-    machines.entries().find(([, one]) => one.wasReset && one.running.role === "controlplane") ?? [];
+    machines
+      .entries()
+      .find(([, candidate]) => candidate.wasReset && candidate.running.role === "controlplane") ??
+    [];
   const text = configurations.get(signer)?.running;
   if (text === undefined) return [];
   return network.machines.flatMap((machine) => {

@@ -40,7 +40,7 @@ export class FaultQueue<F extends RepeatedFault> {
     const faults = this.store.collection<F>(this.kind);
     if (faults.entries().length === 0) return undefined;
     return this.store.transaction(() => {
-      const [id, fault] = faults.entries().find(([, one]) => matches(one)) ?? [];
+      const [id, fault] = faults.entries().find(([, candidate]) => matches(candidate)) ?? [];
       if (id === undefined || fault === undefined) return undefined;
       if (fault.times === 1) this.remove(id);
       else if (fault.times !== "until removed")
@@ -84,6 +84,8 @@ export class Faults extends FaultQueue<Fault> {
 
   /** Returns the kind of the first matching fault, and counts it. */
   public take(vendor: Fault["vendor"], operation: string): FaultKind | undefined {
-    return this.takeFirst((one) => one.vendor === vendor && one.operation === operation)?.kind;
+    return this.takeFirst(
+      (candidate) => candidate.vendor === vendor && candidate.operation === operation,
+    )?.kind;
   }
 }

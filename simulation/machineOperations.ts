@@ -26,7 +26,7 @@ export function machineOperations(
       ? []
       : recordsOf(store)
           .machines.entries()
-          .filter(([, one]) => one.wasReset);
+          .filter(([, machine]) => machine.wasReset);
     const client = {
       caCertificate:
         (record ?? reset?.[1])?.running.osAuthority ?? found?.[1].keys.talos.cert ?? "",

@@ -26,7 +26,7 @@ export class Forwarders {
   public async reconcile(addresses: readonly string[], target: number): Promise<void> {
     if (target !== this.#target) await this.closeAll();
     this.#target = target;
-    const unwanted = [...this.#forwarders.keys()].filter((one) => !addresses.includes(one));
+    const unwanted = [...this.#forwarders.keys()].filter((address) => !addresses.includes(address));
     await Promise.all(unwanted.map((address) => this.#close(address)));
     await Promise.all(addresses.map((address) => this.#open(address)));
   }

@@ -11,25 +11,31 @@ export const attacher = (world: Store): Controller => ({
   name: "attachers (simulated)",
   reconcile: async (client) => {
     const volumes = await client.list("v1", "PersistentVolume");
-    for (const one of await client.list("storage.k8s.io/v1", "VolumeAttachment")) {
-      if (valueAt(one, "status", "attached") === true && !isDeleted(one)) continue;
-      const driver = csiDriver(world, textAt(one, "spec", "attacher"));
+    for (const attachment of await client.list("storage.k8s.io/v1", "VolumeAttachment")) {
+      if (valueAt(attachment, "status", "attached") === true && !isDeleted(attachment)) continue;
+      const driver = csiDriver(world, textAt(attachment, "spec", "attacher"));
       if (driver === undefined) continue;
-      const volume = findNamed(volumes, textAt(one, "spec", "source", "persistentVolumeName"));
-      const [handle, node] = [textAt(volume, "spec", "csi", "volumeHandle"), nodeNameOf(one)];
-      const report = (status: Json) => client.patch(referenceTo(one), { status }, "status");
-      if (isDeleted(one)) {
+      const volume = findNamed(
+        volumes,
+        textAt(attachment, "spec", "source", "persistentVolumeName"),
+      );
+      const [handle, node] = [
+        textAt(volume, "spec", "csi", "volumeHandle"),
+        nodeNameOf(attachment),
+      ];
+      const report = (status: Json) => client.patch(referenceTo(attachment), { status }, "status");
+      if (isDeleted(attachment)) {
         driver.detach(handle, node);
-        await client.patch(referenceTo(one), { metadata: { finalizers: null } });
-      } else if ("finalizers" in one.metadata) {
+        await client.patch(referenceTo(attachment), { metadata: { finalizers: null } });
+      } else if ("finalizers" in attachment.metadata) {
         const result = orRefusal(() => driver.attach(handle, node));
         if (!(result instanceof VendorError))
           await report({ attached: true, attachmentMetadata: result, attachError: null });
-        else if (textAt(one, "status", "attachError", "message") !== result.message)
+        else if (textAt(attachment, "status", "attachError", "message") !== result.message)
           await report({ attachError: { message: result.message } });
       } else {
         const metadata = { finalizers: ["external-attacher/lab"] };
-        await client.patch(referenceTo(one), { metadata });
+        await client.patch(referenceTo(attachment), { metadata });
       }
     }
   },

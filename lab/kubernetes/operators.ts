@@ -103,7 +103,9 @@ export const operators: readonly Controller[] = [
     name: "mariadb-operator (simulated)",
     reconcile: async (client) => {
       const clusters = await client.list(mariaDbApi, "MariaDB");
-      const present = clusters.filter((one) => textAt(one, "metadata", "deletionTimestamp") === "");
+      const present = clusters.filter(
+        (cluster) => textAt(cluster, "metadata", "deletionTimestamp") === "",
+      );
       for (const cluster of present) await runGalera(client, cluster);
     },
   },

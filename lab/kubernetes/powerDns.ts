@@ -22,22 +22,24 @@ const staysFailed = (object: ApiObject): boolean =>
 const conflicts = (record: ApiObject, other: ApiObject): boolean =>
   statusOf(other) === "Succeeded" &&
   specOf(other, "name") === specOf(record, "name") &&
-  [record, other].filter((one) => specOf(one, "type") === "CNAME").length === 1;
+  [record, other].filter((rrset) => specOf(rrset, "type") === "CNAME").length === 1;
 
 async function reconcile(client: ApiClient): Promise<void> {
   // A drill that runs the operator installs its definitions.
   const definitions = await client.list("apiextensions.k8s.io/v1", "CustomResourceDefinition");
-  const own = definitions.find((one) => specOf(one, "names", "kind") === "ClusterRRset");
+  const own = definitions.find(
+    (definition) => specOf(definition, "names", "kind") === "ClusterRRset",
+  );
   if (own === undefined || annotationOf(own, "controller-gen.kubebuilder.io/version") !== "")
     return;
   const zones = await client.list(apiVersion, "ClusterZone");
-  for (const zone of zones.filter((one) => !staysFailed(one))) {
+  for (const zone of zones.filter((object) => !staysFailed(object))) {
     const available = { type: "Available", isTrue: true, reason: "ZoneSynced", message: "" };
     const conditions = ownConditions(zone, [available]);
     await writeStatus(client, zone, { ...observed(zone), syncStatus: "Succeeded", conditions });
   }
   const records = await client.list(apiVersion, "ClusterRRset");
-  for (const record of records.filter((one) => !staysFailed(one))) {
+  for (const record of records.filter((object) => !staysFailed(object))) {
     const name = specOf(record, "zoneRef", "name");
     const zone = zones.find(({ metadata }) => metadata.name === name);
     const [owner] = objectsAt(record, "metadata", "ownerReferences");

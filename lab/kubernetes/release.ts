@@ -80,7 +80,9 @@ export async function installRelease(
   await client.apply(record, { manager, takesOver: true });
   if (!skipAwait) {
     await Promise.all(
-      applied.filter(isAwaitedByHelm).map((one) => untilReady(client, one, waiting, missingPods)),
+      applied
+        .filter(isAwaitedByHelm)
+        .map((object) => untilReady(client, object, waiting, missingPods)),
     );
   }
   return release;

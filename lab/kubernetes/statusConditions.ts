@@ -23,7 +23,7 @@ export function ownConditions(
   return conditions.map(({ isTrue, ...text }) => {
     const condition = { ...text, status: isTrue ? "True" : "False", ...observed };
     const lastTransitionTime = new Date().toISOString();
-    const same = existing.find((one) => deepEqual({ ...one, ...condition }, one));
+    const same = existing.find((present) => deepEqual({ ...present, ...condition }, present));
     return same ?? { ...condition, lastTransitionTime };
   });
 }

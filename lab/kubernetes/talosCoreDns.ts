@@ -11,5 +11,5 @@ export const talosCoreDns = {
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name: "coredns", namespace: "kube-system" },
-  data: { Corefile: `.:53 {\n${plugins.map((one) => `    ${one}\n`).join("")}}\n` },
+  data: { Corefile: `.:53 {\n${plugins.map((plugin) => `    ${plugin}\n`).join("")}}\n` },
 } as const;

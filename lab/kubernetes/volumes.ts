@@ -152,7 +152,7 @@ async function deleteReleased(client: ApiClient, world?: Store): Promise<void> {
     const directory = machineDirectoryOf(volume);
     if (world && directory)
       changeDirectories(world, directory.node, (names) =>
-        names.filter((one) => one !== directory.name),
+        names.filter((name) => name !== directory.name),
       );
     await client.delete({ apiVersion: "v1", kind: "PersistentVolume", name: volume.metadata.name });
   }
@@ -167,7 +167,7 @@ function roomsOf(
   return hosts(world).flatMap(({ name, datastores }) =>
     datastores
       .filter(({ id }) => id === textAt(storageClass, "parameters", "storage"))
-      .map((one) => [name, freeGiB(new ProxmoxCluster(world), name, one)] as const),
+      .map((datastore) => [name, freeGiB(new ProxmoxCluster(world), name, datastore)] as const),
   );
 }
 
@@ -204,7 +204,7 @@ export const volumes = (world?: Store): Controller => ({
   name: "storage drivers (simulated)",
   reconcile: async (client) => {
     const storageClasses = await client.list(storageApi, "StorageClass");
-    for (const one of storageClasses) await publishCapacity(client, one, world);
+    for (const storageClass of storageClasses) await publishCapacity(client, storageClass, world);
     for (const claim of await client.list("v1", "PersistentVolumeClaim")) {
       await provision(client, claim, storageClasses, world);
     }

@@ -65,7 +65,9 @@ export class WatchedClient extends ApiClient {
     const list = await this.connection.ask({ method: "GET", path });
     // The API server leaves both fields out of the items.
     const items = objectsAt(list, "items").map((item) => ({ ...item, apiVersion, kind }));
-    const objects = new Map((items as unknown as ApiObject[]).map((one) => [uidOf(one), one]));
+    const objects = new Map(
+      (items as unknown as ApiObject[]).map((object) => [uidOf(object), object]),
+    );
     const resourceVersion = textAt(list, "metadata", "resourceVersion");
     void this.#follow(path, resourceVersion, objects).finally(() => {
       this.#kinds.delete(`${apiVersion}/${kind}`);

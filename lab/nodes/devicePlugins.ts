@@ -17,7 +17,9 @@ async function reconcile(client: ApiClient): Promise<void> {
   for (const pod of pods) {
     const args = toStrings(objectsAt(pod, "spec", "containers")[0]?.["args"]);
     const option = (name: string): readonly string[] =>
-      args.flatMap((one) => (one.startsWith(`--${name}=`) ? one.slice(name.length + 3) : []));
+      args.flatMap((argument) =>
+        argument.startsWith(`--${name}=`) ? argument.slice(name.length + 3) : [],
+      );
     const node = (await client.list("v1", "Node")).find(
       ({ metadata }) => metadata.name === textAt(pod, "spec", "nodeName"),
     );

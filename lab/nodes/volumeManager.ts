@@ -37,10 +37,10 @@ export async function mountVolumes(
     ["Pending", "Running"].includes(phaseOf(pod));
   const diskOf = (node: string, volume: ApiObject): string | undefined => {
     const attachment = attachments.find(
-      (one) =>
-        nodeNameOf(one) === node &&
-        textAt(one, "spec", "source", "persistentVolumeName") === volume.metadata.name &&
-        !isDeleted(one),
+      (candidate) =>
+        nodeNameOf(candidate) === node &&
+        textAt(candidate, "spec", "source", "persistentVolumeName") === volume.metadata.name &&
+        !isDeleted(candidate),
     );
     const metadata = objectAt(attachment, "status", "attachmentMetadata");
     return attachment && csiDriver(world, csiOf(volume, "driver"))?.diskAt(node, metadata);
@@ -61,7 +61,7 @@ export async function mountVolumes(
     }
     if (!isDeepStrictEqual(mounts, before)) records.mounts.put(machineId, mounts);
     const volumesInUse = wanted.map(
-      (one) => `kubernetes.io/csi/${csiOf(one, "driver")}^${csiOf(one, "volumeHandle")}`,
+      (volume) => `kubernetes.io/csi/${csiOf(volume, "driver")}^${csiOf(volume, "volumeHandle")}`,
     );
     if (!isDeepStrictEqual(volumesInUse, valueAt(object, "status", "volumesInUse") ?? []))
       await client.patch(referenceTo(object), { status: { volumesInUse } }, "status");

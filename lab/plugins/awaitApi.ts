@@ -26,7 +26,7 @@ export async function awaitApi(
       const status = readStatus(directory);
       if (status === undefined || status.phase === "noQuorum") return;
       const { phase, problems } = status;
-      const forwarder = status.forwarders.find((one) => one.address === address);
+      const forwarder = status.forwarders.find((candidate) => candidate.address === address);
       if (phase === "ready" && forwarder?.isOpen === true) return;
       const fail = (...reasons: readonly string[]): VendorError =>
         new VendorError(

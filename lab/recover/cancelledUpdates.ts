@@ -16,7 +16,9 @@ const kubernetesResources = ({ backendUrl }: Lab): readonly StateResource[] =>
     .filter((file) => file.endsWith("/lab.json"))
     .map((file) => JSON.parse(readFileSync(file, "utf8")) as Json)
     .flatMap((stored) => objectsAt(stored, "checkpoint", "latest", "resources"))
-    .filter((one) => textAt(one, "type").startsWith("kubernetes:")) as unknown as StateResource[];
+    .filter((resource) =>
+      textAt(resource, "type").startsWith("kubernetes:"),
+    ) as unknown as StateResource[];
 
 /** Makes the next deployment repeat the updates that a cancelled run has left unrecorded, as `hybrid up` does. */
 export async function repeatCancelledUpdates(lab: Lab): Promise<void> {

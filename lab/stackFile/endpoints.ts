@@ -56,7 +56,7 @@ export function isRemote(host: string, clusterNetworks: readonly string[]): bool
 /** Copies the sections of a stack file with the host of each address and endpoint replaced. */
 export const withHosts = (sections: unknown, replace: ReplaceHost): unknown =>
   withTexts(sections, (text, path) => {
-    const key = path.findLast((one) => typeof one === "string") ?? "";
+    const key = path.findLast((part) => typeof part === "string") ?? "";
     if (isPublished(path) || versionKey.test(key)) return text;
     if (isIP(text) !== 0) return replace(text, "bare", path);
     const inUrl = (written: string): string => {

@@ -121,7 +121,7 @@ export function onLoopback(
           .filter((number) => hostNumbers.includes(number))
           .map((number) => `${homePrefix}.${number}`)
       : hostNumbers.map((number) => `${publicPrefix}.${number}`);
-    const address = addresses.get(host) ?? candidates.find((one) => !used.has(one));
+    const address = addresses.get(host) ?? candidates.find((candidate) => !used.has(candidate));
     if (address !== undefined) addresses.set(host, address);
     return address ?? host;
   };
@@ -136,7 +136,8 @@ export function onLoopback(
   });
   const withNetworks = withTexts(mapped, (value, path) => {
     // A record that names a node must still name it.
-    if (isPublished(path)) return value.replaceAll(ipv4InText, (one) => addresses.get(one) ?? one);
+    if (isPublished(path))
+      return value.replaceAll(ipv4InText, (written) => addresses.get(written) ?? written);
     const [, address = "", prefix] = /^([\d.]+)\/(\d|[12]\d|3[0-2])$/.exec(value) ?? [];
     if (!isIPv4(address) || lan === "" || !contains(lan, value)) return value;
     if (prefix === "32") return `${addressOf(address)}/32`;

@@ -128,7 +128,7 @@ export const isComplete = ({ podCount, readyOn, wantedCount: wanted }: WorkloadV
 export const awaited = ({ nodes, workloads }: ClusterView): readonly string[] => [
   ...nodes.filter((node) => !node.isReady).map(({ name }) => name),
   ...workloads
-    .filter((one) => !isComplete(one))
+    .filter((workload) => !isComplete(workload))
     .map(({ namespace, name }) => `${namespace}/${name}`),
 ];
 

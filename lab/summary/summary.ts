@@ -7,7 +7,7 @@ import { type ClusterView, isComplete, type WorkloadView } from "./clusterView";
 function placement({ readyOn }: WorkloadView, nodeCount: number): string {
   const nodes = [...new Set(readyOn)];
   if (nodes.length === nodeCount && readyOn.length === nodeCount) return "every node";
-  const podsOn = (node: string): number => readyOn.filter((one) => one === node).length;
+  const podsOn = (node: string): number => readyOn.filter((nodeName) => nodeName === node).length;
   return nodes.map((node) => (podsOn(node) > 1 ? `${node} ×${podsOn(node)}` : node)).join(", ");
 }
 

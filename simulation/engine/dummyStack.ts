@@ -51,7 +51,10 @@ export function stackFileYaml(content: object): string {
   });
   return document
     .toString({ doubleQuotedAsJSON: true })
-    .replaceAll(unreadable, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+    .replaceAll(
+      unreadable,
+      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    );
 }
 
 /** The settings of a stack file, by key. */

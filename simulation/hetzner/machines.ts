@@ -31,7 +31,7 @@ export function hetznerMachines(store: Store): MachineVendor {
       });
     },
     firewallAllows: ({ id }, packet) => {
-      const server = cloud.all("server").find((one) => machineIdOf(one) === id);
+      const server = cloud.all("server").find((candidate) => machineIdOf(candidate) === id);
       return server !== undefined && firewallsAllow(cloud, server.id, packet);
     },
   };

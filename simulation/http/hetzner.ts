@@ -20,12 +20,12 @@ const filters = ["name", "ip", "type", "status", "architecture"];
 /** A page of the objects that have all fields and labels of the query. */
 function list({ query }: Call, key: string, all: readonly JsonObject[]): JsonObject {
   const terms = query.get("label_selector")?.split(",") ?? [];
-  const found = all.filter((one) => {
-    const labels = Object.entries(objectAt(one, "labels") as Labels).map((label) =>
+  const found = all.filter((object) => {
+    const labels = Object.entries(objectAt(object, "labels") as Labels).map((label) =>
       label.join("="),
     );
     const matches = (field: string): boolean =>
-      !query.has(field) || query.getAll(field).some((value) => value === one[field]);
+      !query.has(field) || query.getAll(field).some((value) => value === object[field]);
     return filters.every(matches) && terms.every((term) => labels.includes(term));
   });
   const page = Number(query.get("page") ?? 1);

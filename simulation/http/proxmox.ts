@@ -108,7 +108,7 @@ const routes: Routes<Call> = {
   "GET nodes/*/dns": ({ cluster }, host) => {
     checkPrivileges(cluster, `/nodes/${host}`, "Sys.Audit");
     return Object.fromEntries(
-      lanOf(cluster).nameservers.map((one, index) => [`dns${index + 1}`, one]),
+      lanOf(cluster).nameservers.map((nameserver, index) => [`dns${index + 1}`, nameserver]),
     );
   },
 };

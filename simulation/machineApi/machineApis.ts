@@ -30,16 +30,16 @@ export class MachineApis {
     machines: readonly DesiredMachineApi[],
     authority: KeyPair | undefined,
   ): Promise<void> {
-    const desired = machines.map((one) => ({ authority, ...one }));
+    const desired = machines.map((machine) => ({ authority, ...machine }));
     const obsolete = [...this.#served].filter(
       ([address, served]) =>
         !isDeepStrictEqual(
           served.desired.authority,
-          desired.find((one) => one.address === address)?.authority,
+          desired.find((machine) => machine.address === address)?.authority,
         ),
     );
     await Promise.all(obsolete.map(([address]) => this.#close(address)));
-    await Promise.all(desired.map((one) => this.#serve(one)));
+    await Promise.all(desired.map((machine) => this.#serve(machine)));
   }
 
   public async closeAll(): Promise<void> {

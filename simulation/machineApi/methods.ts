@@ -142,8 +142,8 @@ export async function execute(
         ? operation("volumeDirectories")(caller, root)
         : operation("hasEtcdData")(caller) && [];
       if (!names) throw new VendorError(`lstat ${root}: no such file or directory`);
-      return [".", ...names].map((one) =>
-        encode("FileInfo", { name: posix.join(root, one), relative_name: one }),
+      return [".", ...names].map((name) =>
+        encode("FileInfo", { name: posix.join(root, name), relative_name: name }),
       );
     }
     case "/storage.StorageService/BlockDeviceWipe":

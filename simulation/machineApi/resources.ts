@@ -66,9 +66,9 @@ export function listResources(
     string
   >;
   if (type === definitionType) {
-    return [extensions, peerStatuses, machineStatuses].map((one) =>
-      response("meta", definitionType, one.type.toLowerCase(), {
-        proto_spec: encode("Definition", one),
+    return [extensions, peerStatuses, machineStatuses].map((definition) =>
+      response("meta", definitionType, definition.type.toLowerCase(), {
+        proto_spec: encode("Definition", definition),
       }),
     );
   }

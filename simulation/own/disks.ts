@@ -62,25 +62,28 @@ function install(own: OwnMachine, running: NodeConfiguration): OwnMachine {
 
 /** Creates the volumes whose labels no other disk has. @returns the machine, and the result for that disk */
 function provision(own: OwnMachine, device: string, volumes: readonly Volume[]) {
-  const disk = own.disks.find((one) => one.device === device);
-  const disks = own.disks.filter((one) => one !== disk);
+  const disk = own.disks.find((candidate) => candidate.device === device);
+  const disks = own.disks.filter((candidate) => candidate !== disk);
   const { partitions = [], sizeGiB = 0 } = disk ?? {};
   const ofBoot = partitions.filter(({ label }) => bootLabels.includes(label));
   const mounted = mountVolumes(
     volumes.filter(({ label }) => !labelled({ disks }, label)),
-    partitions.filter((one) => !ofBoot.includes(one)),
+    partitions.filter((partition) => !ofBoot.includes(partition)),
     sizeGiB * 1_024,
     ofBoot.length === 0 ? 1 : undefined,
   );
   const next = [
     ...ofBoot,
-    ...mounted.partitions.map((one) => ({
+    ...mounted.partitions.map((partition) => ({
       ...newPartition("", "xfs", 0),
       mainboard: uuidOf(own),
-      ...one,
+      ...partition,
     })),
   ];
-  return { mounted, own: changed(own, (one) => (one === disk ? next : one.partitions)) };
+  return {
+    mounted,
+    own: changed(own, (ownDisk) => (ownDisk === disk ? next : ownDisk.partitions)),
+  };
 }
 
 /** Applies a machine config. With a partition META on any disk, Talos installs nothing. @returns what it boots */
@@ -96,10 +99,10 @@ export function configureDisks(store: Store, given: OwnMachine, running: NodeCon
   recordsOf(store).disks.put(ownMachineId(given), first.mounted);
   const own = (running.dataVolumes ?? []).reduce((machine, { match, ...volume }) => {
     const disk = machine.disks.find(
-      (one) =>
-        one.device !== system?.device &&
+      (candidate) =>
+        candidate.device !== system?.device &&
         (["wwid", "serial"] as const).some((key) =>
-          match.includes(`disk.${key} == "${one[key] ?? ""}"`),
+          match.includes(`disk.${key} == "${candidate[key] ?? ""}"`),
         ),
     );
     return provision(machine, disk?.device ?? "", [volume]).own;
@@ -133,7 +136,7 @@ export function mountsOf(
   own: OwnMachine,
   { volumes = [], dataVolumes = [], existingVolumes = [] }: Partial<NodeConfiguration> = {},
 ): readonly { id: string; target: string; disk: OwnDisk; partition: OwnPartition }[] {
-  const found = (id: string, matches: (one: OwnPartition) => boolean) => {
+  const found = (id: string, matches: (partition: OwnPartition) => boolean) => {
     const disk = own.disks.find(({ partitions }) => partitions.some(matches));
     const partition = disk?.partitions.find(matches);
     if (!disk || !partition || (partition.isEncrypted && partition.mainboard !== uuidOf(own)))
@@ -144,7 +147,7 @@ export function mountsOf(
   };
   return [
     ...[...volumes, ...dataVolumes].flatMap(({ label }) =>
-      found(label, (one) => one.label === label),
+      found(label, (partition) => partition.label === label),
     ),
     ...existingVolumes.flatMap(({ name, match }) =>
       found(`e-${name}`, ({ uuid }) => match.includes(`"${uuid}"`)),
@@ -161,7 +164,7 @@ export function wipeDevices(
 ): void {
   const known = own.disks.flatMap((disk) => [
     disk.device,
-    ...disk.partitions.map((one) => deviceOf(disk, one)),
+    ...disk.partitions.map((partition) => deviceOf(disk, partition)),
   ]);
   const unknown = devices.find((device) => !known.includes(device));
   if (unknown !== undefined) throw rpcError("NotFound", `blockdevice "${unknown}" not found`);
@@ -169,13 +172,15 @@ export function wipeDevices(
   if (devices.includes(system))
     throw rpcError("FailedPrecondition", `blockdevice "${system}" is in use by volume "META"`);
   for (const { id, disk, partition } of mountsOf(own, running)) {
-    const used = devices.find((one) => [disk.device, deviceOf(disk, partition)].includes(one));
+    const used = devices.find((device) =>
+      [disk.device, deviceOf(disk, partition)].includes(device),
+    );
     if (used)
       throw rpcError("FailedPrecondition", `blockdevice "${used}" is in use by volume "${id}"`);
   }
   const next = changed(own, (disk) =>
     disk.partitions.filter(
-      (one) => !devices.includes(disk.device) && !devices.includes(deviceOf(disk, one)),
+      (partition) => !devices.includes(disk.device) && !devices.includes(deviceOf(disk, partition)),
     ),
   );
   putOwnMachine(store, next);
@@ -201,7 +206,9 @@ export function changeDirectories(
     const next = { ...volumes, directories: [...new Set(change(volumes.directories ?? []))] };
     putOwnMachine(
       store,
-      changed(own, ({ partitions }) => partitions.map((one) => (one === volumes ? next : one))),
+      changed(own, ({ partitions }) =>
+        partitions.map((partition) => (partition === volumes ? next : partition)),
+      ),
     );
   });
 }

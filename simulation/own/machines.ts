@@ -68,7 +68,7 @@ export const labelled = (
   { disks }: Pick<OwnMachine, "disks">,
   label: string,
 ): OwnPartition | undefined =>
-  disks.flatMap(({ partitions }) => partitions).find((one) => one.label === label);
+  disks.flatMap(({ partitions }) => partitions).find((partition) => partition.label === label);
 
 export const systemDiskOf = ({ disks }: Pick<OwnMachine, "disks">): OwnDisk | undefined =>
   disks.find((disk) => labelled({ disks: [disk] }, "META"));

@@ -37,7 +37,7 @@ export function putHaResource(
 export function purgeFromHa(cluster: ProxmoxCluster, id: string): void {
   cluster.objects("haResource").remove(id);
   for (const rule of cluster.all("haRule")) {
-    const resources = rule.resources.filter((one) => one !== id);
+    const resources = rule.resources.filter((member) => member !== id);
     if (resources.length === 0) cluster.objects("haRule").remove(rule.id);
     else cluster.objects("haRule").put(rule.id, { ...rule, resources });
   }

@@ -16,7 +16,8 @@ const onlineHosts = (store: Store): readonly string[] =>
 const hasQuorum = (store: Store): boolean => onlineHosts(store).length > hosts(store).length / 2;
 
 const haVmCount = (cluster: ProxmoxCluster, host: string): number =>
-  cluster.all("haResource").filter((one) => getVm(cluster, vmIdOf(one)).node === host).length;
+  cluster.all("haResource").filter((resource) => getVm(cluster, vmIdOf(resource)).node === host)
+    .length;
 
 /** The hosts whose VMs run. Without a quorum, the watchdog resets each host that has an HA resource. */
 export const runningHosts = (cluster: ProxmoxCluster): readonly string[] =>

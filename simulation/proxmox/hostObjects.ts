@@ -43,7 +43,8 @@ export const deleteFile = (cluster: ProxmoxCluster, id: string, node?: string): 
   cluster.request("delete_file", () => {
     const files = cluster.objects("file");
     if (node !== undefined) getHost(cluster.store, node);
-    const [key, file] = files.entries().find(([, one]) => isFile(cluster, one, id, node)) ?? [];
+    const [key, file] =
+      files.entries().find(([, candidate]) => isFile(cluster, candidate, id, node)) ?? [];
     if (key === undefined || file === undefined)
       throw proxmoxError(500, `file '${id}' does not exist`);
     const { datastoreId } = file;

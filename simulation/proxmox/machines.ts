@@ -12,7 +12,7 @@ import { machineIdOf } from "./vmPower";
 function isDisconnected(store: Store, { config, firstNics = config.nics }: Vm): boolean {
   const connected = [...firstNics, ...setting<VmConfig["nics"]>(store, homeNetworksSetting, [])];
   return config.nics.some(
-    (nic) => !connected.some((one) => one.bridge === nic.bridge && one.vlanId === nic.vlanId),
+    (nic) => !connected.some((link) => link.bridge === nic.bridge && link.vlanId === nic.vlanId),
   );
 }
 

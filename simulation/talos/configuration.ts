@@ -150,10 +150,10 @@ export function nodeConfiguration(text: string): NodeConfiguration {
     kernelModules: machine.kernel.modules.map(({ name }) => name),
     ...volumesOf(documents),
     existingVolumes: documents
-      .filter((one) => textAt(one, "kind") === "ExistingVolumeConfig")
-      .map((one) => ({
-        name: textAt(one, "name"),
-        match: textAt(one, "discovery", "volumeSelector", "match"),
+      .filter((document) => textAt(document, "kind") === "ExistingVolumeConfig")
+      .map((document) => ({
+        name: textAt(document, "name"),
+        match: textAt(document, "discovery", "volumeSelector", "match"),
       })),
     install: machine.install,
     kubeSpan: {

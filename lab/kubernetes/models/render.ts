@@ -62,7 +62,7 @@ const isOn = (
 
 function isCreated({ enabledBy = [], disabledBy }: ChartWorkload, values: JsonObject): boolean {
   if (disabledBy !== undefined && read(values, disabledBy) === true) return false;
-  return enabledBy.every((one) => isOn(values, one));
+  return enabledBy.every((toggle) => isOn(values, toggle));
 }
 
 function replicasOf({ replicas }: ChartWorkload, values: JsonObject): Json | undefined {
@@ -90,7 +90,7 @@ const container = (
     securityContext: isRestricted ? restricted : isPrivileged && { privileged: true },
     ports: [
       ...ports,
-      ...optionalPorts.filter((one) => isOn(values, one)).map(({ port }) => port),
+      ...optionalPorts.filter((toggle) => isOn(values, toggle)).map(({ port }) => port),
     ].map((containerPort) => ({ containerPort })),
   });
 
@@ -114,8 +114,8 @@ function podSpec(
   const lasting = containers.filter(({ isTransient }) => kind === "Job" || isTransient !== true);
   const [initContainers, running] = [true, false].map((isInit) =>
     lasting
-      .filter((one) => (one.isInit === true) === isInit)
-      .map((one) => container(one, values, isRestricted)),
+      .filter((entry) => (entry.isInit === true) === isInit)
+      .map((entry) => container(entry, values, isRestricted)),
   );
   const secretName = secret && read(values, secret.name);
   const secretKey = secret && read(values, secret.key);
@@ -132,8 +132,10 @@ function podSpec(
     hostNetwork: isOnHost === true ? true : undefined,
     restartPolicy: kind === "Job" ? "OnFailure" : undefined,
     initContainers,
-    containers: running?.map((one, index) =>
-      secret !== undefined && index === 0 ? { ...one, env: [variable] } : one,
+    containers: running?.map((runningContainer, index) =>
+      secret !== undefined && index === 0
+        ? { ...runningContainer, env: [variable] }
+        : runningContainer,
     ),
   });
   return mergeValues(spec, workload.podSpec ?? {}) as JsonObject;
@@ -217,7 +219,7 @@ function objectsOf(
   const pod = podSpec(workload, context, entry.isRestricted === true);
   const stated = workload.extraContainers ? objectsAt(read(values, workload.extraContainers)) : [];
   // A modelled pod has no volumes.
-  const sidecars = stated.map((one) => present({ ...one, volumeMounts: undefined }));
+  const sidecars = stated.map((sidecar) => present({ ...sidecar, volumeMounts: undefined }));
   const template = {
     metadata: present({ labels: { ...labels, ...modelledLabel }, annotations }),
     spec: { ...pod, containers: [...objectsAt(pod, "containers"), ...sidecars] },

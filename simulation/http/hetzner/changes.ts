@@ -114,7 +114,7 @@ export const changeRoutes: Routes<Call> = {
       ...named(sent),
       serverType: serverTypeIn(cloud, sent),
       imageId: numberAt(sent, "image") || imageIdOf(cloud, textAt(sent, "image")),
-      firewallIds: objectsAt(sent, "firewalls").map((one) => numberAt(one, "firewall")),
+      firewallIds: objectsAt(sent, "firewalls").map((firewall) => numberAt(firewall, "firewall")),
       ...defined({
         location: textAt(sent, "location") || undefined,
         placementGroupId: numberAt(sent, "placement_group") || undefined,

@@ -90,7 +90,7 @@ function serverShape(server: Server, cloud: HetznerCloud): JsonObject {
     public_net: {
       ipv4: address === undefined ? null : { id: address.id, ip: address.ip },
       ipv6: null,
-      firewalls: firewallsOf(cloud, id).map((one) => ({ id: one.id, status: "applied" })),
+      firewalls: firewallsOf(cloud, id).map((firewall) => ({ id: firewall.id, status: "applied" })),
     },
     private_net: [],
     primary_disk_size: server.primaryDiskGiB,
@@ -120,7 +120,9 @@ const shapes: { readonly [K in Kind]?: (object: Kinds[K], cloud: HetznerCloud) =
   }),
   placement_group: ({ id, type }, cloud) => ({
     type,
-    servers: cloud.all("server").flatMap((one) => (one.placementGroupId === id ? [one.id] : [])),
+    servers: cloud
+      .all("server")
+      .flatMap((server) => (server.placementGroupId === id ? [server.id] : [])),
   }),
   volume: ({ location, sizeGb, serverId, ...rest }) => ({
     protection: { delete: false },

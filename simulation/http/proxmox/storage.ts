@@ -11,16 +11,16 @@ const fileBytes = 200 * 2 ** 20;
 
 function contentOf({ cluster, sent }: Call, host: string, datastore: string): readonly object[] {
   return [...cluster.all("volume"), ...cluster.all("file")]
-    .filter((one) => one.datastoreId === datastore && canAccess(cluster.store, host, one))
-    .map((one) =>
-      "fileName" in one
-        ? { volid: one.id, content: one.contentType, format: "qcow2", size: fileBytes }
+    .filter((stored) => stored.datastoreId === datastore && canAccess(cluster.store, host, stored))
+    .map((stored) =>
+      "fileName" in stored
+        ? { volid: stored.id, content: stored.contentType, format: "qcow2", size: fileBytes }
         : {
-            volid: one.id,
+            volid: stored.id,
             content: "images",
             format: "raw",
-            size: one.sizeGiB * gib,
-            vmid: one.ownerVmId,
+            size: stored.sizeGiB * gib,
+            vmid: stored.ownerVmId,
           },
     )
     .filter(({ content }) => (sent["content"] ?? content) === content);

@@ -98,7 +98,7 @@ const numeric =
 export function shownOptions(cluster: ProxmoxCluster, { vmId, config }: Vm): object {
   const { addresses, options = {} } = config;
   const shown = new Map<string, number | string>(
-    addresses.map((one, index) => [`ipconfig${index}`, `ip=${one}/24`]),
+    addresses.map((address, index) => [`ipconfig${index}`, `ip=${address}/24`]),
   );
   for (const [key, value] of Object.entries(options)) {
     if (drive.test(key)) shown.set(key, propertyString(partsOf(value)));

@@ -50,7 +50,10 @@ const ruleOf = ({ rule, resources, nodes, strict }: Properties): HaRule => ({
   id: text(rule) ?? "",
   resources: texts(resources),
   nodes: Object.fromEntries(
-    Object.entries(isProperties(nodes) ? nodes : {}).map(([host, one]) => [host, number(one) ?? 0]),
+    Object.entries(isProperties(nodes) ? nodes : {}).map(([host, priority]) => [
+      host,
+      number(priority) ?? 0,
+    ]),
   ),
   isStrict: flag(strict, false),
 });
