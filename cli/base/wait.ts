@@ -1,21 +1,12 @@
 // @lazyImports
-import { ApiError, UnreachableError } from "../../components/kubernetes/connection";
+import { ApiError } from "../../components/kubernetes/connection";
+import { isLostRequest } from "../../components/kubernetes/lostRequests";
 import { FixableError } from "../../config/base/fixableError";
 import { messageOf } from "../../config/base/messageOf";
+import { type Clock, type NotYet, type Pending, poll } from "../../config/base/wait";
 import { NoResponseError } from "./http/request";
 
-export interface Clock {
-  /** Since any fixed moment. */
-  readonly milliseconds: () => number;
-  /** Rejects when the signal is aborted. */
-  readonly sleep: (milliseconds: number, signal?: AbortSignal) => Promise<void>;
-}
-
-/** The result of a look that has to be repeated. */
-export class NotYet {
-  /** @param reason such as `pod wiki/wiki-0 is not ready` */
-  public constructor(public readonly reason = "") {}
-}
+export { type Clock, NotYet } from "../../config/base/wait";
 
 export interface WaitOptions {
   /** Follows "waiting for": `the end of the pods of wiki`. */
@@ -37,19 +28,17 @@ export class WaitTimeoutError extends FixableError {}
 
 /** Whether the same request can succeed later. A refusal, such as 401 or 403, cannot. */
 export const isTransient = (error: unknown): boolean =>
-  error instanceof UnreachableError ||
-  error instanceof NoResponseError ||
-  (error instanceof ApiError && (error.status >= 500 || error.status === 429));
+  isLostRequest(error) || error instanceof NoResponseError;
+
+const refusalOfKubectl = /must be logged in|is forbidden|\((Forbidden|Unauthorized)\)/;
 
 /** For a look by `kubectl` or an operator, whose errors are only texts: every failure but a refusal can pass. */
 export const mayPass = (error: unknown): boolean =>
-  error instanceof ApiError
-    ? isTransient(error)
-    : !/must be logged in|is forbidden|\((Forbidden|Unauthorized)\)/.test(messageOf(error));
+  error instanceof ApiError ? isTransient(error) : !refusalOfKubectl.test(messageOf(error));
 
 const progressSeconds = 30;
 
-/** All waiting of a command. */
+/** All waiting of a command: `poll` with the clock of the command, its Ctrl-C, and its lines of progress. */
 export class Wait {
   public constructor(
     public readonly clock: Clock,
@@ -65,27 +54,22 @@ export class Wait {
   public async until<T>(look: () => Promise<T | NotYet>, options: WaitOptions): Promise<T> {
     const { what, seconds, fix, pollSeconds = 0.5, tolerates = isTransient } = options;
     const signal = options.signal === null ? undefined : (options.signal ?? this.interruption);
-    const start = this.clock.milliseconds();
+    const detailOf = ({ reason }: Pending): string => reason && `: ${reason}`;
     let shownAt = 0;
-    for (;;) {
-      const result = await look().catch((error: unknown) => {
-        if (!tolerates(error)) throw error;
-        return new NotYet(messageOf(error).replace(/\. Fix: .*/s, ""));
-      });
-      if (!(result instanceof NotYet)) return result;
-      signal?.throwIfAborted();
-      const elapsed = (this.clock.milliseconds() - start) / 1_000;
-      const reason = result.reason && `: ${result.reason}`;
-      if (elapsed > seconds) {
-        throw new WaitTimeoutError(
-          `waited ${seconds} s for ${what}${reason}${fix === undefined ? "" : `. Fix: ${fix}`}`,
-        );
-      }
-      if (!options.isSilent && elapsed - shownAt >= progressSeconds) {
-        shownAt = elapsed;
-        this.say(`  waiting for ${what}, ${elapsed.toFixed(0)} s${reason}`);
-      }
-      await this.clock.sleep(pollSeconds * 1_000, signal);
-    }
+    return poll<T>(look, {
+      seconds,
+      pollSeconds,
+      tolerates,
+      signal,
+      clock: this.clock,
+      onPending: (pending) => {
+        if (options.isSilent || pending.elapsedSeconds - shownAt < progressSeconds) return;
+        shownAt = pending.elapsedSeconds;
+        this.say(`  waiting for ${what}, ${shownAt.toFixed(0)} s${detailOf(pending)}`);
+      },
+      onTimeout: (pending) => {
+        throw new WaitTimeoutError(`waited ${seconds} s for ${what}${detailOf(pending)}`, fix);
+      },
+    });
   }
 }

@@ -1,6 +1,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { textAt } from "../../config/base/json";
+import { objectAt } from "../../config/base/json";
+import type { Deployment } from "../../config/base/kubernetes/kinds/builtIn";
 import type { App } from "../../config/model/apps/apps";
 import { deployedResources } from "../../config/base/pulumi/stackState";
 import { resourceHook } from "../run/hooks";
@@ -49,14 +50,17 @@ interface AppDeploymentArgs {
 }
 
 /** Whether an earlier release has deployed the application with the defaults of `rollingUpdate`. */
-const hasDefaultedStrategy = async (app: App): Promise<boolean> =>
-  Object.entries(await deployedResources()).some(
-    ([urn, resource]) =>
-      urn.includes("hybrid:app:App$kubernetes:apps/v1:Deployment::") &&
-      textAt(resource, "outputs", "metadata", "name") === app.name &&
-      textAt(resource, "outputs", "spec", "strategy", "type") === "RollingUpdate" &&
-      textAt(resource, "outputs", "metadata", "annotations", fieldManagerKey) === "",
+async function hasDefaultedStrategy(app: App): Promise<boolean> {
+  const deployments = Object.entries(await deployedResources())
+    .filter(([urn]) => urn.includes("hybrid:app:App$kubernetes:apps/v1:Deployment::"))
+    .map(([, resource]): Deployment => objectAt(resource, "outputs"));
+  return deployments.some(
+    ({ metadata, spec }) =>
+      metadata?.name === app.name &&
+      spec?.strategy?.type === "RollingUpdate" &&
+      !metadata.annotations?.[fieldManagerKey],
   );
+}
 
 /**
  * A preview does not run `switchToRecreate`, so the provider's dry run would fail. The provider skips the dry
@@ -88,8 +92,8 @@ export function appDeployment(
     provider.connect(async (api) => {
       await rejectUnfinishedRestore(api, app.name);
       // A transformation of the owner may have chosen another strategy.
-      const strategy = textAt(newInputs, "spec", "strategy", "type");
-      if (strategy === "Recreate") await switchToRecreate(api, app.name);
+      const wanted: Deployment | undefined = newInputs;
+      if (wanted?.spec?.strategy?.type === "Recreate") await switchToRecreate(api, app.name);
     }),
   );
   // A creation adopts the Deployment if the state lacks it.

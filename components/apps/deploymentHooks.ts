@@ -5,8 +5,10 @@ import {
   unfinishedJob,
 } from "../../config/deployed/apps/copyMark";
 import { restoringAnnotation } from "../../config/model/apps/stopped";
-import { type Json, textAt, valueAt } from "../../config/base/json";
-import { type Connection, isNotFound } from "../kubernetes/connection";
+import { FixableError } from "../../config/base/fixableError";
+import type { CronJob, Deployment, Pod } from "../../config/base/kubernetes/kinds/builtIn";
+import type { Call, Connection } from "../kubernetes/connection";
+import { findObject, writeOnce } from "../kubernetes/lostRequests";
 import { fieldManager } from "../kubernetes/objectAnnotations";
 
 /* Steps before the provider changes the workload of an application. */
@@ -17,25 +19,27 @@ const deploymentPath = (app: string): string =>
 const cronJobPath = (app: string, name: string): string =>
   `/apis/batch/v1/namespaces/${app}/cronjobs/${name}`;
 
-const read = (api: Connection, path: string): Promise<Json> =>
-  api.ask({ method: "GET", path }).catch((error: unknown) => {
-    if (isNotFound(error)) return null;
-    throw error;
-  });
-
-const hasSuspendedBackups = async (api: Connection, app: string): Promise<boolean> =>
-  valueAt(await read(api, cronJobPath(app, "backup")), "spec", "suspend") === true;
+async function hasSuspendedBackups(api: Connection, app: string): Promise<boolean> {
+  const backup: CronJob | undefined = await findObject(api, cronJobPath(app, "backup"));
+  return backup?.spec?.suspend === true;
+}
 
 function unfinished(app: string, mark?: CopyMark): Error {
   const { cause, next } = unfinishedJob(app, mark);
-  return new Error(`application '${app}': ${cause}. Fix: ${next}; then run 'hybrid up' again`);
+  return new FixableError(`application '${app}': ${cause}`, `${next}; then run 'hybrid up' again`);
 }
 
 /** @throws Error while `hybrid app copy` is not complete */
-async function rejectUnfinishedCopy(api: Connection, app: string, workload: Json): Promise<void> {
-  const mark = copyMarkOf(workload, [
-    await read(api, `/api/v1/namespaces/${app}/pods/${copyPodName}`),
-  ]);
+async function rejectUnfinishedCopy(
+  api: Connection,
+  app: string,
+  workload: Deployment | CronJob | undefined,
+): Promise<void> {
+  const pod: Pod | undefined = await findObject(
+    api,
+    `/api/v1/namespaces/${app}/pods/${copyPodName}`,
+  );
+  const mark = copyMarkOf(workload, pod ? [pod] : []);
   if (mark) throw unfinished(app, mark);
 }
 
@@ -45,18 +49,18 @@ async function rejectUnfinishedCopy(api: Connection, app: string, workload: Json
  * @throws Error while a restore or a copy is not complete
  */
 export async function rejectUnfinishedRestore(api: Connection, app: string): Promise<void> {
-  const own = await read(api, deploymentPath(app));
-  await rejectUnfinishedCopy(api, app, own);
-  if (valueAt(own, "spec", "replicas") === 0 && (await hasSuspendedBackups(api, app)))
-    throw unfinished(app);
+  const deployment: Deployment | undefined = await findObject(api, deploymentPath(app));
+  await rejectUnfinishedCopy(api, app, deployment);
+  const isStopped = deployment?.spec?.replicas === 0;
+  if (isStopped && (await hasSuspendedBackups(api, app))) throw unfinished(app);
 }
 
 /** The same for an application with a schedule, which the provider would resume. */
 export async function rejectSuspendedByRestore(api: Connection, app: string): Promise<void> {
-  const own = await read(api, cronJobPath(app, app));
-  if (valueAt(own, "spec", "suspend") !== true) return;
-  await rejectUnfinishedCopy(api, app, own);
-  const isMarked = textAt(own, "metadata", "annotations", restoringAnnotation) !== "";
+  const cronJob: CronJob | undefined = await findObject(api, cronJobPath(app, app));
+  if (cronJob?.spec?.suspend !== true) return;
+  await rejectUnfinishedCopy(api, app, cronJob);
+  const isMarked = Boolean(cronJob.metadata?.annotations?.[restoringAnnotation]);
   if (isMarked || (await hasSuspendedBackups(api, app))) throw unfinished(app);
 }
 
@@ -66,12 +70,16 @@ export async function rejectSuspendedByRestore(api: Connection, app: string): Pr
  */
 export async function switchToRecreate(api: Connection, app: string): Promise<void> {
   const path = deploymentPath(app);
-  if (textAt(await read(api, path), "spec", "strategy", "type") !== "RollingUpdate") return;
-  await api.ask({
+  const hasRollingUpdate = async (): Promise<boolean> => {
+    const deployment: Deployment | undefined = await findObject(api, path);
+    return deployment?.spec?.strategy?.type === "RollingUpdate";
+  };
+  const patch: Call = {
     method: "PATCH",
     path,
     query: { fieldManager },
     contentType: "application/merge-patch+json",
     body: { spec: { strategy: { type: "Recreate", rollingUpdate: null } } },
-  });
+  };
+  if (await hasRollingUpdate()) await writeOnce(api, patch, hasRollingUpdate);
 }

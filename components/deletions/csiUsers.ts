@@ -1,5 +1,6 @@
 import { charts } from "../../catalog";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectsAt } from "../../config/base/json";
+import type { Node, Pod } from "../../config/base/kubernetes/kinds/builtIn";
 import { eligibleNodes, schedulerView, toleratedNodes } from "../../config/base/scheduling";
 import { secretFilesSource } from "../apps/secretFiles";
 import type { Connection } from "../kubernetes/connection";
@@ -16,18 +17,17 @@ export const nowhere: JsonObject = { enabled: false };
 const conditionTaints =
   /^node\.kubernetes\.io\/(not-ready|unreachable|unschedulable|(disk|memory|pid)-pressure)$/;
 
-const isTerminating = (pod: Json): boolean => textAt(pod, "metadata", "deletionTimestamp") !== "";
+const isTerminating = (pod: Pod): boolean => Boolean(pod.metadata?.deletionTimestamp);
 
-function needsDriver(pod: Json): boolean {
-  const hasVolume = objectsAt(pod, "spec", "volumes").some(
-    (volume) => textAt(volume, "csi", "driver") === secretFilesSource.driver,
-  );
-  const hasStopped = ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"));
+function needsDriver(pod: Pod): boolean {
+  const volumes = pod.spec?.volumes ?? [];
+  const hasVolume = volumes.some(({ csi }) => csi?.driver === secretFilesSource.driver);
+  const hasStopped = ["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
   // A finished pod is deleted at once. A terminating one gets that phase before its volumes are unmounted.
   return hasVolume && (!hasStopped || isTerminating(pod));
 }
 
-function nodesWithoutDriver(nodes: readonly Json[], placement: JsonObject): readonly string[] {
+function nodesWithoutDriver(nodes: readonly Node[], placement: JsonObject): readonly string[] {
   const { tolerations } = charts.secretsStoreCsi.defaults.linux;
   const podSpec = { tolerations, ...placement };
   const all = nodes.map(schedulerView).map((node) => ({
@@ -38,10 +38,10 @@ function nodesWithoutDriver(nodes: readonly Json[], placement: JsonObject): read
   return all.filter((node) => !kept.includes(node)).map(({ name }) => name);
 }
 
-function labelOf(pod: Json): string {
-  const metadata = (field: string): string => textAt(pod, "metadata", field);
+function labelOf(pod: Pod): string {
+  const { namespace = "", name = "" } = pod.metadata ?? {};
   const state = isTerminating(pod) ? " (terminating)" : "";
-  return `${metadata("namespace")}/${metadata("name")}${state}`;
+  return `${namespace}/${name}${state}`;
 }
 
 /** The pods that need the driver, and would not have it with this placement. */
@@ -49,10 +49,11 @@ export async function podsLosingDriver(
   api: Pick<Connection, "ask">,
   placement: JsonObject,
 ): Promise<readonly string[]> {
-  const list = async (path: string): Promise<readonly Json[]> =>
+  const list = async (path: string): Promise<JsonObject[]> =>
     objectsAt(await api.ask({ method: "GET", path }), "items");
-  const users = (await list("/api/v1/pods")).filter(needsDriver);
+  const pods: readonly Pod[] = await list("/api/v1/pods");
+  const users = pods.filter(needsDriver);
   if (placement["enabled"] === false) return users.map(labelOf);
   const lost = nodesWithoutDriver(await list("/api/v1/nodes"), placement);
-  return users.filter((pod) => lost.includes(textAt(pod, "spec", "nodeName"))).map(labelOf);
+  return users.filter((pod) => lost.includes(pod.spec?.nodeName ?? "")).map(labelOf);
 }

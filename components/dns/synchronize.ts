@@ -1,27 +1,28 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
-import {
-  type Json,
-  type JsonObject,
-  numberAt,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../config/base/json";
+import { FixableError } from "../../config/base/fixableError";
+import { type Json, type JsonObject, objectsAt } from "../../config/base/json";
+import type { Job, Pod } from "../../config/base/kubernetes/kinds/builtIn";
+import type { HttpRoute } from "../../config/base/kubernetes/kinds/gatewayApi";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
+import type {
+  ClusterRRset,
+  PowerDnsObject,
+} from "../../config/base/kubernetes/kinds/powerDnsOperator";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
+import { fullReason, NotYet, poll } from "../../config/base/wait";
 import { isAddress } from "../../config/model/cluster/hostnames";
 import { placementOf } from "../../config/model/nodes/placement";
 import { planZones } from "../../config/model/dns/plan";
 import type { Settings } from "../../config/sections/settings";
+import { ApiError, type Call, type Connection } from "../kubernetes/connection";
 import {
-  ApiError,
-  type Call,
-  type Connection,
-  isNotFound,
-  UnreachableError,
-} from "../kubernetes/connection";
+  findObject,
+  ignoreNotFound,
+  isLostRequest,
+  untilAnswered,
+  writeOnce,
+} from "../kubernetes/lostRequests";
 import { dnsNamespace } from "./names";
 import { recordObjectName, zoneApiVersion } from "./zoneObjects";
 import { apiJobSpec, zonesUrl } from "./zoneSigning";
@@ -51,8 +52,9 @@ interface Task {
 
 export const zonesPath = `/apis/${zoneApiVersion}/clusterzones`;
 export const recordsPath = `/apis/${zoneApiVersion}/clusterrrsets`;
-export const hasFailed = (object: Json): boolean => syncStatus(object) === "Failed";
+export const hasFailed = (object: PowerDnsObject): boolean => syncStatus(object) === "Failed";
 
+const jobsPath = `/apis/batch/v1/namespaces/${dnsNamespace}/jobs`;
 const timeoutSeconds = 600;
 const runbook = "docs/runbooks/dns-zones.md#a-record-is-not-served";
 const operatorLog = `kubectl -n ${dnsNamespace} logs deploy/powerdns-operator`;
@@ -62,59 +64,100 @@ const failureOf = (cause: string): Error =>
     `dns.zones: not all records are written:\n${cause}\nFix: correct the cause (${runbook}), and run 'hybrid up'`,
   );
 
-const nameOf = (object: Json): string => textAt(object, "metadata", "name");
-const syncStatus = (object: Json): string => textAt(object, "status", "syncStatus");
-const isObserved = (object: Json): boolean =>
+const nameOf = (object: KubernetesObject): string => object.metadata?.name ?? "";
+const syncStatus = (object: PowerDnsObject): string => object.status?.syncStatus ?? "";
+const isObserved = (object: PowerDnsObject): boolean =>
   ["Succeeded", "Failed"].includes(syncStatus(object)) &&
-  numberAt(object, "status", "observedGeneration") === numberAt(object, "metadata", "generation");
+  (object.status?.observedGeneration ?? 0) === (object.metadata?.generation ?? 0);
 
-const zoneOf = (record: Json): string => textAt(record, "spec", "zoneRef", "name");
+const zoneOf = (record: ClusterRRset): string => record.spec?.zoneRef?.name ?? "";
 /** The operator makes a zone the owner of its records, and then rejects another zone. */
-const formerZoneOf = (record: Json): string | undefined =>
-  objectsAt(record, "metadata", "ownerReferences")
+const formerZoneOf = (record: ClusterRRset): string | undefined =>
+  (record.metadata?.ownerReferences ?? [])
     .filter(({ kind }) => kind === "ClusterZone")
-    .map((owner) => textAt(owner, "name"))
+    .map(({ name = "" }) => name)
     .find((name) => name !== zoneOf(record));
 
-const send = (api: Api, call: Call): Promise<unknown> =>
-  api.ask({ ...call, contentType: "application/merge-patch+json" }).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-  });
+const mergePatch = (path: string, body: Json): Call => ({
+  method: "PATCH",
+  path,
+  body,
+  contentType: "application/merge-patch+json",
+});
 
 /** The operator then compares the object with PowerDNS, also after a failure. Only a changed value wakes it. */
-function resetStatus(api: Api, list: string, object: Json): Promise<unknown> {
+async function resetStatus(api: Api, list: string, object: PowerDnsObject): Promise<void> {
+  const path = `${list}/${nameOf(object)}`;
   const status = { syncStatus: syncStatus(object) === "" ? "Pending" : null };
-  return send(api, { method: "PATCH", path: `${list}/${nameOf(object)}/status`, body: { status } });
+  // The operator may have answered a lost reset already. A second one only lets it compare again.
+  const lacksReset = async (): Promise<boolean> => {
+    const live: PowerDnsObject | undefined = await findObject(api, path);
+    return live !== undefined && syncStatus(live) !== (status.syncStatus ?? "");
+  };
+  await writeOnce(api, mergePatch(`${path}/status`, { status }), lacksReset).catch(ignoreNotFound);
+}
+
+async function releaseFromFormerZone(api: Api, record: ClusterRRset): Promise<void> {
+  const path = `${recordsPath}/${nameOf(record)}`;
+  const hasFormerZone = async (): Promise<boolean> => {
+    const live: ClusterRRset | undefined = await findObject(api, path);
+    return live !== undefined && formerZoneOf(live) !== undefined;
+  };
+  const patch = mergePatch(path, { metadata: { ownerReferences: null } });
+  await writeOnce(api, patch, hasFormerZone).catch(ignoreNotFound);
 }
 
 /** Lists objects until none is pending. The API server may be down for a while. */
-async function listSettled(
+function listSettled<Kind extends KubernetesObject>(
   api: Api,
   path: string,
-  isPending: (object: Json) => boolean,
+  isPending: (object: Kind) => boolean,
   { fix = `find the cause with: ${operatorLog}`, seconds = timeoutSeconds } = {},
-): Promise<readonly JsonObject[]> {
-  for (const deadline = Date.now() + seconds * 1_000; ;) {
-    const list = await api.ask({ method: "GET", path }).then(
-      (one) => objectsAt(one, "items"),
-      (error: unknown) => {
-        if (error instanceof UnreachableError || (error instanceof ApiError && error.status >= 500))
-          return error.message;
-        throw error;
-      },
-    );
-    const pending = typeof list === "string" ? list : list.filter(isPending).map(nameOf).join(", ");
-    if (typeof list !== "string" && pending === "") return list;
-    if (Date.now() > deadline)
-      throw new Error(`dns.zones: not done after ${seconds} s: ${pending}. Fix: ${fix}`);
-    await sleep(500);
+): Promise<readonly Kind[]> {
+  const look = async (): Promise<readonly Kind[] | NotYet> => {
+    const objects = objectsAt(await api.ask({ method: "GET", path }), "items") as Kind[];
+    const pending = objects.filter(isPending).map(nameOf).join(", ");
+    return pending === "" ? objects : new NotYet(pending);
+  };
+  return poll(look, {
+    seconds,
+    pollSeconds: 0.5,
+    tolerates: isLostRequest,
+    onTimeout: (pending) => {
+      throw new FixableError(`dns.zones: not done after ${seconds} s: ${fullReason(pending)}`, fix);
+    },
+  });
+}
+
+async function createJob(api: Api, name: string, spec: object): Promise<void> {
+  const body = { metadata: { name }, spec } as Json;
+  const isMissing = async (): Promise<boolean> => !(await findObject(api, `${jobsPath}/${name}`));
+  try {
+    await writeOnce(api, { method: "POST", path: jobsPath, body }, isMissing);
+  } catch (error) {
+    // The name is random, so the Job is that of a lost request which has arrived late.
+    if (!(error instanceof ApiError && error.reason === "AlreadyExists")) throw error;
   }
+}
+
+async function deleteJob(api: Api, name: string): Promise<void> {
+  const path = `${jobsPath}/${name}`;
+  const exists = async (): Promise<boolean> => (await findObject(api, path)) !== undefined;
+  const query = { propagationPolicy: "Background" };
+  await writeOnce(api, { method: "DELETE", path, query }, exists).catch(ignoreNotFound);
+}
+
+async function terminationMessageOf(api: Api, jobName: string): Promise<string> {
+  const path = `/api/v1/namespaces/${dnsNamespace}/pods`;
+  const query = { labelSelector: `job-name=${jobName}` };
+  const list = await untilAnswered(() => api.ask({ method: "GET", path, query }));
+  const [pod]: readonly Pod[] = objectsAt(list, "items");
+  return pod?.status?.containerStatuses?.[0]?.state?.terminated?.message?.trim() ?? "";
 }
 
 /** @returns why the Job has failed; empty after a success */
 async function runJob(api: Api, settings: ZoneSettings, task: Task): Promise<string> {
   const name = `zones-${randomBytes(4).toString("hex")}`;
-  const jobs = `/apis/batch/v1/namespaces/${dnsNamespace}/jobs`;
   // etcd limits an object to 1.5 MiB, and Linux an argument to 128 KiB.
   const packed = gzipSync(JSON.stringify(task)).toString("base64");
   const parts = packed.match(/.{1,100000}/g) ?? [];
@@ -129,39 +172,43 @@ async function runJob(api: Api, settings: ZoneSettings, task: Task): Promise<str
     activeDeadlineSeconds: timeoutSeconds - 60,
     ttlSecondsAfterFinished: timeoutSeconds,
   };
-  const count = (job: Json, key: string): number => numberAt(job, "status", key);
-  const runs = (job: Json): boolean =>
-    nameOf(job).startsWith("zones-") && !count(job, "succeeded") && !count(job, "failed");
+  const runs = (job: Job): boolean =>
+    nameOf(job).startsWith("zones-") && !job.status?.succeeded && !job.status?.failed;
+  const isOwn = (job: Job): boolean => nameOf(job) === name;
   const fix = `kubectl -n ${dnsNamespace} describe jobs,pods -l job-name`;
   // The Job of another or of a killed deployment has older records.
-  await listSettled(api, jobs, runs, { fix });
-  const body = { metadata: { name }, spec } as unknown as Json;
-  await api.ask({ method: "POST", path: jobs, body });
-  const ended = await listSettled(api, jobs, (job) => nameOf(job) === name && runs(job), { fix });
-  const pods = await api.ask({
-    method: "GET",
-    path: `/api/v1/namespaces/${dnsNamespace}/pods`,
-    query: { labelSelector: `job-name=${name}` },
-  });
-  const query = { propagationPolicy: "Background" };
-  await send(api, { method: "DELETE", path: `${jobs}/${name}`, query });
-  if (ended.some((job) => nameOf(job) === name && count(job, "succeeded"))) return "";
-  const [container] = objectsAt(objectsAt(pods, "items")[0], "status", "containerStatuses");
-  const message = textAt(container, "state", "terminated", "message").trim();
+  await listSettled(api, jobsPath, runs, { fix });
+  await createJob(api, name, spec);
+  const jobs = await listSettled(api, jobsPath, (job: Job) => isOwn(job) && runs(job), { fix });
+  const message = await terminationMessageOf(api, name);
+  await deleteJob(api, name);
+  if (jobs.find(isOwn)?.status?.succeeded) return "";
   return message || "the pod of the Job did not start, or was lost";
 }
 
 /** The host names of routes from Git, Helm and tenants. The preview checks those of the stack file. */
 async function otherRoutes(api: Api): Promise<readonly string[]> {
-  const path = "/apis/gateway.networking.k8s.io/v1/httproutes";
-  const isOfPulumi = (route: Json): boolean =>
-    objectsAt(route, "metadata", "managedFields").some((one) =>
-      textAt(one, "manager").startsWith("pulumi-kubernetes"),
-    );
-  return objectsAt((await send(api, { method: "GET", path })) as Json, "items")
+  const list = await findObject(api, "/apis/gateway.networking.k8s.io/v1/httproutes");
+  const routes: readonly HttpRoute[] = objectsAt(list, "items");
+  const isOfPulumi = ({ metadata }: HttpRoute): boolean =>
+    (metadata?.managedFields ?? []).some(({ manager }) => manager?.startsWith("pulumi-kubernetes"));
+  return routes
     .filter((route) => !isOfPulumi(route))
-    .flatMap((route) => (valueAt(route, "spec", "hostnames") ?? []) as readonly string[])
+    .flatMap((route) => route.spec?.hostnames ?? [])
     .map((name) => `${name}.`);
+}
+
+/** A line for each failed zone, and the output of a failed Job. Without these, a line for each failed record. */
+function causeOf(
+  failedZones: readonly PowerDnsObject[],
+  jobFailure: string,
+  failedRecords: readonly ClusterRRset[],
+): string {
+  const zoneLines = failedZones.map(
+    (zone) => `${nameOf(zone)}: ${zone.status?.conditions?.[0]?.message ?? ""}`,
+  );
+  const recordLines = failedRecords.map((record) => `ClusterRRset ${nameOf(record)} has failed`);
+  return [...zoneLines, jobFailure].join("\n").trim() || recordLines.join("\n");
 }
 
 /** What ExternalDNS writes for the targets of the Gateway. */
@@ -187,11 +234,12 @@ export async function synchronizeZones(
     },
   };
   const plans = planZones(settings.dns);
-  const isPlanned = (zone: Json): boolean => plans.some(({ name }) => name === nameOf(zone));
-  for (const zone of await listSettled(api, zonesPath, () => false))
+  const isPlanned = (zone: PowerDnsObject): boolean =>
+    plans.some(({ name }) => name === nameOf(zone));
+  for (const zone of await listSettled<PowerDnsObject>(api, zonesPath, () => false))
     await resetStatus(api, zonesPath, zone);
   const common = { owner: settings.dns.externalDns.ownerId, routes: await otherRoutes(api) };
-  const isUnobserved = (zone: Json): boolean => isPlanned(zone) && !isObserved(zone);
+  const isUnobserved = (zone: PowerDnsObject): boolean => isPlanned(zone) && !isObserved(zone);
   const zones = await listSettled(api, zonesPath, isUnobserved, { seconds: 120 }).then(
     (all) => all.filter(isPlanned),
     async (error: unknown) => {
@@ -208,51 +256,38 @@ export async function synchronizeZones(
       ...recordSets.map(({ name, type }) => recordObjectName(name, type)),
     ]),
   );
-  const isWanted = (record: Json): boolean => names.has(nameOf(record));
-  const isOfProgram = (record: Json): boolean =>
-    nameOf(record) ===
-    recordObjectName(textAt(record, "spec", "name"), textAt(record, "spec", "type"));
-  const isPending = (record: Json): boolean =>
+  const isWanted = (record: ClusterRRset): boolean => names.has(nameOf(record));
+  const isOfProgram = (record: ClusterRRset): boolean =>
+    nameOf(record) === recordObjectName(record.spec?.name ?? "", record.spec?.type ?? "");
+  const isObsolete = (record: ClusterRRset): boolean =>
+    isOfProgram(record) && (!isWanted(record) || Boolean(formerZoneOf(record)));
+  const isPending = (record: ClusterRRset): boolean =>
     isWanted(record) && !isObserved(record) && !formerZoneOf(record);
-  const inZone = (record: Json, zone: string) => ({
-    ...objectAt(record, "spec"),
+  const needsReset = (record: ClusterRRset): boolean =>
+    !isWanted(record) || !isObserved(record) || hasFailed(record);
+  const inZone = (record: ClusterRRset, zone: string): JsonObject => ({
+    ...record.spec,
     zone: `${zone}.`,
   });
   // Two writers of one record set can leave its values twice.
   const records = await listSettled(api, recordsPath, isPending);
-  const failure = await runJob(api, settings, {
+  const jobFailure = await runJob(api, settings, {
     zones: zones.filter((zone) => !hasFailed(zone)).map((zone) => `${nameOf(zone)}.`),
     ...common,
-    records: records.filter(isWanted).map((one) => inZone(one, zoneOf(one))),
+    records: records.filter(isWanted).map((record) => inZone(record, zoneOf(record))),
     obsolete: records
-      .filter((one) => isOfProgram(one) && (!isWanted(one) || formerZoneOf(one)))
-      .map((one) => inZone(one, formerZoneOf(one) ?? zoneOf(one))),
+      .filter(isObsolete)
+      .map((record) => inZone(record, formerZoneOf(record) ?? zoneOf(record))),
     ...extra,
   });
 
-  for (const record of records.filter(
-    (one) => !isWanted(one) || !isObserved(one) || hasFailed(one),
-  )) {
-    const path = `${recordsPath}/${nameOf(record)}`;
+  for (const record of records.filter(needsReset)) {
     // After a failure, the next Job still needs the former zone.
-    if (formerZoneOf(record) && failure === "")
-      await send(api, { method: "PATCH", path, body: { metadata: { ownerReferences: null } } });
+    if (formerZoneOf(record) && jobFailure === "") await releaseFromFormerZone(api, record);
     await resetStatus(api, recordsPath, record);
   }
-  const failed = (await listSettled(api, recordsPath, isPending))
-    .filter(isWanted)
-    .filter(hasFailed);
-  const reasons = [
-    ...zones
-      .filter(hasFailed)
-      .map(
-        (zone) =>
-          `${nameOf(zone)}: ${textAt(objectsAt(zone, "status", "conditions")[0], "message")}`,
-      ),
-    failure,
-  ]
-    .join("\n")
-    .trim();
-  const cause = reasons || failed.map((one) => `ClusterRRset ${nameOf(one)} has failed`).join("\n");
+  const retried = await listSettled(api, recordsPath, isPending);
+  const failedRecords = retried.filter(isWanted).filter(hasFailed);
+  const cause = causeOf(zones.filter(hasFailed), jobFailure, failedRecords);
   if (cause !== "") throw failureOf(cause);
 }

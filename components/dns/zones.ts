@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, objectsAt, textAt } from "../../config/base/json";
+import type { ObjectMeta } from "../../config/base/kubernetes/kinds/builtIn";
 import { dnsNamespace } from "./names";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
@@ -31,6 +31,9 @@ export interface ZonesArgs {
   /** The source of the plans. Without them or a `ClusterProvider`, a name cannot change its type, zone or writer. */
   readonly settings?: ZoneSettings;
 }
+
+const appliedAt = (metadata: ObjectMeta | undefined): string =>
+  metadata?.managedFields?.find(({ operation }) => operation === "Apply")?.time ?? "";
 
 /**
  * Runs `synchronizeZones` after each change of the zones. An empty ConfigMap records its last success. It follows
@@ -62,14 +65,7 @@ function createSynchronization(
       },
       { ...opts, hooks },
     );
-  const time = record("zones-attempt", {}).metadata.apply((metadata) =>
-    textAt(
-      objectsAt(metadata as unknown as Json, "managedFields").find(
-        ({ operation }) => operation === "Apply",
-      ),
-      "time",
-    ),
-  );
+  const time = record("zones-attempt", {}).metadata.apply(appliedAt);
   return record(
     "zones",
     { "hybrid.cluster/attempt": time },

@@ -1,3 +1,5 @@
+import { FixableError } from "../../config/base/fixableError";
+
 interface Change {
   /** Name of the node that changes. */
   readonly nodeName: string;
@@ -46,7 +48,7 @@ export class ChangeLock {
     const timeout = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
         const message = `the change of ${change.nodeName} has not ended within ${this.longestChangeSeconds} s`;
-        reject(new Error(`${message}. Fix: see the error of ${change.nodeName} in this run`));
+        reject(new FixableError(message, `see the error of ${change.nodeName} in this run`));
       }, this.longestChangeSeconds * 1_000);
     });
     await Promise.race([change.ended, timeout]).finally(() => {

@@ -96,14 +96,14 @@ export async function clusterStatus(
   clients: StatusClients,
 ): Promise<ClusterStatus> {
   const inStackFile = await Promise.all(
-    controlPlanes.map((one) => controlPlaneStatus(one, true, clients)),
+    controlPlanes.map((node) => controlPlaneStatus(node, true, clients)),
   );
   const { members, membersUnknown } = agreedMembers(inStackFile);
   const names = new Set(controlPlanes.map(({ name }) => name));
   const others = await Promise.all(
     members
       .filter(({ name }) => !names.has(name))
-      .map((one) => controlPlaneStatus(one, false, clients)),
+      .map((node) => controlPlaneStatus(node, false, clients)),
   );
   const statuses = [...inStackFile, ...others].map((status) => {
     const member = members.find(({ name }) => name === status.name);

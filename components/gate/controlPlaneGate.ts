@@ -13,18 +13,19 @@ function requiredControlPlanes(
   const isChanged = ({ name }: ControlPlaneStatus): boolean => name === nodeName;
   const isMember = ({ member }: ControlPlaneStatus): boolean => member !== undefined;
   const earlier = new Set(controlPlanes.slice(0, controlPlanes.findIndex(isChanged)));
+  const hasJoined = (node: ControlPlaneStatus): boolean => earlier.has(node) || isMember(node);
   switch (phase) {
     case "bootstrap":
       return controlPlanes.filter(isChanged);
     case "before-join":
       // Talos removes an old member with the name of the joining node, so that one need not be ready.
-      return controlPlanes.filter((one) => !isChanged(one) && (earlier.has(one) || isMember(one)));
+      return controlPlanes.filter((node) => !isChanged(node) && hasJoined(node));
     case "after-join":
-      return controlPlanes.filter((one) => isChanged(one) || earlier.has(one) || isMember(one));
+      return controlPlanes.filter((node) => isChanged(node) || hasJoined(node));
     case "before-change":
-      return controlPlanes.filter((one) => !isChanged(one) && isMember(one));
+      return controlPlanes.filter((node) => !isChanged(node) && isMember(node));
     case "after-change":
-      return controlPlanes.filter((one) => isChanged(one) || isMember(one));
+      return controlPlanes.filter((node) => isChanged(node) || isMember(node));
   }
 }
 

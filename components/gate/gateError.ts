@@ -1,3 +1,4 @@
+import { FixableError } from "../../config/base/fixableError";
 import type { ControlPlaneStatus } from "./clusterStatus";
 import type { GatePhase, GateRequest } from "./gateRequest";
 
@@ -32,9 +33,6 @@ const consequences: Readonly<Record<GatePhase, string>> = {
     "the next 'hybrid up' does not repeat the change",
 };
 
-const sentences = (parts: readonly (string | false)[]): string =>
-  parts.filter((part) => part !== false).join(". ");
-
 function fixes(
   { phase, nodeName, updateCommand, command = "hybrid up" }: GateRequest,
   blockers: GateBlockers,
@@ -55,27 +53,40 @@ function fixes(
   const isNoMember =
     membersUnknown === undefined &&
     notReady.some(({ name, member }) => name === nodeName && member === undefined);
-  return sentences([
-    `check ${[...checks, "that this machine reaches ports 6443 and 50000 of each control plane"].join(", ")}`,
-    (phase === "after-join" || (phase === "after-change" && isNoMember)) &&
-      `Check that ${nodeName} reaches the discovery service (docs/network.md#discovery-service). ` +
-        "Never run 'talosctl bootstrap', which the node's log offers: it would start a second etcd",
-    membersUnknown !== undefined &&
-      statuses.length > 0 &&
+  const hasNotJoined = phase === "after-join" || (phase === "after-change" && isNoMember);
+  const hasNoQuorum = membersUnknown !== undefined && statuses.length > 0;
+
+  const portCheck = "that this machine reaches ports 6443 and 50000 of each control plane";
+  const sentences = [`check ${[...checks, portCheck].join(", ")}`];
+  if (hasNotJoined) {
+    sentences.push(
+      `Check that ${nodeName} reaches the discovery service (docs/network.md#discovery-service)`,
+      "Never run 'talosctl bootstrap', which the node's log offers: it would start a second etcd",
+    );
+  }
+  if (hasNoQuorum) {
+    sentences.push(
       `etcd has no quorum: start the other control planes first; see ${statuses.join(", ")}`,
-    phase === "before-change" &&
-      updates.length > 0 &&
+    );
+  }
+  if (phase === "before-change" && updates.length > 0) {
+    sentences.push(
       `If wrong settings broke a node, correct them and update that node alone: ${updates.join(", ")}`,
-    removals.length > 0 && `If a machine is lost, remove its etcd member: ${removals.join(", ")}`,
-    `Then run '${command}' again`,
-  ]);
+    );
+  }
+  if (removals.length > 0) {
+    sentences.push(`If a machine is lost, remove its etcd member: ${removals.join(", ")}`);
+  }
+  sentences.push(`Then run '${command}' again`);
+  return sentences.join(". ");
 }
 
 /** The error of a gate that has timed out. */
 export function gateError(request: GateRequest, blockers: GateBlockers): Error {
   const { phase, nodeName, timeoutSeconds } = request;
-  return new Error(
+  return new FixableError(
     `${nodeName}: control planes not ready (${phase}) within ${timeoutSeconds} s: ` +
-      `${describeBlockers(blockers)}. ${consequences[phase]}. Fix: ${fixes(request, blockers)}.`,
+      `${describeBlockers(blockers)}. ${consequences[phase]}`,
+    `${fixes(request, blockers)}.`,
   );
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { FixableError } from "../../config/base/fixableError";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { clientCertificate, type CertificateAuthority } from "../certificates/clientCertificate";
 import { validFor } from "../certificates/validity";
@@ -44,9 +45,9 @@ export async function valueOf<T>(output: pulumi.Output<T>, timeoutSeconds: numbe
     output.apply(resolve);
   });
   const timeout = sleep(timeoutSeconds * 1_000, undefined, { signal: timer.signal }).then(() => {
-    throw new Error(
-      `the cluster's certificate authorities are not available after ${timeoutSeconds} s. ` +
-        "Fix: see the errors of other resources in this run",
+    throw new FixableError(
+      `the cluster's certificate authorities are not available after ${timeoutSeconds} s`,
+      "see the errors of other resources in this run",
     );
   });
   try {

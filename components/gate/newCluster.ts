@@ -1,9 +1,24 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { clusterStatus, type ControlPlaneStatus, isClusterNode } from "./clusterStatus";
+import { FixableError } from "../../config/base/fixableError";
+import {
+  clusterStatus,
+  type ControlPlaneStatus,
+  isClusterNode,
+  type StatusClients,
+} from "./clusterStatus";
 import type { GateRequest } from "./gateRequest";
 import { hasEtcdData } from "./machineState";
 
 const requiredQueries = 3;
+
+/** For a decision that no later query corrects: one lost request must not count as a node that does not respond. */
+const askingTwice = (clients: StatusClients): StatusClients => ({
+  ...clients,
+  listEtcdMembers: async (address, credentials) => {
+    const result = await clients.listEtcdMembers(address, credentials);
+    return result.kind === "unreachable" ? clients.listEtcdMembers(address, credentials) : result;
+  },
+});
 
 /**
  * Whether this is the first control plane of a cluster that does not exist yet, so that its gate has
@@ -22,15 +37,19 @@ export async function isNewCluster({
   "controlPlanes" | "nodeName" | "phase" | "clients" | "pollSeconds"
 >): Promise<boolean> {
   if (controlPlanes()[0]?.name !== nodeName) return false;
+  const mustRespond = phase === "before-change";
   for (let query = 1; query <= requiredQueries; query += 1) {
     if (query > 1) await sleep(pollSeconds * 1_000);
-    const status = await clusterStatus(controlPlanes(), clients);
+    const status = await clusterStatus(
+      controlPlanes(),
+      mustRespond ? askingTwice(clients) : clients,
+    );
     const isRunning = status.controlPlanes.some(
-      (one) => one.ready || (isClusterNode(one) && one.name !== nodeName),
+      (node) => node.ready || (isClusterNode(node) && node.name !== nodeName),
     );
     const own = status.controlPlanes.find(({ name }) => name === nodeName)?.membersResult.kind;
     const hasNoEtcd = own === "etcd unavailable" || own === "foreign machine";
-    if (isRunning || (phase === "before-change" && !hasNoEtcd)) return false;
+    if (isRunning || (mustRespond && !hasNoEtcd)) return false;
   }
   return true;
 }
@@ -46,7 +65,8 @@ export async function isUnconfigured({
 }: Pick<GateRequest, "controlPlanes" | "nodeName" | "clients">): Promise<boolean> {
   const address = controlPlanes().find(({ name }) => name === nodeName)?.address;
   if (address === undefined || address === "") return false;
-  return (await clients.listEtcdMembers(address, clients.talos)).kind === "foreign machine";
+  const { kind } = await askingTwice(clients).listEtcdMembers(address, clients.talos);
+  return kind === "foreign machine";
 }
 
 /**
@@ -62,12 +82,12 @@ export async function rejectSecondBootstrap(
   stack: string,
 ): Promise<void> {
   const refusal = (found: string, firstStep = ""): Error =>
-    new Error(
-      `this cluster was bootstrapped before, but the Pulumi state does not contain the bootstrap: ${found}. ` +
-        `Nothing was changed. Fix: ${firstStep}run 'hybrid recover --stack ${stack}', then 'hybrid up' again.`,
+    new FixableError(
+      `this cluster was bootstrapped before, but the Pulumi state does not contain the bootstrap: ${found}. Nothing was changed`,
+      `${firstStep}run 'hybrid recover --stack ${stack}', then 'hybrid up' again.`,
     );
   for (let query = 1; ; query += 1) {
-    const status = await clusterStatus(controlPlanes(), clients);
+    const status = await clusterStatus(controlPlanes(), askingTwice(clients));
     const nodes = status.controlPlanes.filter(isClusterNode);
     const running = nodes.filter(({ membersResult }) => membersResult.kind === "members");
     if (running.length > 0) throw refusal(`etcd runs on ${namesOf(running)}`);
@@ -85,9 +105,9 @@ export async function rejectSecondBootstrap(
     const unknown = nodes.filter((_, index) => data[index] === undefined);
     if (unknown.length === 0) return;
     if (query === requiredQueries) {
-      throw new Error(
-        `${namesOf(unknown)}: Talos does not report whether etcd has data, so the cluster was not bootstrapped. ` +
-          "Fix: check the load of the machine, then run 'hybrid up' again.",
+      throw new FixableError(
+        `${namesOf(unknown)}: Talos does not report whether etcd has data, so the cluster was not bootstrapped`,
+        "check the load of the machine, then run 'hybrid up' again.",
       );
     }
     await sleep(pollSeconds * 1_000);

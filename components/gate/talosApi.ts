@@ -3,7 +3,7 @@ import type { ClientCredentials } from "../certificates/clientCertificate";
 import { noteFailedConnection } from "../kubernetes/failedConnections";
 import { callGrpc } from "./grpcCall";
 
-const apiPort = 50_000;
+const apiPort = 50000;
 
 type Response =
   | { readonly messages: readonly Buffer[] }
@@ -14,6 +14,15 @@ type Response =
       readonly isTimeout: boolean;
       readonly code: grpc.status;
     };
+
+/** A call that got no answer. The node may have executed it. */
+export class LostCallError extends Error {}
+
+/** The error of a failed call, with the cause alone. */
+export function errorOfCall({ detail, code }: { detail: string; code: grpc.status }): Error {
+  const isLost = code === grpc.status.UNAVAILABLE || code === grpc.status.DEADLINE_EXCEEDED;
+  return isLost ? new LostCallError(detail) : new Error(detail);
+}
 
 /** Calls that get the same one share a connection, and so one TLS handshake. It starts empty, and serves one address and client. */
 export interface Connection {

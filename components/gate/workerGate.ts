@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Json, textAt } from "../../config/base/json";
+import { FixableError } from "../../config/base/fixableError";
+import type { Node } from "../../config/base/kubernetes/kinds/builtIn";
+import type { Condition } from "../../config/base/kubernetes/kinds/live";
 import { messageOf } from "../../config/base/messageOf";
 import { readyConditionOf } from "../kubernetes/readiness";
 import { get } from "./apiServer";
@@ -19,35 +21,46 @@ export interface WorkerRequest extends Pick<
   readonly address: string;
 }
 
+interface WorkerProblem {
+  readonly text: string;
+  readonly hasTalosApi: boolean;
+}
+
 const progressSeconds = 10;
-const noTalosApi = "its Talos API does not respond";
 
 /** The condition `Ready` of the worker's Node, from the first API server that returns it. */
-function readyCondition({ controlPlanes, clients, nodeName }: WorkerRequest): Promise<Json> {
+function readyCondition({ controlPlanes, clients, nodeName }: WorkerRequest): Promise<Condition> {
   const addresses = controlPlanes().flatMap(({ address }) => address ?? []);
   return Promise.any(
     addresses.map(async (address) => {
       const { status, body } = await get(address, clients.kubernetes, `/api/v1/nodes/${nodeName}`);
       if (status !== 200) throw new Error(`${address} returns ${status}`);
-      return readyConditionOf(JSON.parse(body) as Json) ?? {};
+      return readyConditionOf(JSON.parse(body) as Node) ?? {};
     }),
   );
 }
 
-/** Why a worker is not ready; undefined if it is. */
-export async function workerProblem(request: WorkerRequest): Promise<string | undefined> {
+async function findProblem(request: WorkerRequest): Promise<WorkerProblem | undefined> {
   const { address, clients } = request;
   // Kubernetes reports a node that is off as ready for almost a minute.
   const talos = await clients.listEtcdMembers(address, clients.talos);
-  if (talos.kind === "unreachable") return `${noTalosApi} (${talos.detail})`;
+  if (talos.kind === "unreachable") {
+    return { text: `its Talos API does not respond (${talos.detail})`, hasTalosApi: false };
+  }
   try {
-    const ready = await readyCondition(request);
-    if (textAt(ready, "status") === "True") return undefined;
-    return `its Kubernetes node is not ready (${textAt(ready, "message")})`;
+    const { status, message = "" } = await readyCondition(request);
+    if (status === "True") return undefined;
+    return { text: `its Kubernetes node is not ready (${message})`, hasTalosApi: true };
   } catch (error) {
     const reasons = (error as AggregateError).errors.map(messageOf);
-    return `no API server returns its node (${reasons.join("; ")})`;
+    return { text: `no API server returns its node (${reasons.join("; ")})`, hasTalosApi: true };
   }
+}
+
+/** Why a worker is not ready; undefined if it is. It looks twice, so that one lost request is no problem of the worker. */
+export async function workerProblem(request: WorkerRequest): Promise<string | undefined> {
+  if ((await findProblem(request)) === undefined) return undefined;
+  return (await findProblem(request))?.text;
 }
 
 /**
@@ -61,23 +74,23 @@ export async function awaitWorker(request: WorkerRequest): Promise<void> {
   let readySince: number | undefined;
   let loggedAt = 0;
   for (;;) {
-    const problem = await workerProblem(request);
+    const problem = await findProblem(request);
     const elapsed = (performance.now() - started) / 1_000;
     readySince = problem === undefined ? (readySince ?? elapsed) : undefined;
     if (readySince !== undefined && elapsed - readySince >= settleSeconds) return;
     if (problem !== undefined && elapsed + pollSeconds > timeoutSeconds) {
-      const check = problem.startsWith(noTalosApi)
-        ? "its console: after a boot, the Talos API of a worker starts only when it reaches a control plane"
-        : `'talosctl -n ${address} service kubelet'`;
-      throw new Error(
-        `${nodeName}: not ready within ${timeoutSeconds} s after its change: ${problem}. This run changes no other node. ` +
-          `Fix: check ${check}. If the change is the cause, revert it in the stack file ` +
+      const check = problem.hasTalosApi
+        ? `'talosctl -n ${address} service kubelet'`
+        : "its console: after a boot, the Talos API of a worker starts only when it reaches a control plane";
+      throw new FixableError(
+        `${nodeName}: not ready within ${timeoutSeconds} s after its change: ${problem.text}. This run changes no other node`,
+        `check ${check}. If the change is the cause, revert it in the stack file ` +
           "before you run 'hybrid up' again, which would continue with the next worker.",
       );
     }
     if (elapsed - loggedAt >= progressSeconds) {
       loggedAt = elapsed;
-      const detail = problem ?? `ready, must stay ready for ${settleSeconds} s`;
+      const detail = problem?.text ?? `ready, must stay ready for ${settleSeconds} s`;
       log(`${nodeName}: waiting for the node, ${elapsed.toFixed(0)} s: ${detail}`);
     }
     await sleep(pollSeconds * 1_000);

@@ -7,7 +7,8 @@ import {
   recordPath,
   unfinishedRestore,
 } from "../../config/base/pulumi/restoreRun";
-import { type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { type JsonObject, textAt } from "../../config/base/json";
+import type { ConfigMap } from "../../config/base/kubernetes/kinds/builtIn";
 import { isRecovery } from "../../config/base/pulumi/recoveryRun";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
@@ -19,7 +20,8 @@ async function isBeingRestored(kubeconfig: string): Promise<boolean> {
   try {
     api = Connection.fromKubeconfig(kubeconfig);
     if (!mayConnectTo(api.server)) return false;
-    return !(endStep in objectAt(await api.ask({ method: "GET", path: recordPath }), "data"));
+    const record = (await api.ask({ method: "GET", path: recordPath })) as ConfigMap | null;
+    return !(endStep in (record?.data ?? {}));
   } catch {
     return false;
   } finally {
@@ -36,7 +38,9 @@ export async function rejectDuringRestore(resources: JsonObject, stack: string):
   // Mocks have no engine.
   if (pulumi.runtime.isDryRun() || pulumi.runtime.getEngine() === undefined) return;
   if (isRestore() || isRecovery()) return;
-  const root = Object.values(resources).find((one) => textAt(one, "type") === resourceType.stack);
+  const root = Object.values(resources).find(
+    (resource) => textAt(resource, "type") === resourceType.stack,
+  );
   if (
     existsSync(journalName(stack)) ||
     (await isBeingRestored(textAt(root, "outputs", "kubeconfig")))

@@ -3,11 +3,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { InstalledChart } from "../../catalog";
-import { type Json, textAt } from "../../config/base/json";
+import { FixableError } from "../../config/base/fixableError";
+import type { KubernetesObject } from "../../config/base/kubernetes/kinds/live";
 import { messageOf } from "../../config/base/messageOf";
 import { run } from "../../config/base/processes";
 import { projectDirectory } from "../../config/base/root";
-import type { Connection } from "../kubernetes/connection";
+import type { Call, Connection } from "../kubernetes/connection";
+import { untilAnswered } from "../kubernetes/lostRequests";
 
 const downloadSeconds = 120;
 
@@ -37,7 +39,7 @@ async function download(entry: InstalledChart, directory: string): Promise<void>
 }
 
 /** The CRDs in the directory `crds` of a chart. `helm show crds` would add those of disabled subcharts. */
-async function definitionsOf(chart: InstalledChart): Promise<readonly Json[]> {
+async function definitionsOf(chart: InstalledChart): Promise<readonly KubernetesObject[]> {
   const directory = mkdtempSync(path.join(tmpdir(), "hybrid-chart-"));
   try {
     await download(chart, directory);
@@ -45,8 +47,9 @@ async function definitionsOf(chart: InstalledChart): Promise<readonly Json[]> {
     return (existsSync(crds) ? readdirSync(crds, { recursive: true, encoding: "utf8" }) : [])
       .filter((file) => /\.(ya?ml|json)$/.test(file))
       .flatMap((file) => parseAllDocuments(readFileSync(path.join(crds, file), "utf8")))
-      .map((document) => document.toJS() as Json)
-      .filter((object) => textAt(object, "kind") === "CustomResourceDefinition");
+      .map((document) => document.toJS() as KubernetesObject | null)
+      .filter((object) => object !== null)
+      .filter(({ kind }) => kind === "CustomResourceDefinition");
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -57,19 +60,21 @@ export async function applyDefinitions(api: Connection, chart: InstalledChart): 
   const definitions = await definitionsOf(chart);
   for (const dryRun of ["All", undefined]) {
     for (const body of definitions) {
-      const name = textAt(body, "metadata", "name");
+      const name = body.metadata?.name ?? "";
+      const apply: Call = {
+        method: "PATCH",
+        path: `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`,
+        query: { fieldManager: "hybrid", force: "true", dryRun },
+        contentType: "application/apply-patch+yaml",
+        body,
+      };
       try {
-        await api.ask({
-          method: "PATCH",
-          path: `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`,
-          query: { fieldManager: "hybrid", force: "true", dryRun },
-          contentType: "application/apply-patch+yaml",
-          body,
-        });
+        // A server-side apply is its own look: it changes nothing in a CRD that already has this content.
+        await untilAnswered(() => api.ask(apply));
       } catch (error) {
-        throw new Error(
-          `${chart.name} ${chart.version}: cannot apply the CRD ${name}: ${messageOf(error)}. ` +
-            "Fix: follow the chart's upgrade notes, then run 'hybrid up' again",
+        throw new FixableError(
+          `${chart.name} ${chart.version}: cannot apply the CRD ${name}: ${messageOf(error)}`,
+          "follow the chart's upgrade notes, then run 'hybrid up' again",
           { cause: error },
         );
       }

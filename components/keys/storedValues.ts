@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Json, type JsonObject, objectAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectAt, ownValue, textAt } from "../../config/base/json";
+import type { Secret } from "../../config/base/kubernetes/kinds/builtIn";
 import type { LastingKey } from "../../config/deployed/changes/changedKeys";
 import { mayConnectTo } from "../../config/base/pulumi/simulatedRun";
 import type { ClusterProvider } from "../kubernetes/clusterProvider";
-import { isNotFound } from "../kubernetes/connection";
+import { ignoreNotFound } from "../kubernetes/lostRequests";
 
 type Place = LastingKey["secret"];
 
@@ -13,25 +14,28 @@ export type StoredValues = (place: Place) => string | undefined;
 const pathOf = ({ namespace, name }: Omit<Place, "key">): string =>
   `/api/v1/namespaces/${namespace}/secrets/${name}`;
 
+/** In a state that is not decrypted, a secret value is an object. */
+function textOf(values: Secret["data"], key: string): string {
+  const value = ownValue(values ?? {}, key);
+  return typeof value === "string" ? value : "";
+}
+
 const valuesOf =
-  (secrets: ReadonlyMap<string, Json>): StoredValues =>
+  (secrets: ReadonlyMap<string, Secret | undefined>): StoredValues =>
   (place) => {
     const secret = secrets.get(pathOf(place));
-    const data = Buffer.from(textAt(secret, "data", place.key), "base64").toString();
-    return data || textAt(secret, "stringData", place.key) || undefined;
+    const data = Buffer.from(textOf(secret?.data, place.key), "base64").toString();
+    return data || textOf(secret?.stringData, place.key) || undefined;
   };
 
 /** @param resources type and outputs of each resource of a state, by URN */
 export function statedValues(resources: JsonObject): StoredValues {
   const secrets = Object.values(resources)
     .filter((resource) => textAt(resource, "type") === "kubernetes:core/v1:Secret")
-    .map((resource) => objectAt(resource, "outputs"))
+    .map((resource): Secret => objectAt(resource, "outputs"))
     .map((secret) => {
-      const metadata = (field: string): string => textAt(secret, "metadata", field);
-      return [
-        pathOf({ namespace: metadata("namespace"), name: metadata("name") }),
-        secret,
-      ] as const;
+      const { namespace = "", name = "" } = secret.metadata ?? {};
+      return [pathOf({ namespace, name }), secret] as const;
     });
   return valuesOf(new Map(secrets));
 }
@@ -47,13 +51,10 @@ export async function liveValues(
   if (api === undefined) return undefined;
   try {
     if (!mayConnectTo(api.server)) return undefined;
-    const read = async (path: string): Promise<readonly [string, Json]> => [
-      path,
-      await api.ask({ method: "GET", path }).catch((error: unknown) => {
-        if (isNotFound(error)) return null;
-        throw error;
-      }),
-    ];
+    const read = async (path: string): Promise<readonly [string, Secret | undefined]> => {
+      const secret = await api.ask({ method: "GET", path }).catch(ignoreNotFound);
+      return [path, secret as Secret | undefined];
+    };
     return valuesOf(new Map(await Promise.all([...new Set(places.map(pathOf))].map(read))));
   } catch {
     return undefined;

@@ -29,7 +29,7 @@ export class ClusterProvider extends k8s.Provider {
     providers = [],
     parent,
   }: pulumi.ComponentResourceOptions): ClusterProvider | undefined {
-    const listed = Object.values(providers).find((one) => one instanceof k8s.Provider);
+    const listed = Object.values(providers).find((candidate) => candidate instanceof k8s.Provider);
     const found = provider ?? listed ?? parent?.getProvider("kubernetes:core/v1:Pod");
     return found instanceof ClusterProvider ? found : undefined;
   }

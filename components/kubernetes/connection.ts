@@ -25,14 +25,15 @@ export class UnreachableError extends FixableError {
 }
 
 /** An error response of the API server. */
-export class ApiError extends Error {
+export class ApiError extends FixableError {
   public constructor(
     public readonly status: number,
     /** Such as `NotFound`, `AlreadyExists`, `Conflict` or `Invalid`. */
     public readonly reason: string,
-    message: string,
+    problem: string,
+    fix?: string,
   ) {
-    super(message);
+    super(problem, fix);
   }
 }
 
@@ -56,6 +57,7 @@ const retryPauseMilliseconds = 100;
 function apiError(status: number, text: string): ApiError {
   try {
     const body = JSON.parse(text) as Json;
+    // A proxy can answer with any JSON, so the body is not read as a `Status`.
     return new ApiError(status, textAt(body, "reason"), textAt(body, "message") || text);
   } catch {
     return new ApiError(status, "", text.trim() || `HTTP status ${String(status)}`);
@@ -101,9 +103,9 @@ export class Connection {
 
   /** A connection to another API server of the same cluster. Both share one login. */
   public to(server: string): Connection {
-    const other = new Connection(server, this.#credentials);
-    other.#exec = this.#exec;
-    return other;
+    const connection = new Connection(server, this.#credentials);
+    connection.#exec = this.#exec;
+    return connection;
   }
 
   /**
@@ -132,7 +134,8 @@ export class Connection {
         throw new ApiError(
           status,
           "Unauthorized",
-          `the Kubernetes API at ${this.server} rejects the credentials (Unauthorized). Fix: ${fix}`,
+          `the Kubernetes API at ${this.server} rejects the credentials (Unauthorized)`,
+          fix,
         );
       }
       // The server is overloaded or still registers a new kind. It has not processed the request.

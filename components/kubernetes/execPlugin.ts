@@ -1,3 +1,4 @@
+import { FixableError } from "../../config/base/fixableError";
 import { textAt, tryParseJson } from "../../config/base/json";
 import { MissingProgramError, run } from "../../config/base/processes";
 
@@ -38,8 +39,9 @@ function parseOutput({ place, command }: ExecPlugin, output: string): Issued {
   ];
   const credentials = { ...(token && { token }), ...(cert && key && { cert, key }) };
   if (Object.keys(credentials).length === 0) {
-    throw new Error(
-      `${place}: expected an ExecCredential with a token or a certificate from ${command}, got other output. Fix: correct its command and args`,
+    throw new FixableError(
+      `${place}: expected an ExecCredential with a token or a certificate from ${command}, got other output`,
+      "correct its command and args",
     );
   }
   return { credentials, expiresAt: Date.parse(field("expirationTimestamp")) };
@@ -58,12 +60,12 @@ async function runPlugin(plugin: ExecPlugin, signal: AbortSignal): Promise<Issue
   }).catch((error: unknown) => {
     const isMissing = error instanceof MissingProgramError;
     const fix = isMissing ? installHint || "install it" : "make it executable";
-    throw new Error(`${place}: cannot start ${command}. Fix: ${fix}`, { cause: error });
+    throw new FixableError(`${place}: cannot start ${command}`, fix, { cause: error });
   });
   if (code === 0) return parseOutput(plugin, stdout);
-  throw new Error(
-    `${place}: ${command} ended with exit code ${String(code)}. ` +
-      "Fix: see its message above, or use the administrator's kubeconfig, which 'hybrid credentials' writes",
+  throw new FixableError(
+    `${place}: ${command} ended with exit code ${String(code)}`,
+    "see its message above, or use the administrator's kubeconfig, which 'hybrid credentials' writes",
   );
 }
 

@@ -1,16 +1,14 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import {
-  deepEqual,
-  type Json,
-  numberAt,
-  objectsAt,
-  ownValue,
-  textAt,
-  valueAt,
-} from "../../config/base/json";
-import { messageOf } from "../../config/base/messageOf";
+import { FixableError } from "../../config/base/fixableError";
+import { deepEqual, type JsonObject, objectsAt, ownValue, valueAt } from "../../config/base/json";
+import type { Container, Pod } from "../../config/base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../config/base/kubernetes/kinds/cloudNativePg";
+import type {
+  ExternalSecret,
+  PushSecret,
+} from "../../config/base/kubernetes/kinds/externalSecrets";
 import { parseQuantity } from "../../config/base/quantity";
+import { fullReason, NotYet, poll, Settling } from "../../config/base/wait";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "./clusterProvider";
 import type { Connection } from "./connection";
@@ -29,37 +27,37 @@ interface UpdateRule {
   readonly stableSeconds: number;
   readonly timeoutSeconds: number;
   /** What shows that the operator has not applied the spec yet; empty if nothing does. */
-  readonly pending?: (object: Json, pods: readonly Json[]) => string;
+  readonly pending?: (object: JsonObject, pods: readonly Pod[]) => string;
   readonly podSelector?: (name: string) => string;
+  /** The image that the spec gives to the pods. */
+  readonly image?: (object: JsonObject) => string;
 }
 
-function pendingInstances(cluster: Json, pods: readonly Json[]): string {
-  const memoryOf = (part: Json | undefined): number | undefined =>
-    parseQuantity(valueAt(part, "resources", "limits", "memory"));
-  const isCurrent = (container: Json): boolean =>
-    textAt(container, "image") === textAt(cluster, "spec", "imageName") &&
-    memoryOf(container) === memoryOf(valueAt(cluster, "spec"));
-  const { length } = pods.filter(
-    (pod) =>
-      isReady(pod) &&
-      textAt(pod, "metadata", "deletionTimestamp") === "" &&
-      objectsAt(pod, "spec", "containers").some(isCurrent),
-  );
-  const instances = numberAt(cluster, "spec", "instances");
-  return length === instances ? "" : `${length} of ${instances} instances are updated and ready`;
+const imageOf = (cluster: PostgresCluster): string => cluster.spec?.imageName ?? "";
+
+const memoryLimitOf = (resources: Container["resources"]): number | undefined =>
+  parseQuantity(resources?.limits?.["memory"]);
+
+function pendingInstances(cluster: PostgresCluster, pods: readonly Pod[]): string {
+  const isCurrent = ({ image = "", resources }: Container): boolean =>
+    image === imageOf(cluster) &&
+    memoryLimitOf(resources) === memoryLimitOf(cluster.spec?.resources);
+  const updated = pods
+    .filter((pod) => isReady(pod) && !pod.metadata?.deletionTimestamp)
+    .filter((pod) => pod.spec?.containers?.some(isCurrent));
+  const instances = cluster.spec?.instances ?? 0;
+  if (updated.length === instances) return "";
+  return `${updated.length} of ${instances} instances are updated and ready`;
+}
+
+function pendingSynchronization({ metadata, status }: ExternalSecret | PushSecret): string {
+  const syncedGeneration = Number.parseInt(status?.syncedResourceVersion ?? "");
+  return syncedGeneration === (metadata?.generation ?? 0) ? "" : "it is not synchronized";
 }
 
 const stable: UpdateRule = { stableSeconds: 5, timeoutSeconds: 180 };
 
-const synchronized: UpdateRule = {
-  ...stable,
-  stableSeconds: 0,
-  pending: (object) =>
-    Number.parseInt(textAt(object, "status", "syncedResourceVersion")) ===
-    numberAt(object, "metadata", "generation")
-      ? ""
-      : "it is not synchronized",
-};
+const synchronized: UpdateRule = { ...stable, stableSeconds: 0, pending: pendingSynchronization };
 
 const rules: Readonly<Record<string, UpdateRule>> = {
   "clusters.postgresql.cnpg.io": {
@@ -67,6 +65,7 @@ const rules: Readonly<Record<string, UpdateRule>> = {
     timeoutSeconds: 1_800,
     pending: pendingInstances,
     podSelector: (name) => `cnpg.io/cluster=${name},cnpg.io/podRole=instance`,
+    image: imageOf,
   },
   "externalsecrets.external-secrets.io": synchronized,
   "pushsecrets.external-secrets.io": synchronized,
@@ -87,7 +86,7 @@ const pluralOf = ({ kind }: Reference): string => `${kind.toLowerCase()}s`;
 const resourceOf = (object: Reference): string =>
   `${pluralOf(object)}.${object.apiVersion.replace(/\/.*/, "")}`;
 
-const waitsOnce = "A run without another change does not wait for it again.";
+const waitsOnce = "A run without another change does not wait for it again";
 
 /** Waits until the operator has applied the spec of an object. @throws Error with what it still lacks */
 export async function untilApplied(api: Api, object: Reference): Promise<void> {
@@ -97,40 +96,45 @@ export async function untilApplied(api: Api, object: Reference): Promise<void> {
   const kubectl = `kubectl${namespace === undefined ? "" : ` -n ${namespace}`}`;
   const labelSelector = rule.podSelector?.(name);
   const pulls = new ImagePulls();
-  const observe = async (): Promise<{ pending: string; wrongImage?: string | undefined }> => {
-    const path = `/apis/${apiVersion}${scope}/${pluralOf(object)}/${name}`;
-    const live = await api.ask({ method: "GET", path });
-    const list = { method: "GET", path: `/api/v1${scope}/pods`, query: { labelSelector } } as const;
-    const pods = labelSelector === undefined ? [] : objectsAt(await api.ask(list), "items");
-    const message = textAt(readyConditionOf(live), "message") || "it is not ready";
-    return {
-      pending: isReady(live) ? (rule.pending?.(live, pods) ?? "") : message,
-      wrongImage: pulls.observe(pods).find((one) => one === textAt(live, "spec", "imageName")),
-    };
+  const listPods = async (): Promise<readonly Pod[]> => {
+    if (labelSelector === undefined) return [];
+    const path = `/api/v1${scope}/pods`;
+    return objectsAt(await api.ask({ method: "GET", path, query: { labelSelector } }), "items");
   };
-  const start = Date.now();
-  for (let lastPending = start; ;) {
+
+  let lastPendingAt = Date.now();
+  const look = async (): Promise<NotYet | { readonly wrongImage?: string }> => {
+    const path = `/apis/${apiVersion}${scope}/${pluralOf(object)}/${name}`;
+    const live = (await api.ask({ method: "GET", path })) as JsonObject;
+    const pods = await listPods();
+    const wrongImage = pulls.observe(pods).find((image) => image === rule.image?.(live));
+    if (wrongImage !== undefined) return { wrongImage };
+    const message = readyConditionOf(live)?.message ?? "";
+    if (!isReady(live)) return new NotYet(message || "it is not ready");
+    const pending = rule.pending?.(live, pods);
+    if (pending) return new NotYet(pending);
+    return Date.now() - lastPendingAt < rule.stableSeconds * 1_000 ? new Settling() : {};
+  };
+  const { wrongImage } = await poll(look, {
+    seconds: rule.timeoutSeconds,
+    pollSeconds: 1,
     // The API server may be down for a while.
-    const { pending, wrongImage } = await observe().catch((error: unknown) => ({
-      pending: messageOf(error),
-      wrongImage: undefined,
-    }));
-    if (wrongImage !== undefined) {
-      throw new Error(
-        `${kind} ${name}: the registry does not serve its image, got "${wrongImage}". ${waitsOnce} Fix: correct it, run 'hybrid up', and ` +
-          `during its wait: ${kubectl} delete pod -l ${labelSelector ?? ""} --field-selector status.phase=Pending`,
+    tolerates: () => true,
+    onPending: ({ isSettling }) => {
+      if (!isSettling) lastPendingAt = Date.now();
+    },
+    onTimeout: (pending) => {
+      throw new FixableError(
+        `${kind} ${name}: not ready ${rule.timeoutSeconds} s after its change: ${fullReason(pending)}. ${waitsOnce}`,
+        `undo the change, or find the cause with: ${kubectl} describe ${resourceOf(object)} ${name}`,
       );
-    }
-    if (pending !== "") lastPending = Date.now();
-    else if (Date.now() - lastPending >= rule.stableSeconds * 1_000) return;
-    if (lastPending - start >= rule.timeoutSeconds * 1_000) {
-      throw new Error(
-        `${kind} ${name}: not ready ${rule.timeoutSeconds} s after its change: ${pending}. ${waitsOnce} ` +
-          `Fix: undo the change, or find the cause with: ${kubectl} describe ${resourceOf(object)} ${name}`,
-      );
-    }
-    await sleep(1_000);
-  }
+    },
+  });
+  if (wrongImage === undefined) return;
+  throw new FixableError(
+    `${kind} ${name}: the registry does not serve its image, got "${wrongImage}". ${waitsOnce}`,
+    `correct it, run 'hybrid up', and during its wait: ${kubectl} delete pod -l ${labelSelector ?? ""} --field-selector status.phase=Pending`,
+  );
 }
 
 /** The options of an awaited object, with a hook that waits for its update if its kind needs one. */

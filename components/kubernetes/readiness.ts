@@ -1,8 +1,11 @@
-import { type Json, objectsAt, textAt } from "../../config/base/json";
+import { type Json, objectsAt } from "../../config/base/json";
+import type { Condition } from "../../config/base/kubernetes/kinds/live";
 
-export const readyConditionOf = (object: Json | undefined): Json | undefined =>
-  objectsAt(object, "status", "conditions").find(({ type }) => type === "Ready");
+export function readyConditionOf(object: Json | undefined): Condition | undefined {
+  const conditions: readonly Condition[] = objectsAt(object, "status", "conditions");
+  return conditions.find(({ type }) => type === "Ready");
+}
 
 /** Whether a node, a pod or the object of an operator is ready. */
 export const isReady = (object: Json | undefined): boolean =>
-  textAt(readyConditionOf(object), "status") === "True";
+  readyConditionOf(object)?.status === "True";

@@ -1,12 +1,18 @@
-import { type Json, numberAt, objectsAt, textAt } from "../../config/base/json";
+import { type JsonObject, objectsAt } from "../../config/base/json";
+import type { Pod, StatefulSet } from "../../config/base/kubernetes/kinds/builtIn";
 import type { Connection } from "./connection";
 
 export interface Member {
   readonly name: string;
   /** Undefined while it is missing or terminates. */
-  readonly pod: Json | undefined;
+  readonly pod: Pod | undefined;
   /** It has an older template than its StatefulSet. */
   readonly isOutdated: boolean;
+}
+
+export interface StatefulSetPods {
+  readonly set: StatefulSet | undefined;
+  readonly members: readonly Member[];
 }
 
 /** A StatefulSet and all pods that it must have; undefined until its controller has read the new template. */
@@ -15,29 +21,25 @@ export async function statefulSetPods(
   namespace: string,
   setName: string,
   podLabels: object,
-): Promise<{ readonly set: Json | undefined; readonly members: readonly Member[] } | undefined> {
-  const list = async (group: string, kind: string, labels: object): Promise<readonly Json[]> => {
+): Promise<StatefulSetPods | undefined> {
+  const list = async (group: string, kind: string, labels: object): Promise<JsonObject[]> => {
     const path = `${group}/namespaces/${namespace}/${kind}`;
     const labelSelector = Object.entries(labels)
       .map((label) => label.join("="))
       .join(",");
     return objectsAt(await api.ask({ method: "GET", path, query: { labelSelector } }), "items");
   };
-  const named = (objects: readonly Json[], name: string): Json | undefined =>
-    objects.find((object) => textAt(object, "metadata", "name") === name);
-  const set = named(await list("/apis/apps/v1", "statefulsets", {}), setName);
-  if (numberAt(set, "status", "observedGeneration") < numberAt(set, "metadata", "generation")) {
-    return undefined;
-  }
-  const pods = (await list("/api/v1", "pods", podLabels)).filter(
-    (pod) => textAt(pod, "metadata", "deletionTimestamp") === "",
-  );
-  const revision = textAt(set, "status", "updateRevision");
-  const members = Array.from({ length: numberAt(set, "spec", "replicas") }, (_, index) => {
+  const sets: readonly StatefulSet[] = await list("/apis/apps/v1", "statefulsets", {});
+  const set = sets.find(({ metadata }) => metadata?.name === setName);
+  if ((set?.status?.observedGeneration ?? 0) < (set?.metadata?.generation ?? 0)) return undefined;
+
+  const pods: readonly Pod[] = await list("/api/v1", "pods", podLabels);
+  const wantedRevision = set?.status?.updateRevision ?? "";
+  const members = Array.from({ length: set?.spec?.replicas ?? 0 }, (_, index) => {
     const name = `${setName}-${index}`;
-    const pod = named(pods, name);
-    const own = textAt(pod, "metadata", "labels", "controller-revision-hash");
-    return { name, pod, isOutdated: pod !== undefined && own !== revision };
+    const pod = pods.find(({ metadata }) => metadata?.name === name && !metadata.deletionTimestamp);
+    const revision = pod?.metadata?.labels?.["controller-revision-hash"] ?? "";
+    return { name, pod, isOutdated: pod !== undefined && revision !== wantedRevision };
   });
   return { set, members };
 }

@@ -50,8 +50,9 @@ async function hasObjects(component: pulumi.Resource): Promise<boolean> {
  */
 export const showUnregisteredObjects: pulumi.ResourceTransformation = (declared) => {
   const { resource, type, name, props, opts } = declared;
-  if (!providerComponents.test(type) || opts.urn || !pulumi.runtime.isDryRun() || !hasEngine())
-    return undefined;
+  if (!providerComponents.test(type) || opts.urn) return undefined;
+  const isPreview = pulumi.runtime.isDryRun() && hasEngine();
+  if (!isPreview) return undefined;
   const inputs = {
     ...Object.fromEntries(shownKeys.map((key) => [key, props[key] as unknown])),
     ...Object.fromEntries(

@@ -16,7 +16,16 @@ export interface TalosRequest {
   readonly credentials: ClientCredentials;
 }
 
+interface Answer {
+  readonly text: string;
+  /** Talos works, and reports no cause for the wait. Otherwise the text is an error. */
+  readonly isHealthy?: true;
+}
+
 const pauseSeconds = 8;
+
+/** An error of OpenSSL. Its first group is the reason. */
+const openSslError = /.*SSL routines:[^:]*:([^:]*).*/s;
 
 /** The error with which Talos would refuse a bootstrap. */
 async function bootstrapError({ address, credentials }: TalosRequest): Promise<string | undefined> {
@@ -29,7 +38,7 @@ async function bootstrapError({ address, credentials }: TalosRequest): Promise<s
 }
 
 /** What answers at the node's address. It only reads. */
-async function answerOf(request: TalosRequest): Promise<string> {
+async function answerOf(request: TalosRequest): Promise<Answer> {
   const version = (credentials?: ClientCredentials) =>
     callTalos(request.address, credentials, "/machine.MachineService/Version", new Uint8Array());
   const own = await version(request.credentials);
@@ -38,15 +47,21 @@ async function answerOf(request: TalosRequest): Promise<string> {
       request.step === "bootstrap"
         ? await bootstrapError(request).catch(() => undefined)
         : undefined;
-    return error ?? "Talos answers as a node of this cluster";
+    if (error !== undefined) return { text: error };
+    return { text: "Talos answers as a node of this cluster", isHealthy: true };
   }
-  if (own.isClusterNode || waitCauseOf(own.detail)) return own.detail;
+  if (own.isClusterNode || waitCauseOf(own.detail)) return { text: own.detail };
   const anonymous = await version();
-  if ("messages" in anonymous) return "Talos answers in maintenance mode";
-  return anonymous.detail.includes("certificate required") ? "certificate required" : own.detail;
+  if ("messages" in anonymous)
+    return { text: "Talos answers in maintenance mode", isHealthy: true };
+  const needsCertificate = anonymous.detail.includes("certificate required");
+  return { text: needsCertificate ? "certificate required" : own.detail };
 }
 
-/** Reports each cause of a wait once, when two probes in a row have found it. Rejects when the signal is aborted. */
+/**
+ * Reports each cause of the provider's wait once, when two probes in a row have found it. It waits for nothing itself,
+ * and does not keep the process running. Rejects when the signal is aborted.
+ */
 export async function reportWait(request: TalosRequest, signal: AbortSignal): Promise<void> {
   const { nodeName, address, vendor } = request;
   if (!mayConnectTo(`https://${address}`)) return;
@@ -54,11 +69,11 @@ export async function reportWait(request: TalosRequest, signal: AbortSignal): Pr
   let previous = "";
   for (;;) {
     await sleep(pauseSeconds * 1_000, undefined, { signal, ref: false });
-    // Of an error of OpenSSL, only the reason.
-    const answer = (await answerOf(request)).replace(/.*SSL routines:[^:]*:([^:]*).*/s, "TLS: $1");
+    const { text, isHealthy } = await answerOf(request);
+    const answer = text.replace(openSslError, "TLS: $1");
     signal.throwIfAborted();
     const cause = waitCauseOf(answer);
-    const key = cause?.text ?? (answer.startsWith("Talos") ? answer : "other");
+    const key = cause?.text ?? (isHealthy ? answer : "other");
     if (key === previous && !reported.has(key)) {
       reported.add(key);
       const seen = cause ? `${cause.text} (${answer})` : answer;

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Authority, clusterIssuerName } from "../../config/base/kubernetes/clusterIssuer";
 import type { TenantListener } from "../../config/model/features/plan";
 import { terminatesTls, tlsAtProxyKey } from "../../config/model/network/gatewayListeners";
-import { type Json, textAt } from "../../config/base/json";
+import type { Gateway } from "../../config/base/kubernetes/kinds/gatewayApi";
 import { annotationPrefix } from "../dns/chartValues";
 import { routeRecord, synchronizeZones, type ZoneSettings } from "../dns/synchronize";
 import { report, resourceHook } from "../run/hooks";
@@ -38,8 +38,10 @@ const targetKey = `${annotationPrefix}target`;
 function retargetHooks(name: string, zones: ZoneSettings | undefined, parent: pulumi.Resource) {
   const provider = ClusterProvider.of({ parent });
   if (!provider || !zones) return {};
-  const recordOf = (inputs?: Json) =>
-    routeRecord(textAt(inputs, "metadata", "annotations", targetKey).split(",").filter(Boolean));
+  const recordOf = (gateway?: Gateway) => {
+    const targets = gateway?.metadata?.annotations?.[targetKey] ?? "";
+    return routeRecord(targets.split(",").filter(Boolean));
+  };
   const hook = resourceHook(`${name}-retarget`, async ({ oldInputs, newInputs }) => {
     const [former, next] = [recordOf(oldInputs), recordOf(newInputs)];
     if (former.type === next.type) return;

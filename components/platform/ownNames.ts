@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { textAt } from "../../config/base/json";
+import type { ConfigMap } from "../../config/base/kubernetes/kinds/builtIn";
+import { NotYet, poll } from "../../config/base/wait";
 import { tenantListenersOf } from "../../config/model/network/gatewayListeners";
 import { extendsCoreDns, ownNameAddresses } from "../../config/model/cluster/ownNames";
 import { warn } from "../../config/problems/wording";
@@ -9,7 +9,8 @@ import type { Settings } from "../../config/sections/settings";
 import { allRoutes, type RouteSettings } from "../routing/routes";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
-import { type Connection, isNotFound } from "../kubernetes/connection";
+import { type Call, type Connection, isNotFound } from "../kubernetes/connection";
+import { untilAnswered } from "../kubernetes/lostRequests";
 import { fieldManagerKey } from "../kubernetes/objectAnnotations";
 import { operatorObject } from "../kubernetes/operatorObject";
 
@@ -84,23 +85,27 @@ const policySpec = {
 };
 
 /** An API server loads a new policy within about a second. An earlier patch would have no effect. */
-async function awaitPolicy(api: Connection): Promise<void> {
+export async function awaitPolicy(api: Connection): Promise<void> {
   const { name, namespace } = configMap;
-  for (let second = 0; second < waitSeconds; second += 1) {
-    try {
-      const result = await api.ask({
-        method: "PATCH",
-        path: `/api/v1/namespaces/${namespace}/configmaps/${name}`,
-        query: { dryRun: "All" },
-        contentType: "application/merge-patch+json",
-        body: { data: { [key]: "" } },
-      });
-      if (textAt(result, "data", "Corefile").includes(marker)) return;
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-    }
-    await sleep(1_000);
-  }
+  const dryRun: Call = {
+    method: "PATCH",
+    path: `/api/v1/namespaces/${namespace}/configmaps/${name}`,
+    query: { dryRun: "All" },
+    contentType: "application/merge-patch+json",
+    body: { data: { [key]: "" } },
+  };
+  const look = async (): Promise<boolean | NotYet> => {
+    // One request without an answer would take the whole time of this wait.
+    const patched = (await untilAnswered(() => api.ask(dryRun))) as ConfigMap | null;
+    return patched?.data?.["Corefile"]?.includes(marker) === true || new NotYet();
+  };
+  const isLoaded = await poll(look, {
+    seconds: waitSeconds,
+    pollSeconds: 1,
+    tolerates: isNotFound,
+    onTimeout: () => false,
+  });
+  if (isLoaded) return;
   // No error: the owner may have replaced CoreDNS.
   await warn(
     `ConfigMap ${namespace}/${name}: expected a Corefile with the line '${serverBlock.trim()}', got none; pods resolve the cluster's host names by public DNS. ` +
@@ -121,7 +126,7 @@ export async function resolveOwnNames(
   const routed = (await allRoutes(settings)).flatMap((route) => route.hostnames);
   const hostnames = new Set([
     // A wildcard of the owner can also cover hosts elsewhere.
-    ...[...settings.gateway.hostnames, ...routed].filter((one) => !one.startsWith("*")),
+    ...[...settings.gateway.hostnames, ...routed].filter((hostname) => !hostname.startsWith("*")),
     ...tenantListenersOf(settings).map(({ hostname }) => hostname),
   ]);
   // A template without a pattern would match every name.

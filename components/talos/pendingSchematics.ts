@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type JsonObject, objectsAt, textAt, valueAt } from "../../config/base/json";
+import type { Node } from "../../config/base/kubernetes/kinds/builtIn";
 import { isOwnMachine } from "../../config/model/nodes/topology";
 import { warn } from "../../config/problems/wording";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
@@ -40,14 +41,12 @@ async function runningSchematics(kubeconfig: string): Promise<Schematics | undef
     connection.close();
   }, timeoutMilliseconds);
   try {
-    const nodes = objectsAt(
-      await connection.ask({ method: "GET", path: "/api/v1/nodes" }),
-      "items",
-    );
+    const list = await connection.ask({ method: "GET", path: "/api/v1/nodes" });
+    const nodes: readonly Node[] = objectsAt(list, "items");
     return new Map(
-      nodes.map((node) => [
-        textAt(node, "metadata", "name"),
-        textAt(node, "metadata", "annotations", schematicAnnotation),
+      nodes.map(({ metadata }) => [
+        metadata?.name ?? "",
+        metadata?.annotations?.[schematicAnnotation] ?? "",
       ]),
     );
   } catch {
@@ -56,6 +55,19 @@ async function runningSchematics(kubeconfig: string): Promise<Schematics | undef
     clearTimeout(timer);
     connection.close();
   }
+}
+
+/** The key of the stack file that decides on the schematic of a node. */
+function schematicPathOf(
+  settings: Settings,
+  node: Settings["nodes"][number],
+  index: number,
+): string {
+  const withoutPatches = nodeInstaller({ ...settings, talosPatches: {} }, node);
+  if (withoutPatches !== nodeInstaller(settings, node)) return "talosPatches";
+  if (isOwnMachine(node)) return `nodes[${index}].machine.extensions`;
+  if ("extensions" in node) return `nodes[${index}].extensions`;
+  return `sites.${node.site}.extensions`;
 }
 
 /**
@@ -75,23 +87,15 @@ export async function pendingSchematics(
   const running = (await runningSchematics(kubeconfig)) ?? configured;
   const pending = settings.nodes.flatMap((node, index) => {
     const [old, wanted] = [running.get(node.name), schematicIdOf(nodeInstaller(settings, node))];
-    if (!configured.has(node.name) || old === undefined || wanted === "" || old === wanted)
-      return [];
-    const isPatched =
-      nodeInstaller({ ...settings, talosPatches: {} }, node) !== nodeInstaller(settings, node);
+    const isKnown = configured.has(node.name) && old !== undefined && wanted !== "";
+    if (!isKnown || old === wanted) return [];
     return {
-      path: isPatched
-        ? "talosPatches"
-        : isOwnMachine(node)
-          ? `nodes[${index}].machine.extensions`
-          : "extensions" in node
-            ? `nodes[${index}].extensions`
-            : `sites.${node.site}.extensions`,
+      path: schematicPathOf(settings, node, index),
       change: `${node.name} (${shortSchematic(old)} to ${shortSchematic(wanted)})`,
     };
   });
   return [...new Set(pending.map(({ path }) => path))].map((path) => {
-    const changes = pending.filter((one) => one.path === path).map(({ change }) => change);
+    const changes = pending.filter((entry) => entry.path === path).map(({ change }) => change);
     return (
       `hybrid:${path}: another Talos schematic is pending on ${changes.join(", ")}. ` +
       `Running nodes keep their extensions until an upgrade installs it. Fix: hybrid upgrade --stack ${stack}`

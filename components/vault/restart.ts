@@ -1,6 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { objectsAt, textAt } from "../../config/base/json";
-import type { Connection } from "../kubernetes/connection";
+import { FixableError } from "../../config/base/fixableError";
+import { NotYet, poll, Settling } from "../../config/base/wait";
+import { ApiError, type Connection } from "../kubernetes/connection";
+import { isLostRequest } from "../kubernetes/lostRequests";
 import { isReady } from "../kubernetes/readiness";
 import { statefulSetPods } from "../kubernetes/statefulSets";
 import type { Flavor } from "./flavors";
@@ -19,8 +20,15 @@ export interface VaultPod {
   readonly isActive: boolean;
 }
 
+interface ListedPod extends VaultPod {
+  /** Tells a pod from its successor. Undefined while it is missing or terminates. */
+  readonly uid: string | undefined;
+}
+
 /** A new server votes only after it has replicated for this time. */
 const settleSeconds = 10;
+
+const progressLooks = 20;
 
 /**
  * The pod to restart now: standbys first, and only while all pods are ready. An outdated pod that is not
@@ -39,18 +47,89 @@ export function nextRestart(pods: readonly VaultPod[]): VaultPod | undefined {
 async function vaultPods(
   api: Connection,
   flavor: Flavor,
-): Promise<readonly VaultPod[] | undefined> {
+): Promise<readonly ListedPod[] | undefined> {
   const { release } = flavor.chart;
   const found = await statefulSetPods(api, vaultNamespace, release, serverLabels(flavor));
   return found?.members.map(({ name, pod, isOutdated }) => ({
     name,
     isOutdated,
-    isActive: textAt(pod, "metadata", "labels", `${flavor.name}-active`) === "true",
-    isUnsealed: objectsAt(pod, "status", "containerStatuses").some(
-      (container) => container["name"] === flavor.name && container["ready"] === true,
+    uid: pod?.metadata?.uid,
+    isActive: pod?.metadata?.labels?.[`${flavor.name}-active`] === "true",
+    isUnsealed: (pod?.status?.containerStatuses ?? []).some(
+      (container) => container.name === flavor.name && container.ready === true,
     ),
     isReady: isReady(pod),
   }));
+}
+
+/** Deletes this pod, and never its successor. */
+async function deletePod(api: Connection, { name, uid }: ListedPod): Promise<void> {
+  console.error(`Vault: restarting ${name}`);
+  const path = `/api/v1/namespaces/${vaultNamespace}/pods/${name}`;
+  const preconditions = uid === undefined ? {} : { uid };
+  try {
+    await api.ask({ method: "DELETE", path, body: { preconditions } });
+  } catch (error) {
+    const isAlreadyDeleted = error instanceof ApiError && [404, 409].includes(error.status);
+    if (!isAlreadyDeleted) throw error;
+  }
+}
+
+/** Waits until a pod may restart, and deletes it; or until all pods are current. */
+function restartNextPod(
+  api: Connection,
+  flavor: Flavor,
+  hasRestarted: boolean,
+): Promise<"restarted" | "complete"> {
+  const { timeoutSeconds } = flavor.chart;
+  let unready: readonly string[] = [];
+  /** The looks in a row, a second apart, that have found all pods ready. */
+  let readyLooks = 0;
+  /** The pod whose deletion was sent. If the answer is lost, the API server may still execute it. */
+  let doomed: ListedPod | undefined;
+
+  const look = async (): Promise<NotYet | "restarted" | "complete"> => {
+    const pods = await vaultPods(api, flavor);
+    if (pods === undefined) {
+      unready = [flavor.name];
+      return new NotYet();
+    }
+    if (doomed && !pods.some(({ uid }) => uid === doomed?.uid)) return "restarted";
+
+    unready = pods.filter(({ isReady }) => !isReady).map(({ name }) => name);
+    // The pods of a new Vault become ready only after its initialization.
+    const isSettled = !hasRestarted || unready.length === 0;
+    if (isSettled && pods.every(({ isOutdated }) => !isOutdated)) return "complete";
+
+    const nextName = nextRestart(pods)?.name;
+    const next = pods.find(({ name }) => name === nextName);
+    if (next === undefined) return new NotYet();
+    if (next.isReady && readyLooks < settleSeconds) return new Settling();
+    // A second ready pod must not follow one whose deletion may still arrive.
+    doomed = next.isReady ? (doomed ?? next) : next;
+    await deletePod(api, doomed);
+    return "restarted";
+  };
+
+  return poll(look, {
+    seconds: timeoutSeconds,
+    pollSeconds: 1,
+    tolerates: isLostRequest,
+    onPending: ({ isSettling, error, looks }) => {
+      readyLooks = isSettling ? readyLooks + 1 : 0;
+      if (isSettling || looks % progressLooks !== 0) return;
+      const awaited = error === undefined ? unready.join(", ") : "the Kubernetes API";
+      console.error(`Vault: waiting for ${awaited}`);
+    },
+    onTimeout: ({ error }) => {
+      // After a failed look, the state of the pods is unknown.
+      if (error instanceof Error) throw error;
+      throw new FixableError(
+        `Vault: ${unready.join(", ")} not ready after ${timeoutSeconds} s, so no other pod restarts`,
+        `find the cause with 'kubectl -n ${vaultNamespace} describe pod ${unready.join(" ")}' and docs/runbooks/vault.md, then run 'hybrid up' again`,
+      );
+    },
+  });
 }
 
 /**
@@ -59,29 +138,6 @@ async function vaultPods(
  * @throws Error if a pod does not become ready. The remaining pods keep running.
  */
 export async function restartOutdatedPods(api: Connection, flavor: Flavor): Promise<void> {
-  const { timeoutSeconds } = flavor.chart;
   let hasRestarted = false;
-  for (let seconds = 0, readySeconds = 0; ; seconds += 1) {
-    const pods = await vaultPods(api, flavor);
-    const waiting = pods?.flatMap(({ name, isReady }) => (isReady ? [] : name)) ?? [flavor.name];
-    // The pods of a new Vault become ready only after its initialization.
-    const isSettled = !hasRestarted || waiting.length === 0;
-    if (isSettled && pods?.every(({ isOutdated }) => !isOutdated)) return;
-    readySeconds = waiting.length === 0 ? readySeconds + 1 : 0;
-    const next = nextRestart(pods ?? []);
-    if (next !== undefined && (!next.isReady || readySeconds > settleSeconds)) {
-      console.error(`Vault: restarting ${next.name}`);
-      const path = `/api/v1/namespaces/${vaultNamespace}/pods/${next.name}`;
-      await api.ask({ method: "DELETE", path });
-      [hasRestarted, seconds, readySeconds] = [true, 0, 0];
-    } else if (waiting.length > 0 && seconds >= timeoutSeconds) {
-      throw new Error(
-        `Vault: ${waiting.join(", ")} not ready after ${timeoutSeconds} s, so no other pod restarts. ` +
-          `Fix: find the cause with 'kubectl -n ${vaultNamespace} describe pod ${waiting.join(" ")}' and docs/runbooks/vault.md, then run 'hybrid up' again`,
-      );
-    } else if (waiting.length > 0 && seconds % 20 === 19) {
-      console.error(`Vault: waiting for ${waiting.join(", ")}`);
-    }
-    await sleep(1_000);
-  }
+  while ((await restartNextPod(api, flavor, hasRestarted)) === "restarted") hasRestarted = true;
 }

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { textAt } from "../../config/base/json";
+import type { ConfigMap } from "../../config/base/kubernetes/kinds/builtIn";
 import { unsealKeyAnnotation } from "../../config/deployed/changes/unsealKey";
 import type { Settings } from "../../config/sections/settings";
 import { resourceHook } from "../run/hooks";
 import { ClusterProvider } from "../kubernetes/clusterProvider";
-import { isNotFound } from "../kubernetes/connection";
 import { configHashKey } from "../workloads/configHash";
+import { findObject } from "../kubernetes/lostRequests";
 import { flavors } from "./flavors";
 import { vaultNamespace } from "./names";
 import { restartOutdatedPods } from "./restart";
@@ -38,12 +38,9 @@ export function undoHooks(
   const path = `/api/v1/namespaces/${vaultNamespace}/configmaps/${recordName}`;
   const restart = resourceHook(`${name}-rollout-undo`, () =>
     provider.connect(async (api) => {
-      const record = await api.ask({ method: "GET", path }).catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-        return {};
-      });
+      const record: ConfigMap | undefined = await findObject(api, path);
       // Any other rollout must not hold back the initialization, without which new pods are never ready.
-      if (textAt(record, "metadata", "annotations", configHashKey) === digestOf(settings))
+      if (record?.metadata?.annotations?.[configHashKey] === digestOf(settings))
         await restartOutdatedPods(api, flavors[settings.vault.flavor]);
     }),
   );

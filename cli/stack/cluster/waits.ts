@@ -23,7 +23,11 @@ export async function waitUntilGone(
 }
 
 /** Deletes an object, if it exists, and waits until it is gone. */
-export async function removeAndWait(...[context, path, reason]: Parameters<typeof waitUntilGone>) {
+export async function removeAndWait(
+  context: Pick<StackContext, "cluster" | "wait">,
+  path: string,
+  reason: string,
+): Promise<void> {
   await context.cluster.remove(path);
   await waitUntilGone(context, path, reason);
 }

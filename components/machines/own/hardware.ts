@@ -7,7 +7,7 @@ import { mayConnectTo } from "../../../config/base/pulumi/simulatedRun";
 import { toStrings } from "../../../config/base/values";
 import type { ClientCredentials } from "../../certificates/clientCertificate";
 import { listResources } from "../../gate/machineState";
-import { callTalos } from "../../gate/talosApi";
+import { callTalos, errorOfCall } from "../../gate/talosApi";
 
 /* What the Talos API reports about an existing machine. Each function contacts only the address that it is given. */
 
@@ -274,7 +274,7 @@ export async function wipe(
     body,
     300,
   );
-  if ("detail" in response) throw new Error(response.detail);
+  if ("detail" in response) throw errorOfCall(response);
 }
 
 export const gibOf = (bytes: number): number => Math.floor(bytes / 2 ** 30);

@@ -1,15 +1,17 @@
 // @lazyImports
-import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 import type * as talos from "@pulumiverse/talos";
+import { FixableError } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
+import { NotYet, poll } from "../../../config/base/wait";
 import { machineKeysOf } from "../../../config/deployed/state/nodes";
 import type { MachineNode } from "../../../config/model/nodes/topology";
 import type { ClientCredentials } from "../../certificates/clientCertificate";
 import { decoded } from "../../certificates/credentials";
 import { valueOf } from "../../gate/gateHooks";
 import { listResources, machineStage } from "../../gate/machineState";
+import { LostCallError } from "../../gate/talosApi";
 import { report, resourceHook } from "../../run/hooks";
 import type { Machine, MachineOptions } from "../machine";
 import { readHardware, wipe } from "./hardware";
@@ -31,6 +33,27 @@ export function ownMachine(
   return { resource, address: pulumi.output(node.address), identity: resource.id };
 }
 
+const refusal = (node: MachineNode, lines: readonly string[]): Error =>
+  new Error([...lines, `${node.name} got no machine config.`].join("\n"));
+
+/** Reads the machine. @returns the devices that must be wiped before its machine config */
+async function devicesToWipe(
+  node: MachineNode,
+  credentials: ClientCredentials,
+): Promise<readonly string[]> {
+  let hardware = await readHardware(node.address, credentials);
+  // One lost request must not count as a machine that does not answer.
+  if ("cause" in hardware) hardware = await readHardware(node.address, credentials);
+  if ("cause" in hardware)
+    throw refusal(node, [refusalText(node, { key: "address", ...hardware })]);
+  const { refusals, wiped } = hardware.isNode
+    ? { refusals: linkRefusals(node, hardware), wiped: [] }
+    : planInstallation(node, hardware);
+  const lines = refusals.map((finding) => refusalText(node, finding));
+  if (lines.length > 0) throw refusal(node, lines);
+  return wiped;
+}
+
 /**
  * The provider sends the cluster's keys to whichever machine answers, and Talos erases the disk without a question.
  * So this precedes each machine config. It wipes what the owner has agreed to, and what the installer does not.
@@ -41,24 +64,20 @@ export async function prepareMachine(
   node: MachineNode,
   credentials: ClientCredentials,
 ): Promise<void> {
-  const hardware = await readHardware(node.address, credentials);
-  const refuse = (lines: readonly string[]): void => {
-    if (lines.length > 0)
-      throw new Error([...lines, `${node.name} got no machine config.`].join("\n"));
-  };
-  if ("cause" in hardware) {
-    refuse([refusalText(node, { key: "address", ...hardware })]);
-    return;
+  for (let attempt = 1; ; attempt += 1) {
+    // After a lost wipe, this look shows what is left, and whether the owner's consent still covers it.
+    const devices = await devicesToWipe(node, credentials);
+    if (devices.length === 0) return;
+    try {
+      await wipe(node.address, devices);
+      return;
+    } catch (error) {
+      if (error instanceof LostCallError && attempt === 1) continue;
+      const cause = `Talos cannot erase ${devices.join(", ")} (${messageOf(error)})`;
+      const fix = "docs/machines.md#erase-a-disk";
+      throw refusal(node, [refusalText(node, { key: "machine", cause, fix })]);
+    }
   }
-  const { refusals, wiped } = hardware.isNode
-    ? { refusals: linkRefusals(node, hardware), wiped: [] }
-    : planInstallation(node, hardware);
-  refuse(refusals.map((one) => refusalText(node, one)));
-  if (wiped.length === 0) return;
-  await wipe(node.address, wiped).catch((error: unknown) => {
-    const cause = `Talos cannot erase ${wiped.join(", ")} (${messageOf(error)})`;
-    refuse([refusalText(node, { key: "machine", cause, fix: "docs/machines.md#erase-a-disk" })]);
-  });
 }
 
 /** The download of the installer, the installation, and one reboot. */
@@ -72,22 +91,28 @@ export async function awaitInstallation(
   const isInstalled = async (): Promise<boolean> =>
     (await listResources(address, credentials, "runtime", "SystemDisks.block")).length > 0 &&
     ["booting", "running"].includes(await machineStage(address, credentials));
-  const started = Date.now();
-  let polls = 1;
-  for (; !(await isInstalled().catch(() => false)); polls += 1) {
-    if (Date.now() - started > installationMinutes * 60_000) {
-      throw new Error(
-        `${name} (${address}): Talos has not started from the disk after ${installationMinutes} minutes. Fix: look at its screen. ` +
-          "If Talos has halted, or another system runs, put the disk first in the boot order and restart the machine. Then run 'hybrid up' again (docs/machines.md#the-machine-does-not-answer)",
-      );
-    }
-    if (polls % 30 === 5)
+  let hasReported = false as boolean;
+  await poll(async () => (await isInstalled()) || new NotYet(), {
+    seconds: installationMinutes * 60,
+    pollSeconds: 1,
+    // The machine reboots meanwhile.
+    tolerates: () => true,
+    onPending: ({ looks }) => {
+      if (looks % 30 !== 5) return;
+      hasReported = true;
       report(
         `${name}: waiting for the installation of Talos and the reboot. Stay at its screen, and leave the USB stick in`,
       );
-    await sleep(1_000);
-  }
-  if (polls > 5) report(`${name}: Talos runs from the disk. You can remove the USB stick`);
+    },
+    onTimeout: () => {
+      throw new FixableError(
+        `${name} (${address}): Talos has not started from the disk after ${installationMinutes} minutes`,
+        "look at its screen. If Talos has halted, or another system runs, put the disk first in the boot order and restart the machine. " +
+          "Then run 'hybrid up' again (docs/machines.md#the-machine-does-not-answer)",
+      );
+    },
+  });
+  if (hasReported) report(`${name}: Talos runs from the disk. You can remove the USB stick`);
 }
 
 /** Hooks of the machine config. A machine can also be back in maintenance mode at an update. */
