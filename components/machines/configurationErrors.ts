@@ -5,10 +5,10 @@ import type { NodeSettings } from "../../config/sections/settings";
 import { decoded, type EncodedCredentials } from "../certificates/credentials";
 import { errorHook, report, resourceHook } from "../run/hooks";
 import { reportWait, type TalosRequest } from "./talosWait";
-import { closedApi, foreignMachine, waitCauseOf, waitPage } from "./waitCauses";
+import { waitCauseOf, waitPage } from "./waitCauses";
 
 /** Prints a fix if the provider's error contains `errorText`. The error remains and nothing is retried. */
-const printFix = (
+export const printFix = (
   hookName: string,
   errorText: string,
   address: pulumi.Output<string>,
@@ -36,27 +36,6 @@ export const rejectedRebootHook = (
       `${nodeName} (${ip}): this change needs a reboot and was not applied, because the GPU may not ` +
       "work after a reboot. Fix: when the node may reboot, set 'gpu.allowReboot: true' for it in the " +
       "stack file, run 'hybrid up' again, and remove the setting.",
-  );
-
-/** Reports a machine that belongs to another cluster. `talosWaitHooks` includes this report. */
-export const foreignMachineHook = (
-  nodeName: string,
-  address: pulumi.Output<string>,
-): pulumi.ErrorHook =>
-  printFix(
-    `${nodeName}-foreign`,
-    "signed by unknown authority",
-    address,
-    (ip) => `${nodeName} (${ip}): ${foreignMachine.text}. Fix: ${foreignMachine.fix(ip)}.`,
-  );
-
-/** Reports a machine that runs without its Talos API. `talosWaitHooks` includes this report. */
-export const closedApiHook = (nodeName: string, address: pulumi.Output<string>): pulumi.ErrorHook =>
-  printFix(
-    `${nodeName}-closed`,
-    "connection refused",
-    address,
-    (ip) => `${nodeName} (${ip}): ${closedApi.text}. Fix: ${closedApi.fix(ip)}. See ${waitPage}`,
   );
 
 interface TalosTarget {

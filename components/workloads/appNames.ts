@@ -3,8 +3,6 @@
  * never change.
  */
 
-export { fileKey, filesName, programSecret, volumeName } from "../../config/model/apps/names";
-
 export const pullSecret = "pull";
 
 export const labelsOf = (name: string) => ({ "app.kubernetes.io/name": name });

@@ -77,9 +77,6 @@ export function spreadAcross(site: Site, name: string, instance: string): Spread
   };
 }
 
-export const spreadAcrossVps = (name: string, instance: string): SpreadAcrossVps =>
-  spreadAcross("vps", name, instance);
-
 /**
  * Only these nodes. A volume stays on the node where its pod was first scheduled, so a pod that moves
  * while a node is down could never move back. The core site is preferred, so that the first pod of a

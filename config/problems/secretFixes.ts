@@ -4,7 +4,6 @@ import {
   coreSecrets,
   secretKeys,
   type SecretSpec,
-  vaultSecretKeys,
 } from "../base/secrets/coreSecrets";
 
 /** The fix of a missing secret. */
@@ -17,7 +16,10 @@ export const setSecretFix = ({ key, file, isGenerated }: SecretSpec): Fix =>
 /** The command that sets a secret. */
 export const secretCommand = (secret: SecretSpec): string => setSecretFix(secret).fix;
 
-const commandsOf = <Key extends string>(keys: readonly Key[]): Readonly<Record<Key, string>> =>
+/** The commands that set these secrets, by key. */
+export const commandsOf = <Key extends string>(
+  keys: readonly Key[],
+): Readonly<Record<Key, string>> =>
   Object.fromEntries(
     coreSecrets
       .filter(({ key }) => keys.includes(key as Key))
@@ -26,4 +28,3 @@ const commandsOf = <Key extends string>(keys: readonly Key[]): Readonly<Record<K
 
 export const secretCommands = commandsOf(secretKeys);
 export const backupSecretCommands = commandsOf(backupSecretKeys);
-export const vaultSecretCommands = commandsOf(vaultSecretKeys);

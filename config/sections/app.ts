@@ -1,7 +1,6 @@
 import { z } from "zod";
 import { readyMadeEntries, type ReadyMadeName } from "../../catalog/apps/entries";
 import { callSchema } from "./values/appCalls";
-import { cleanArguments } from "./values/cleanForm";
 import {
   cronSchedule,
   dnsLabel,
@@ -554,6 +553,3 @@ export type WrittenApp = Written<AppInput> & {
   readonly sendsEvents?: unknown;
 };
 export type AppSettings = z.infer<typeof appSchema>;
-
-/** An application from TypeScript in the form that `appSchema` validates. */
-export const cleanApp = (app: WrittenApp): AppInput => cleanArguments(appSchema, app) as AppInput;

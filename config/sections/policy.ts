@@ -5,9 +5,6 @@ import { serverTypes } from "./values/serverTypes";
 
 const euros = z.number().min(0);
 
-/** Monthly limit for volumes and snapshots, unless the stack file has one. */
-export const defaultStorageEuros = 2;
-
 /** `25/tcp`, `5000-5010/udp`, or `22/tcp from 203.0.113.7/32`. */
 const openPort = z.string().refine((text) => {
   const [, first, last = first, source] =

@@ -31,8 +31,6 @@ export const sharedStorageSchema = z.strictObject({
     .describe("Backs up the whole share every night. Needs `hybrid:backup`. Default: false."),
 });
 
-export type SharedStorage = z.infer<typeof sharedStorageSchema>;
-
 /** Further shares, by their names. */
 export const sharesSchema = z.record(
   dnsLabel,

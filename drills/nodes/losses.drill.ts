@@ -1,5 +1,6 @@
 import { messageOf } from "../../config/base/messageOf";
-import { quorumNodes, failureImpact } from "../../config/model/cluster/failureImpact";
+import { failureImpact } from "../../config/model/cluster/failureImpact";
+import { topologyOf } from "../../config/model/nodes/topology";
 import type { NodeSettings } from "../../config/sections/settings";
 import { networkSettings } from "../../simulation/network/network";
 import { Outages } from "../../simulation/outages";
@@ -142,7 +143,7 @@ async function lose(context: DrillContext, { isLost, during, afterwards }: Loss)
     }
     if (expected.etcdHasQuorum) {
       const { writableOn, ingressOn, dnsOn } = expected;
-      const galeraOn = quorumNodes(cluster.nodes).flatMap(({ name }) =>
+      const galeraOn = topologyOf({ nodes: cluster.nodes }).quorum.flatMap(({ name }) =>
         away.includes(name) ? [] : [name],
       );
       await context.eventually(

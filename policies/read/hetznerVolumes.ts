@@ -1,5 +1,5 @@
 import type { ResourceValidationArgs } from "@pulumi/policy";
-import { hetznerStorageClasses } from "../../config/model/cost/volumeLedger";
+import { hetznerStorageClasses } from "../../config/model/cost/storageClasses";
 import { sum } from "../../config/base/sum";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import { currentStack } from "../engine/currentStack";

@@ -1,3 +1,6 @@
+import { vaultSecretKeys } from "../../config/base/secrets/coreSecrets";
+import { commandsOf } from "../../config/problems/secretFixes";
+
 export {
   type SecretSpec,
   coreSecrets,
@@ -17,5 +20,6 @@ export {
   secretCommand,
   secretCommands,
   backupSecretCommands,
-  vaultSecretCommands,
 } from "../../config/problems/secretFixes";
+
+export const vaultSecretCommands = commandsOf(vaultSecretKeys);

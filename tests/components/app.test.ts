@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../components/app";
-import { reservedNamespaces } from "../../config/checks/applications/apps";
+import { reservedNamespaces } from "hybrid/config/checks/apps";
 import type { AppSettings } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { everything, recordGraph } from "../support/programGraph";

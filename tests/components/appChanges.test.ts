@@ -3,7 +3,7 @@ import { appsInState } from "../../components/apps/deployedApps";
 import type { AppSettings } from "../../config/sections/app";
 import { type Json, objectsAt, textAt } from "../../config/base/json";
 import { dataWarnings, volumeProblems } from "../../config/deployed/apps/changes";
-import { completeApp } from "../../config/model/apps/apps";
+import { completeApp } from "hybrid/config/planning/apps";
 import { recordedFile } from "../support/recordedState";
 
 const state = JSON.parse(readFileSync(recordedFile("3ec78f5-apps", "state.json"), "utf8")) as Json;

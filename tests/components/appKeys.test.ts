@@ -13,7 +13,7 @@ import { publishedPorts } from "../../components/gateway/publishedPorts";
 import type { AppInput } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt, textAt, valueAt } from "../../config/base/json";
 import { volumeProblems } from "../../config/deployed/apps/changes";
-import { appSecretKeys, completeApp } from "../../config/model/apps/apps";
+import { appSecretKeys, completeApp } from "hybrid/config/planning/apps";
 import { CiliumPolicies } from "../support/ciliumPolicies";
 import fc from "../support/properties";
 import { record } from "../support/record";

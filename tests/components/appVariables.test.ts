@@ -5,7 +5,7 @@ import { dollarWarnings, escapeDollars, textsOfPod } from "../../components/apps
 import { guardApps } from "../../components/apps/guard";
 import type { AppSettings } from "../../config/sections/app";
 import { type JsonObject, objectAt, objectsAt } from "../../config/base/json";
-import { completeApp } from "../../config/model/apps/apps";
+import { completeApp } from "hybrid/config/planning/apps";
 import { validate } from "../../config/validate";
 import { expandVariables } from "../support/expansion";
 import fc from "../support/properties";

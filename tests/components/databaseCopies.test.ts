@@ -18,7 +18,7 @@ import { type AppInput, appSchema } from "../../config/sections/app";
 import { databaseServersOf } from "../../config/model/backups/databaseServers";
 import { type JsonObject, objectAt, objectsAt, textAt } from "../../config/base/json";
 import { scriptFile } from "../../config/base/kubernetes/scriptFile";
-import { completeApp } from "../../config/model/apps/apps";
+import { completeApp } from "hybrid/config/planning/apps";
 import { root } from "../../config/base/root";
 import { validate } from "../../config/validate";
 import { features } from "../../features";

@@ -11,7 +11,7 @@ import { setMocks } from "../../components/run/mocks";
 import type { AppInput } from "../../config/sections/app";
 import { type Json, objectsAt, valueAt } from "../../config/base/json";
 import { accessWarnings } from "../../config/deployed/apps/changes";
-import { completeApp } from "../../config/model/apps/apps";
+import { completeApp } from "hybrid/config/planning/apps";
 import { failureImpactSummary } from "../../config/model/cluster/failureImpact";
 import type { Settings } from "../../config/sections/settings";
 import { validate } from "../../config/validate";

@@ -4,7 +4,7 @@ import { resolveOwnNames } from "../../components/platform/ownNames";
 import { nodeDocuments } from "../../components/talos/machineDocuments";
 import { objectsOf } from "../../config/model/features/planObjects";
 import { type JsonObject, objectAt, textAt } from "../../config/base/json";
-import { appSecretKeys } from "../../config/model/apps/apps";
+import { appSecretKeys } from "hybrid/config/planning/apps";
 import { mtuChain } from "../../config/model/network/mtuChain";
 import { parseStackFile } from "../../config/file/stackText";
 import { validate } from "../../config/validate";

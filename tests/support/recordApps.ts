@@ -3,7 +3,7 @@ import { registryLogin } from "../../catalog/registry";
 import { App } from "../../components/app";
 import { prepareVolumeBackups } from "../../components/apps/volumeBackups";
 import type { JsonObject } from "../../config/base/json";
-import { appSecretKeys } from "../../config/model/apps/apps";
+import { storedSecretKeys } from "../../config/model/apps/storedSecrets";
 import type { Settings } from "../../config/sections/settings";
 import { record, unwrapSecret } from "./record";
 
@@ -20,7 +20,7 @@ export async function recordApps(
     (opts) => {
       const secret = pulumi.secret(password);
       const keys = [
-        ...appSecretKeys(settings.apps),
+        ...storedSecretKeys({ apps: settings.apps, features: [] }),
         registryLogin.passwordKey,
         registryLogin.hashKey,
       ];

@@ -3,7 +3,7 @@ import { type Bill, totalEuros } from "../../../config/model/cost/bill";
 import type { Billable } from "../../../config/model/cost/billable";
 import { ownersBill } from "../../../config/model/cost/ownersBill";
 import { volumeGb } from "../../../config/model/cost/quantity";
-import { hetznerStorageClasses } from "../../../config/model/cost/volumeLedger";
+import { hetznerStorageClasses } from "../../../config/model/cost/storageClasses";
 import { type Json, textAt } from "../../../config/base/json";
 import type { Settings } from "../../../config/sections/settings";
 import { valueAt } from "../../../config/base/values";

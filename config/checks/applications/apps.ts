@@ -5,7 +5,7 @@ import { editFix } from "../../problems/fix";
 import { podMemory } from "../../model/apps/containers";
 import { publicPortsOf } from "../../model/apps/ports";
 import type { App } from "../../model/apps/apps";
-import { coreNamespaces, namespaceOwners } from "../../model/cluster/installedParts";
+import { namespaceOwners } from "../../model/cluster/installedParts";
 import { startsWithS6 } from "../../model/images/knownImages";
 import { type Problem, formatValue } from "../../problems/problem";
 import { appProblem, appsOf, completeAppsOf, duplicates } from "../common/appEntries";
@@ -13,9 +13,6 @@ import type { AppEntry } from "../../model/apps/validEntries";
 import type { Check, PartialSettings } from "../common/check";
 
 export { appsOf };
-
-/** Every namespace that the core can create. A stack reserves only those of `namespaceOwners`. */
-export const reservedNamespaces: ReadonlySet<string> = new Set(coreNamespaces);
 
 /** An application has the namespace of its name. */
 function takenNames(settings: PartialSettings): readonly Problem[] {

@@ -1,6 +1,5 @@
 import type { App } from "./app";
 import { type ClusterFacts, missingKeys, resolveApp, withOnlySite } from "./resolve";
-import { storedSecretKeys } from "./storedSecrets";
 import type { AppSettings } from "../../sections/app";
 import type { Settings } from "../../sections/settings";
 import { tenantListenersOf } from "../network/gatewayListeners";
@@ -30,15 +29,6 @@ export const sidecarsOf = (
   ...(app.extension?.proxy === undefined ? [] : [app.extension.proxy]),
   ...(scalesToZero(app) ? [{ name: queueProxy.name, memoryMiB: queueProxy.size.requestMiB }] : []),
 ];
-
-/** An application with the defaults that hold in any cluster. */
-export const completeApp = (settings: AppSettings): App => completeAppIn({}, settings);
-
-/** Keys below `apps:` of the secrets that applications and features read from the configuration of the stack. */
-export const appSecretKeys = (
-  apps: readonly AppSettings[],
-  features: Settings["features"] = [],
-): readonly string[] => storedSecretKeys({ apps, features });
 
 type GatewaySettings = Pick<Settings, "gateway"> & { readonly dns: DnsSettings };
 

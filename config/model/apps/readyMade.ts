@@ -1,18 +1,10 @@
-import { registry, registryCaches, registryLogin } from "../../../catalog/registry";
+import { registryCaches, registryLogin } from "../../../catalog/registry";
 import type { AppSettings } from "../../sections/app";
 import type { Settings } from "../../sections/settings";
 
 /** The entry of the ready-made registry. A cluster has one at most. */
 export const registryOf = (apps: readonly AppSettings[]): AppSettings | undefined =>
   apps.find(({ use }) => use === "registry");
-
-/** The registry needs all of its parts, so the owner's settings add to them. */
-export const registryParts = (own: Partial<AppSettings>) => ({
-  secrets: { ...registry.secrets, ...own.secrets },
-  files: { ...registry.files, ...own.files },
-  volumes: { ...registry.volumes, ...own.volumes },
-  containers: [...registry.containers, ...(own.containers ?? [])],
-});
 
 /**
  * Mirrors of the nodes: those of the stack file and of features, then the caches of the registry. Cilium serves node ports on

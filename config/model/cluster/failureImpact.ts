@@ -5,7 +5,6 @@ import {
   isUntainted,
   majorityOf,
   type Topology,
-  type TopologyNode,
   topologyOf,
   type TopologySettings,
 } from "../nodes/topology";
@@ -64,14 +63,6 @@ const settingsOf = (stack: Stack): ImpactSettings => ("nodes" in stack ? stack :
 type IsConnected = (from: NodeSettings, to: NodeSettings) => boolean;
 
 const namesOf = (nodes: readonly NodeSettings[]): string[] => nodes.map(({ name }) => name);
-
-/** Whether applications of the home site can run on a node. */
-export const runsHomeApps = (node: TopologyNode): boolean =>
-  node.site === "home" && isUntainted(node);
-
-/** The nodes that run the pods of Galera and Vault, if `cluster.core` is not set. */
-export const quorumNodes = <Node extends TopologyNode>(nodes: readonly Node[]): readonly Node[] =>
-  topologyOf({ nodes }).quorum;
 
 /** KubeSpan connects each pair of nodes directly. No third node relays traffic for a failed connection. */
 function connectivity({ nodes = [], links = [], siteLink = false }: Failure): IsConnected {

@@ -1,6 +1,5 @@
 import { rootCertificates } from "node:tls";
 import { parse } from "yaml";
-import { readyMadeApps } from "../../../catalog/apps";
 import type { Features } from "../../../config/model/features/feature";
 import {
   type Json,
@@ -31,7 +30,10 @@ const everything: JsonObject = {
   "hybrid:vault": { snapshots: bucket, csi: true },
   "hybrid:appBackups": bucket,
   "hybrid:apps": [
-    ...Object.keys(readyMadeApps).map((use) => ({ use, hostname: `${use}.example.org` })),
+    ...["website", "registry", "gitea", "jellyfin"].map((use) => ({
+      use,
+      hostname: `${use}.example.org`,
+    })),
     {
       ...app,
       name: "blog",

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { loginKubeconfig } from "../../../cli/stack/cluster/loginKubeconfig";
 import { nodeConfiguration } from "../../../cli/deploy/render/nodeConfiguration";
 import { type Json, objectAt, objectsAt, textAt } from "../../../config/base/json";
-import { appSecretKeys } from "../../../config/model/apps/apps";
+import { appSecretKeys } from "hybrid/config/planning/apps";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack, type Sections } from "../../../tests/support/featureExamples";
 import { machineSecrets } from "../../../tests/support/machineSecrets";

@@ -1,6 +1,6 @@
 import { declareApp } from "../../../components/apps/fromTypeScript";
 import { objectsAt, textAt } from "../../../config/base/json";
-import { appSecretKeys } from "../../../config/model/apps/apps";
+import { appSecretKeys } from "hybrid/config/planning/apps";
 import { packViolations } from "../../../tests/features/packViolations";
 import { recordStack } from "../../../tests/support/featureExamples";
 import type { Request } from "../../../tests/support/recordProgram";

@@ -1,1 +1,2 @@
 export * from "../../../components/workloads/appNames";
+export { fileKey, filesName, programSecret, volumeName } from "../../../config/model/apps/names";

@@ -1,1 +1,2 @@
 export * from "../../../components/gateway/gateway";
+export { clusterIssuerName } from "../../../config/base/kubernetes/clusterIssuer";

@@ -1,10 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
-  closedApiHook,
-  foreignMachineHook,
   rejectedRebootHook,
   talosWaitHooks,
 } from "../../../components/machines/configurationErrors";
+import { closedApiHook, foreignMachineHook } from "hybrid/components/configurationErrors";
 import type { NodeSettings } from "../../../config/sections/settings";
 import { record } from "../../support/record";
 

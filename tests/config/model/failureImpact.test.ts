@@ -1,10 +1,10 @@
 import fc from "../../support/properties";
 import {
-  quorumNodes,
   type Failure,
   failureImpact,
   failureImpactSummary,
 } from "../../../config/model/cluster/failureImpact";
+import { quorumNodes } from "hybrid/config/planning/failureImpact";
 import { homeNode, prodNodes, vpsNode } from "../../support/settings";
 
 const nodes = Object.values(prodNodes);

@@ -6,7 +6,7 @@ import { appsIn } from "../../../../config/model/apps/resolved";
 import { type JsonObject, objectsAt, textAt } from "../../../../config/base/json";
 import { dataWarnings } from "../../../../config/deployed/apps/changes";
 import { mainContainerOf } from "../../../../config/model/apps/containers";
-import { appSecretKeys } from "../../../../config/model/apps/apps";
+import { appSecretKeys } from "hybrid/config/planning/apps";
 import { variablesOf } from "../../../../config/model/apps/variables";
 import { factsOf } from "../../../../config/model/apps/readyMadeSettings";
 import { validate } from "../../../../config/validate";
