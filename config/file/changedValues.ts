@@ -16,15 +16,17 @@ import { parseYaml, type Path, pathOf } from "./yamlText";
 type StackText = Omit<ParsedStackFile, "problems">;
 
 /** Whether the engine derives the type of a scalar from its text. */
-export const isUnquoted = (node: unknown): node is Scalar =>
-  isScalar(node) &&
-  (node.tag === undefined
-    ? node.type === Scalar.PLAIN
-    : ["int", "float", "timestamp"].includes(coreTag(node) ?? ""));
+export function isUnquoted(node: unknown): node is Scalar {
+  if (!isScalar(node)) return false;
+  if (node.tag === undefined) return node.type === Scalar.PLAIN;
+  const tag = coreTag(node);
+  return tag === "int" || tag === "float" || tag === "timestamp";
+}
 
 /** Paths of all scalars and encrypted values below a value. */
 export function leafPaths(value: unknown, path: Path = []): readonly Path[] {
-  if (typeof value !== "object" || value === null || isEncrypted(value)) return [path];
+  const isCollection = typeof value === "object" && value !== null;
+  if (!isCollection || isEncrypted(value)) return [path];
   const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value);
   return entries.flatMap(([key, below]) => leafPaths(below, [...path, key]));
 }
@@ -48,8 +50,8 @@ export function tagProblem(node: Node): Finding | undefined {
 }
 
 function firstLineProblem({ value }: Scalar): Finding | undefined {
-  if (typeof value !== "string" || !/^[\n\u2028\u2029]/.test(value)) return undefined;
-  if (!isRewrittenAsBlock(value)) return undefined;
+  const startsWithEmptyLine = typeof value === "string" && /^[\n\u2028\u2029]/.test(value);
+  if (!startsWithEmptyLine || !isRewrittenAsBlock(value)) return undefined;
   return {
     message: `got ${formatValue(value)}, whose empty first line Pulumi removes`,
     fix: "remove the empty line; a file beside the stack file keeps it (docs/stack-file.md)",
@@ -65,60 +67,82 @@ const problemAt = (path: Path, line: number, found: Finding): Problem => ({
   isMisread: true,
 });
 
-/** An unknown key of the namespace may be a misspelt secret. */
-const mayBeSecret = (path: Path): boolean =>
-  path.length < 2 || (holdsAppSecrets(path) && path.slice(2).join() !== "pullSecret,username");
+/** A message prints the value, so a secret gets none. */
+function mayBeSecret(path: Path): boolean {
+  // An unknown key of the namespace may be a misspelt secret.
+  if (path.length < 2) return true;
+  const isUserName = path.slice(2).join() === "pullSecret,username";
+  return holdsAppSecrets(path) && !isUserName;
+}
 
-function valueProblems({ sections, features, yaml, documentPath }: StackText): readonly Problem[] {
-  const root = stackSchemaOf(features).sections;
-  return leafPaths(sections).flatMap((path): Problem[] => {
+/** Undefined in a map without a schema. */
+const schemaOfPath = ({ sections, features }: StackText, path: Path): z.ZodType | undefined =>
+  schemaAt(stackSchemaOf(features).sections, sections, path)?.schema;
+
+function scalarProblem(file: StackText, node: Scalar, path: Path): Finding | undefined {
+  const found = tagProblem(node) ?? firstLineProblem(node);
+  if (found !== undefined || !isUnquoted(node)) return found;
+  return unquotedProblem(node.source ?? "", path, schemaOfPath(file, path));
+}
+
+function valueProblems(file: StackText): readonly Problem[] {
+  const { sections, yaml, documentPath } = file;
+  return leafPaths(sections).flatMap((path) => {
     const node = yaml.nodeAt(documentPath(path));
     if (mayBeSecret(path) || !isScalar(node)) return [];
-    const found =
-      tagProblem(node) ??
-      firstLineProblem(node) ??
-      (isUnquoted(node)
-        ? unquotedProblem(node.source ?? "", path, schemaAt(root, sections, path)?.schema)
-        : undefined);
+    const found = scalarProblem(file, node, path);
     return found === undefined ? [] : [problemAt(path, yaml.lineOfNode(node), found)];
   });
 }
 
-/** Numbers in the sections that are written as JSON text, which the program parses itself. */
-function jsonProblems({ sections, features, yaml, documentPath }: StackText): readonly Problem[] {
-  const root = stackSchemaOf(features).sections;
-  return Object.entries(sections).flatMap(([section, value]) => {
-    const text = yaml.nodeAt(documentPath([section]));
-    if (!isScalar(text) || typeof text.value !== "string" || typeof value !== "object") return [];
-    const json = parseYaml(text.value);
-    return leafPaths(value, [section]).flatMap((path) => {
-      const node = json.nodeAt(path.slice(1));
-      if (mayBeSecret(path) || !isScalar(node) || typeof node.value !== "number") return [];
-      const schema = schemaAt(root, sections, path)?.schema;
-      const found = unquotedProblem(node.source ?? "", path, schema);
-      return found === undefined ? [] : [problemAt(path, yaml.lineOfNode(text), found)];
-    });
+/** The numbers of a section that is written as JSON text, which the program parses itself. */
+function jsonProblems(file: StackText, section: string): readonly Problem[] {
+  const { sections, yaml, documentPath } = file;
+  const text = yaml.nodeAt(documentPath([section]));
+  if (!isScalar(text) || typeof text.value !== "string") return [];
+  const parsed = sections[section];
+  if (typeof parsed !== "object") return [];
+
+  const json = parseYaml(text.value);
+  return leafPaths(parsed, [section]).flatMap((path) => {
+    const node = json.nodeAt(path.slice(1));
+    const isNumber = isScalar(node) && typeof node.value === "number";
+    if (mayBeSecret(path) || !isNumber) return [];
+    const found = unquotedProblem(node.source ?? "", path, schemaOfPath(file, path));
+    return found === undefined ? [] : [problemAt(path, yaml.lineOfNode(text), found)];
   });
 }
 
-/** Keys, and tags of maps and lists. Those of an anchor outside `config` count too. */
-function structureProblems({ sections, yaml }: StackText): readonly Problem[] {
+const keyOrTagProblem = (node: Node): Finding | undefined =>
+  tagProblem(node) ?? (isUnquoted(node) ? keyProblem(node.source ?? "") : undefined);
+
+const hasAnchor = (node: unknown): boolean => isNode(node) && node.anchor !== undefined;
+
+/** The path of a node in a message. Undefined if the node cannot reach the program. */
+function usedPath(
+  { sections }: StackText,
+  node: Node,
+  ancestors: Parameters<typeof pathOf>[0],
+): Path | undefined {
+  const [root = "", key = "", ...below] = pathOf(ancestors, node);
+  // Outside `config`, only an alias can use a node.
+  if (root !== "config") return ancestors.some(hasAnchor) ? [root, key, ...below] : undefined;
+  const section = shortKey(String(key));
+  return section in sections ? [section, ...below] : undefined;
+}
+
+/** Keys, and tags of maps and lists. */
+function structureProblems(file: StackText): readonly Problem[] {
   const problems: Problem[] = [];
-  visit(yaml.document, {
+  visit(file.yaml.document, {
     Node: (role, node, ancestors) => {
-      if (isScalar(node) && role !== "key") return;
-      const found =
-        tagProblem(node) ?? (isUnquoted(node) ? keyProblem(node.source ?? "") : undefined);
+      const isScalarValue = isScalar(node) && role !== "key";
+      if (isScalarValue) return;
+      const found = keyOrTagProblem(node);
       if (found === undefined) return;
-      const [root = "", key = "", ...below] = pathOf(ancestors, node);
-      const section = shortKey(String(key));
-      const path = root === "config" ? [section, ...below] : [root, key, ...below];
-      const isUsed =
-        root === "config"
-          ? section in sections
-          : ancestors.some((one) => isNode(one) && one.anchor !== undefined);
-      if (isUsed && !mayBeSecret(path))
-        problems.push(problemAt(path, yaml.lineOfNode(node), found));
+      const path = usedPath(file, node, ancestors);
+      if (path === undefined || mayBeSecret(path)) return;
+      problems.push(problemAt(path, file.yaml.lineOfNode(node), found));
     },
   });
   return problems;
@@ -127,5 +151,5 @@ function structureProblems({ sections, yaml }: StackText): readonly Problem[] {
 export const changedValueProblems = (file: StackText): readonly Problem[] => [
   ...structureProblems(file),
   ...valueProblems(file),
-  ...jsonProblems(file),
+  ...Object.keys(file.sections).flatMap((section) => jsonProblems(file, section)),
 ];

@@ -1,25 +1,33 @@
 import { RunError } from "../base/pulumi/runError";
+import type { Change, Remedy } from "./fix";
 import { printedEdit, printedFix, printsCommand } from "./printedFix";
 import { type Problem, remedyOf } from "./problem";
 import type { ParsedStackFile } from "../file/parsedStackFile";
 import { isInCode, keyName } from "./wording";
 import { isDecrypted, secretMask, withoutDecrypted } from "./decrypted";
 
-/** Formats a problem with its fix. */
+function encryptedSettingCommand(path: string, stack: string | undefined): string {
+  const inStack = stack ? ` --stack ${stack}` : "";
+  return `pulumi config set${inStack} --secret --path 'hybrid:${path}'`;
+}
+
+/** Formats a problem with its fix. @param asEdit prints an edit also where a command would work */
 export function formatProblem(
   problem: Problem,
   stack?: string,
   file?: ParsedStackFile,
   asEdit = false,
 ): string {
+  const label = problem.label ?? keyName(problem.path);
   const message = withoutDecrypted(problem.message);
-  const edit = asEdit ? printedEdit(problem, stack, file) : undefined;
+  const withFix = (fix: string): string => `${label}: ${message}\n    fix: ${fix}`;
+
   // The usual fix can contain the corrected value, and would store it in clear.
-  const fix =
-    isDecrypted(problem.path) && message.includes(secretMask)
-      ? `pulumi config set${stack ? ` --stack ${stack}` : ""} --secret --path 'hybrid:${problem.path}'`
-      : withoutDecrypted(edit ?? printedFix(problem, stack, file));
-  return `${problem.label ?? keyName(problem.path)}: ${message}\n    fix: ${fix}`;
+  const hidesValue = isDecrypted(problem.path) && message.includes(secretMask);
+  if (hidesValue) return withFix(encryptedSettingCommand(problem.path, stack));
+
+  const edit = asEdit ? printedEdit(problem, stack, file) : undefined;
+  return withFix(withoutDecrypted(edit ?? printedFix(problem, stack, file)));
 }
 
 const editFirst =
@@ -27,18 +35,59 @@ const editFirst =
 
 const lastFirst = "Edit from the end of the file: a removal changes later lines and indices.";
 
-/** The entry of a list whose removal is the whole fix. */
-export function removedEntry(problem: Problem): string | undefined {
-  const remedy = remedyOf(problem);
-  const [change, other] = remedy.kind === "changes" && !remedy.alternative ? remedy.changes : [];
-  return !other && change?.value === undefined ? change?.path.match(/.*\d\]$/)?.[0] : undefined;
+const listEntryPath = /\d\]$/;
+const entryNamePath = /\d\]\.name$/;
+const zoneFilePath = /^dns\.zones\[\d+\]\.file$/;
+
+/** The change of a remedy that consists of nothing else. */
+function onlyChangeOf(remedy: Remedy): Change | undefined {
+  if (remedy.kind !== "changes" || remedy.alternative) return undefined;
+  return remedy.changes.length === 1 ? remedy.changes[0] : undefined;
 }
 
-/** Whether a fix may give other entries of a list, or other records of a zone file, another place. */
-const shifts = (problem: Problem): boolean =>
-  removedEntry(problem) !== undefined ||
-  (remedyOf(problem).kind === "edit" && /\d\](\.name)?$/.test(problem.path)) ||
-  /^dns\.zones\[\d+\]\.file$/.test(problem.path);
+/** The entry of a list whose removal is the whole fix. */
+export function removedEntry(problem: Problem): string | undefined {
+  const change = onlyChangeOf(remedyOf(problem));
+  if (change === undefined || change.value !== undefined) return undefined;
+  return listEntryPath.test(change.path) ? change.path : undefined;
+}
+
+/**
+ * Whether a fix may give other entries of a list, or other records of a zone file, another place. An edit is stated
+ * in words, also by owners' code. So each edit of a whole entry, or of its name, counts as a possible removal.
+ */
+function mayMoveEntries(problem: Problem): boolean {
+  const { path } = problem;
+  if (removedEntry(problem) !== undefined || zoneFilePath.test(path)) return true;
+  const concernsWholeEntry = listEntryPath.test(path) || entryNamePath.test(path);
+  return concernsWholeEntry && remedyOf(problem).kind === "edit";
+}
+
+/** Whether a printed command would rewrite a value that the engine has misread. */
+function risksMisreadValue(
+  problems: readonly Problem[],
+  file: ParsedStackFile | undefined,
+): boolean {
+  const hasMisreadValue = problems.some(({ isMisread }) => isMisread);
+  return hasMisreadValue && problems.some((problem) => printsCommand(remedyOf(problem), file));
+}
+
+function headingOf(problemCount: number, stack: string | undefined): string {
+  const count = problemCount === 1 ? "1 problem" : `${problemCount} problems`;
+  if (isInCode()) return `The settings have ${count}:`;
+  const fileName = stack === undefined ? "The stack file" : `Pulumi.${stack}.yaml`;
+  return `${fileName} has ${count}:`;
+}
+
+function reportOf(problems: readonly Problem[], stack?: string, file?: ParsedStackFile): string {
+  // After a fix that moves entries, the index in a command would name another entry.
+  const asEdits = file !== undefined && problems.length > 1 && problems.some(mayMoveEntries);
+  const lines = [headingOf(problems.length, stack)];
+  for (const problem of problems) lines.push(`  ${formatProblem(problem, stack, file, asEdits)}`);
+  if (asEdits) lines.push(lastFirst);
+  if (risksMisreadValue(problems, file)) lines.push(editFirst);
+  return lines.join("\n");
+}
 
 /** All problems of a stack file in one message. Pulumi prints a RunError without a stack trace. */
 export class ConfigError extends RunError {
@@ -50,17 +99,7 @@ export class ConfigError extends RunError {
    * @param file for the lines of edits
    */
   public constructor(problems: readonly Problem[], stack?: string, file?: ParsedStackFile) {
-    const name = stack === undefined ? "The stack file" : `Pulumi.${stack}.yaml`;
-    const subject = isInCode() ? "The settings have" : `${name} has`;
-    const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-    // After such a fix, the index in a command would name another entry.
-    const asEdits = file !== undefined && problems.length > 1 && problems.some(shifts);
-    const lines = problems.map((problem) => `  ${formatProblem(problem, stack, file, asEdits)}`);
-    if (asEdits) lines.push(lastFirst);
-    const isAtRisk =
-      problems.some(({ isMisread }) => isMisread) &&
-      problems.some((one) => printsCommand(remedyOf(one), file));
-    super([`${subject} ${count}:`, ...lines, ...(isAtRisk ? [editFirst] : [])].join("\n"));
+    super(reportOf(problems, stack, file));
     this.name = "ConfigError";
     this.problems = problems;
   }

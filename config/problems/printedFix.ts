@@ -1,46 +1,60 @@
 import { isCollection, isScalar, isSeq } from "yaml";
 import { type Change, changeCommand, type Remedy, remedyText } from "./fix";
-import { parsePath, type Problem, remedyOf } from "./problem";
+import { isError, parsePath, type Problem, remedyOf } from "./problem";
 import { isEncrypted } from "../base/secrets/coreSecrets";
 import type { ParsedStackFile } from "../file/parsedStackFile";
 import { isInCode, keyName } from "./wording";
+
+type Keys = ReturnType<typeof parsePath>;
+
+const nodeAt = (file: ParsedStackFile, keys: Keys): unknown =>
+  file.yaml.nodeAt(file.documentPath(keys));
 
 /** Whether the file shows that its stack exists. Render, preview and lab work without `pulumi stack init`. */
 const hasStack = ({ yaml, config }: ParsedStackFile): boolean =>
   ["encryptionsalt", "secretsprovider"].some((key) => yaml.nodeAt([key]) !== undefined) ||
   Object.values(config).some(isEncrypted);
 
+/** `pulumi config` writes all values again as it has read them: 02101 becomes 1089. */
+const hasErrorInText = ({ problems }: ParsedStackFile): boolean =>
+  problems.filter(isError).some(({ line }) => line !== undefined);
+
+/** `pulumi config` cannot change a part of JSON text, or of a value that only `cleanForm` makes a list or a map. */
+const isReachable = (keys: Keys, file: ParsedStackFile): boolean =>
+  keys.slice(1).every((key, index) => {
+    const parent = nodeAt(file, keys.slice(0, index + 1));
+    if (parent === undefined) return true;
+    const needsList = typeof key === "number";
+    return isCollection(parent) && isSeq(parent) === needsList;
+  });
+
+const isWrittenAsText = (node: unknown): boolean => isScalar(node) && node.type !== "PLAIN";
+
 /** Whether `pulumi config` makes a change correctly, and leaves the rest of the file as it is. */
 function commandWorks({ path, value }: Change, file: ParsedStackFile): boolean {
-  if (!hasStack(file)) return false;
-  // It writes all values again as it has read them: 02101 becomes 1089.
-  if (file.problems.some(({ line, isWarning }) => line !== undefined && !isWarning)) return false;
   const keys = parsePath(path);
-  // It cannot change a part of JSON text, or of a value that only `cleanForm` makes a list or a map.
-  const isReachable = keys.slice(1).every((key, index) => {
-    const parent = file.yaml.nodeAt(file.documentPath(keys.slice(0, index + 1)));
-    return (
-      parent === undefined || (isCollection(parent) && isSeq(parent) === (typeof key === "number"))
-    );
-  });
-  if (!isReachable) return false;
+  if (!hasStack(file) || hasErrorInText(file) || !isReachable(keys, file)) return false;
   // Later entries of a list would get other comments, and other indices than the next fix names.
   if (value === undefined) return typeof keys.at(-1) !== "number";
-  // It keeps existing quotes.
-  const node = file.yaml.nodeAt(file.documentPath(keys));
-  return typeof value === "string" || !isScalar(node) || node.type === "PLAIN";
+  // It keeps existing quotes, which would make a text of a number or a boolean.
+  return typeof value === "string" || !isWrittenAsText(nodeAt(file, keys));
 }
 
 /** Whether a remedy is printed as a `pulumi config` command. */
-export const printsCommand = (remedy: Remedy, file?: ParsedStackFile): boolean =>
-  remedy.kind === "changes"
-    ? file === undefined || remedy.changes.every((change) => commandWorks(change, file))
-    : remedy.kind === "secret";
+export function printsCommand(remedy: Remedy, file?: ParsedStackFile): boolean {
+  if (remedy.kind !== "changes") return remedy.kind === "secret";
+  return file === undefined || remedy.changes.every((change) => commandWorks(change, file));
+}
 
-const editOf = (key: string, { value, isPlaceholder }: Change): string =>
-  value === undefined
-    ? `remove ${key}`
-    : `set ${key} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
+function editOf(key: string, { value, isPlaceholder }: Change): string {
+  if (value === undefined) return `remove ${key}`;
+  return `set ${key} to ${isPlaceholder ? String(value) : JSON.stringify(value)}`;
+}
+
+function joinEdits(edits: readonly string[], alternative: string | undefined): string {
+  const joined = edits.join("; ");
+  return alternative === undefined ? joined : `${alternative}, or ${joined}`;
+}
 
 /** A change as an edit in words. */
 export const editFor = (change: Change): string => editOf(`hybrid:${change.path}`, change);
@@ -49,16 +63,35 @@ export const editFor = (change: Change): string => editOf(`hybrid:${change.path}
 export const printedChange = (change: Change, stack?: string): string =>
   isInCode() ? editOf(keyName(change.path), change) : changeCommand(change, stack);
 
+/** `hybrid secret set` needs a stack file, so settings in code get the command of Pulumi. */
+function secretFixInCode({ before, key, from }: Extract<Remedy, { kind: "secret" }>): string {
+  const earlierStep = before ? `${before}: ` : "";
+  const input = from ? ` < ${from}` : "";
+  return `${earlierStep}pulumi config set --secret ${key}${input}`;
+}
+
 /** A remedy for settings in code. @param nameOf gives the argument that has a path */
 export function fixInCode(remedy: Remedy, nameOf: (path: string) => string = keyName): string {
-  if (remedy.kind === "edit") return `in the settings, ${remedy.edit}`;
-  if (remedy.kind === "changes") {
-    const edits = remedy.changes.map((one) => editOf(nameOf(one.path), one)).join("; ");
-    return remedy.alternative === undefined ? edits : `${remedy.alternative}, or ${edits}`;
+  switch (remedy.kind) {
+    case "edit":
+      return `in the settings, ${remedy.edit}`;
+    case "changes": {
+      const edits = remedy.changes.map((change) => editOf(nameOf(change.path), change));
+      return joinEdits(edits, remedy.alternative);
+    }
+    case "secret":
+      return remedy.isGenerated ? remedyText(remedy) : secretFixInCode(remedy);
+    case "text":
+      return remedyText(remedy);
   }
-  if (remedy.kind === "text" || remedy.isGenerated) return remedyText(remedy);
-  const { before, key, from } = remedy;
-  return `${before ? `${before}: ` : ""}pulumi config set --secret ${key}${from ? ` < ${from}` : ""}`;
+}
+
+/** The path of the list to which a change appends an entry. Undefined for any other change. */
+function extendedList({ path }: Change, file: ParsedStackFile | undefined): string | undefined {
+  const [, list, index] = /(.*)\[(\d+)\]$/.exec(path) ?? [];
+  if (list === undefined || file === undefined) return undefined;
+  const node = nodeAt(file, parsePath(list));
+  return isSeq(node) && node.items.length === Number(index) ? list : undefined;
 }
 
 /** The fix of a problem as an edit that names file and line; undefined if it changes no setting. */
@@ -67,30 +100,29 @@ export function printedEdit(
   stack?: string,
   file?: ParsedStackFile,
 ): string | undefined {
-  const remedy = remedyOf(problem);
-  const name = stack === undefined ? "the stack file" : `Pulumi.${stack}.yaml`;
-  const place = (path: string): string =>
-    file === undefined
-      ? `in ${name}`
-      : `in line ${problem.line ?? file.yaml.lineOf(file.documentPath(parsePath(path))) ?? 1} of ${name}`;
-  if (remedy.kind === "edit") return `${place(problem.path)}, ${remedy.edit}`;
-  if (remedy.kind !== "changes" || remedy.changes.length === 0) return undefined;
-  const edit = (change: Change): string => {
-    const [, list = change.path, index] = /(.*)\[(\d+)\]$/.exec(change.path) ?? [];
-    const node = file?.yaml.nodeAt(file.documentPath(parsePath(list)));
-    // The index of a new entry is wrong once another fix has removed one.
-    return isSeq(node) && node.items.length === Number(index)
-      ? `${place(list)}, add ${JSON.stringify(change.value)} to hybrid:${list}`
-      : `${place(change.path)}, ${editFor(change)}`;
+  const fileName = stack === undefined ? "the stack file" : `Pulumi.${stack}.yaml`;
+  const placeOf = (path: string): string => {
+    if (file === undefined) return `in ${fileName}`;
+    const line = problem.line ?? file.yaml.lineOf(file.documentPath(parsePath(path))) ?? 1;
+    return `in line ${line} of ${fileName}`;
   };
-  const edits = remedy.changes.map(edit).join("; ");
-  return remedy.alternative === undefined ? edits : `${remedy.alternative}, or ${edits}`;
+  const editWithPlace = (change: Change): string => {
+    const list = extendedList(change, file);
+    if (list === undefined) return `${placeOf(change.path)}, ${editFor(change)}`;
+    // The index of a new entry is wrong once another fix has removed one.
+    return `${placeOf(list)}, add ${JSON.stringify(change.value)} to hybrid:${list}`;
+  };
+
+  const remedy = remedyOf(problem);
+  if (remedy.kind === "edit") return `${placeOf(problem.path)}, ${remedy.edit}`;
+  if (remedy.kind !== "changes" || remedy.changes.length === 0) return undefined;
+  return joinEdits(remedy.changes.map(editWithPlace), remedy.alternative);
 }
 
 /** The fix of a problem in one stack: a command that names the stack, or an edit that names file and line. */
 export function printedFix(problem: Problem, stack?: string, file?: ParsedStackFile): string {
   const remedy = remedyOf(problem, stack);
   if (file === undefined && isInCode()) return fixInCode(remedy);
-  const edit = printsCommand(remedy, file) ? undefined : printedEdit(problem, stack, file);
-  return edit ?? remedyText(remedy, stack);
+  if (printsCommand(remedy, file)) return remedyText(remedy, stack);
+  return printedEdit(problem, stack, file) ?? remedyText(remedy, stack);
 }

@@ -15,43 +15,91 @@ import {
 const mapValues = (map: JsonObject, change: (value: Json, key: string) => Json): JsonObject =>
   Object.fromEntries(Object.entries(map).map(([key, value]) => [key, change(value, key)]));
 
+/*
+ * An editor must accept each form that `cleanForm` understands. The conversion from Zod notes the forms that a
+ * schema declares in the keyword `otherForms`. `withOtherForms` turns them into alternatives, and adds those of the type.
+ */
+
+function choiceForms(choices: readonly Json[]): JsonObject {
+  const byWord = Object.fromEntries(choices.map((choice) => [textAt(choice), choice]));
+  return words(byWord).forms;
+}
+
+/** A text that can consist of digits may be written as a number. */
+function textForms(schema: JsonObject): readonly JsonObject[] {
+  const acceptsDigits = new RegExp(textAt(schema, "pattern")).test("123");
+  return acceptsDigits ? [wholeNumbers.forms] : [];
+}
+
+/** One text can stand for a list of one entry. */
+function listForms(schema: JsonObject, key: string): readonly JsonObject[] {
+  const items = objectAt(schema, "items");
+  const holdsMaps = items["type"] === "object" || items["oneOf"] !== undefined;
+  if (holdsMaps) return [];
+  return [{ allOf: [{ type: "string", pattern: singleEntry.source }, withOtherForms(items, key)] }];
+}
+
 /** The forms that follow from the type of a value. */
 function formsOfType(schema: JsonObject, key: string): readonly JsonObject[] {
   const choices = schema["const"] === undefined ? schema["enum"] : [schema["const"]];
-  if (isList(choices)) {
-    return [words(Object.fromEntries(choices.map((one) => [textAt(one), one]))).forms];
+  if (isList(choices)) return [choiceForms(choices)];
+  switch (textAt(schema, "type")) {
+    case "integer":
+    case "number":
+      return [numbers(key).forms];
+    case "boolean":
+      return [booleans.forms];
+    case "string":
+      return textForms(schema);
+    case "array":
+      return listForms(schema, key);
+    default:
+      return [];
   }
-  const type = textAt(schema, "type");
-  if (type === "integer" || type === "number") return [numbers(key).forms];
-  if (type === "boolean") return [booleans.forms];
-  if (type === "string") {
-    return new RegExp(textAt(schema, "pattern")).test("123") ? [wholeNumbers.forms] : [];
-  }
-  if (type !== "array" || textAt(schema, "items", "type") === "object") return [];
-  const items = withOtherForms(objectAt(schema, "items"), key);
-  const isMap = objectAt(schema, "items")["oneOf"] !== undefined;
-  return isMap ? [] : [{ allOf: [{ type: "string", pattern: singleEntry.source }, items] }];
 }
 
+/** Adds the other forms to the schemas in the value of one keyword. */
+function withFormsBelow(keyword: string, value: Json, key: string): Json {
+  switch (keyword) {
+    case "properties":
+      return mapValues(objectAt(value), withOtherForms);
+    case "anyOf":
+    case "oneOf":
+      return isList(value) ? value.map((option) => withOtherForms(option, key)) : value;
+    case "items":
+    case "additionalProperties":
+      return withOtherForms(value, key);
+    case "propertyNames":
+      // A key is always a text, so the forms of its type alone add nothing.
+      return objectAt(value)["otherForms"] === undefined ? value : withOtherForms(value, key);
+    default:
+      return value;
+  }
+}
+
+/** @param key of the value, which names the unit of a number */
 function withOtherForms(json: Json, key: string): Json {
   if (!isObject(json)) return json;
-  const { description, default: standard, otherForms = [], ...own } = json;
-  const schema = mapValues(own, (below, keyword) => {
-    if (keyword === "properties") return mapValues(objectAt(below), withOtherForms);
-    if (["anyOf", "oneOf"].includes(keyword) && isList(below)) {
-      return below.map((option) => withOtherForms(option, key));
-    }
-    const isSchema =
-      ["items", "additionalProperties"].includes(keyword) ||
-      (keyword === "propertyNames" && objectAt(below)["otherForms"] !== undefined);
-    return isSchema ? withOtherForms(below, key) : below;
-  });
-  const forms = [...(isList(otherForms) ? otherForms : []), ...formsOfType(own, key)];
-  return {
-    ...(standard !== undefined && { default: standard }),
-    ...(description !== undefined && { description }),
-    ...(forms.length === 0 ? schema : { anyOf: [schema, ...forms] }),
-  };
+  const { description, default: defaultValue, otherForms = [], ...own } = json;
+  const schema = mapValues(own, (value, keyword) => withFormsBelow(keyword, value, key));
+  const declaredForms = isList(otherForms) ? otherForms : [];
+  const forms = [...declaredForms, ...formsOfType(own, key)];
+
+  // The annotations apply to all forms, so they stay outside the alternatives.
+  const annotations: Record<string, Json> = {};
+  if (defaultValue !== undefined) annotations["default"] = defaultValue;
+  if (description !== undefined) annotations["description"] = description;
+  if (forms.length === 0) return { ...annotations, ...schema };
+  return { ...annotations, anyOf: [schema, ...forms] };
+}
+
+function declaredFormsOf(schema: z.ZodType): readonly JsonObject[] {
+  const inner = "innerType" in schema.def ? (schema.def.innerType as z.ZodType) : schema;
+  const spelling = spellingOf(inner);
+  const forms: JsonObject[] = [];
+  if (spelling !== undefined) forms.push(spelling.forms);
+  if (isEmptyByDefault(schema)) forms.push({ type: "null" });
+  return forms;
 }
 
 /** JSON schemas of the sections of a stack file, with all forms that `cleanForm` understands. */
@@ -60,12 +108,7 @@ export function editorSchemas(features?: Features): JsonObject {
     io: "input",
     unrepresentable: "any",
     override: ({ zodSchema, jsonSchema }) => {
-      const schema = zodSchema as unknown as z.ZodType;
-      const inner = "innerType" in schema.def ? (schema.def.innerType as z.ZodType) : schema;
-      const forms = [
-        spellingOf(inner)?.forms ?? [],
-        isEmptyByDefault(schema) ? { type: "null" } : [],
-      ].flat();
+      const forms = declaredFormsOf(zodSchema as unknown as z.ZodType);
       if (forms.length > 0) jsonSchema["otherForms"] = forms;
     },
   });

@@ -1,4 +1,4 @@
-import { changesFix, editFix, removalFix, settingFix } from "../../problems/fix";
+import { changesFix, editFix, type Fix, removalFix, settingFix } from "../../problems/fix";
 import { installedPods } from "../../model/cluster/memory";
 import {
   isUntainted,
@@ -9,7 +9,7 @@ import {
 } from "../../model/nodes/topology";
 import type { Problem } from "../../problems/problem";
 import type { Site } from "../../sections/settings";
-import { type Check, hasValidRoles, nodesOf } from "../common/check";
+import { type Check, hasValidRoles, nodesOf, type PartialSettings } from "../common/check";
 
 type Node = TopologyNode & { readonly path: string };
 
@@ -21,96 +21,148 @@ interface Cluster {
   readonly hasVault: boolean;
 }
 
+const isMarked = ({ quorumMember }: Node): boolean => quorumMember === true;
+const isControlPlane = ({ role }: Node): boolean => role === "controlplane";
+const hasVolume = ({ localPathGiB }: Node): boolean => localPathGiB !== 0;
+
+const nodesAt = ({ nodes }: Cluster, site: Site): readonly Node[] =>
+  nodes.filter((node) => node.site === site);
+
 /** The nodes of a site that can be members. A control plane at home usually can only in the core site. */
 function kindOf({ core }: Cluster, site: Site, count: number): string {
   if (site === "vps") return "VPS";
-  return `home ${core === "home" ? "node" : "worker"}${count > 1 ? "s" : ""} without a GPU`;
+  const noun = core === "home" ? "node" : "worker";
+  const plural = count > 1 ? "s" : "";
+  return `home ${noun}${plural} without a GPU`;
 }
 
-const isMarked = ({ quorumMember }: Node): boolean => quorumMember === true;
-
-const markingFix = (nodes: readonly Node[]) =>
+const markingFix = (nodes: readonly Node[]): Fix =>
   changesFix(nodes.map(({ path }) => ({ path: `${path}.quorumMember`, value: true })));
 
+/** Removes one mark too many, or adds the missing ones. */
+function selectionFix({ count, candidates }: QuorumGroup<Node>): Fix {
+  const marked = candidates.filter(isMarked);
+  const [first] = marked;
+  if (first !== undefined && marked.length > count) return removalFix(`${first.path}.quorumMember`);
+  const unmarked = candidates.filter((node) => !isMarked(node));
+  return markingFix(unmarked.slice(0, count - marked.length));
+}
+
 /** If more nodes qualify than needed, `quorumMember` must select them, because the pods cannot move. */
-function selectionProblems(cluster: Cluster, group: QuorumGroup<Node>): Problem[] {
+function groupProblems(cluster: Cluster, group: QuorumGroup<Node>): Problem[] {
   const { site, count, candidates } = group;
   const marked = candidates.filter(isMarked);
   if (candidates.length === count || marked.length === count) return [];
-  const names = (marked.length > 0 ? marked : candidates).map((node) => node.name ?? node.path);
-  const message = `expected quorumMember on ${count} of ${candidates.length} ${kindOf(cluster, site, 2)} with a local-path volume, got it on ${marked.length} (${names.join(", ")}); it selects the nodes of ${cluster.hasGalera ? "Galera and Vault" : "Vault"}`;
-  const unmarked = candidates.filter((candidate) => !isMarked(candidate));
-  const [surplus] = marked;
-  const fix =
-    marked.length > count && surplus !== undefined
-      ? removalFix(`${surplus.path}.quorumMember`)
-      : markingFix(unmarked.slice(0, count - marked.length));
-  return [{ path: "nodes", message, ...fix }];
+  const listed = marked.length > 0 ? marked : candidates;
+  const names = listed.map((node) => node.name ?? node.path).join(", ");
+  const users = cluster.hasGalera ? "Galera and Vault" : "Vault";
+  const message = `expected quorumMember on ${count} of ${candidates.length} ${kindOf(cluster, site, 2)} with a local-path volume, got it on ${marked.length} (${names}); it selects the nodes of ${users}`;
+  return [{ path: "nodes", message, ...selectionFix(group) }];
 }
 
 /** Three control planes with volumes were the members before the other site was added. Their pods stay. */
-function formerMemberProblems(cluster: Cluster, groups: readonly QuorumGroup<Node>[]): Problem[] {
+function formerMembers(
+  cluster: Cluster,
+  groups: readonly QuorumGroup<Node>[],
+): readonly Node[] | undefined {
   // A name server needs a Galera node on its VPS.
-  if (cluster.hasGalera && cluster.core === "home") return [];
-  const { candidates = [] } = groups.find(({ count }) => count === 2) ?? {};
-  const areControlPlanes = candidates.every(({ role }) => role === "controlplane");
-  if (candidates.length !== 3 || !areControlPlanes || cluster.nodes.some(isMarked)) return [];
+  if (cluster.hasGalera && cluster.core === "home") return undefined;
+  if (cluster.nodes.some(isMarked)) return undefined;
+  const inCore = groups.find(({ count }) => count === 2)?.candidates ?? [];
+  return inCore.length === 3 && inCore.every(isControlPlane) ? inCore : undefined;
+}
+
+function selectionProblems(cluster: Cluster): Problem[] {
+  const groups = quorumGroups(cluster.nodes, cluster.core);
+  const former = formerMembers(cluster, groups);
+  if (former === undefined) return groups.flatMap((group) => groupProblems(cluster, group));
   const count = groups.flatMap((group) => group.candidates).length;
   const message = `expected quorumMember on 3 of ${count} nodes with a local-path volume, got it on 0; it selects the nodes of Vault`;
-  return [{ path: "nodes", message, ...markingFix(candidates) }];
+  return [{ path: "nodes", message, ...markingFix(former) }];
+}
+
+function reasonForVolumes({ hasGalera, hasVault }: Cluster): string {
+  if (!hasVault) return "databases store their data";
+  return hasGalera ? "Galera and Vault store their data" : "Vault stores its data";
+}
+
+/** Gives a volume to a node of the site, or else asks for another node. */
+function volumeFix(cluster: Cluster, site: Site): Fix {
+  const atSite = nodesAt(cluster, site);
+  const withoutVolume = atSite.filter(isUntainted).find((node) => !hasVolume(node));
+  if (withoutVolume !== undefined) return settingFix(`${withoutVolume.path}.localPathGiB`, 20);
+  const addNode = `add another ${kindOf(cluster, site, 1)} with localPathGiB`;
+  const hasTaintedControlPlane = atSite.some(
+    (node) => !isUntainted(node) && node.gpu === undefined,
+  );
+  if (!hasTaintedControlPlane) return editFix(addNode);
+  return editFix(`${addNode}, or give a control plane 'workloads: true' and localPathGiB`);
 }
 
 function volumeProblems(cluster: Cluster, site: Site, count: number): Problem[] {
-  const atSite = cluster.nodes.filter((node) => node.site === site);
-  const candidates = atSite.filter(isUntainted);
-  const withoutVolume = candidates.filter(({ localPathGiB }) => localPathGiB === 0);
-  const found = candidates.length - withoutVolume.length;
+  const candidates = nodesAt(cluster, site).filter(isUntainted);
+  const found = candidates.filter(hasVolume).length;
   if (found >= count) return [];
-  const withVault = cluster.hasGalera
-    ? "Galera and Vault store their data"
-    : "Vault stores its data";
-  const reason = cluster.hasVault ? withVault : "databases store their data";
-  const [next] = withoutVolume;
-  const hasTainted = atSite.some((node) => !isUntainted(node) && node.gpu === undefined);
-  const combined = hasTainted ? ", or give a control plane 'workloads: true' and localPathGiB" : "";
-  return [
-    {
-      path: "nodes",
-      message: `expected a local-path volume on at least ${count} ${kindOf(cluster, site, count)}, got ${found} of ${candidates.length}; ${reason} there`,
-      ...(next
-        ? settingFix(`${next.path}.localPathGiB`, 20)
-        : editFix(`add another ${kindOf(cluster, site, 1)} with localPathGiB${combined}`)),
-    },
-  ];
+  const message = `expected a local-path volume on at least ${count} ${kindOf(cluster, site, count)}, got ${found} of ${candidates.length}; ${reasonForVolumes(cluster)} there`;
+  return [{ path: "nodes", message, ...volumeFix(cluster, site) }];
 }
 
 /** The volumes that three members lack, in the layout that the nodes come closest to. */
 function threeMemberProblems(cluster: Cluster): Problem[] {
-  const { nodes, core } = cluster;
-  const other = core === "vps" ? "home" : "vps";
-  const inCore = nodes.filter((node) => node.site === core && isUntainted(node));
-  const staysInCore =
-    !nodes.some(({ site }) => site === other) ||
-    (inCore.length >= 3 && !nodes.some((node) => node.site === other && node.localPathGiB !== 0));
-  return staysInCore
-    ? volumeProblems(cluster, core, 3)
-    : [...volumeProblems(cluster, core, 2), ...volumeProblems(cluster, other, 1)];
+  const { core } = cluster;
+  const otherSite = core === "vps" ? "home" : "vps";
+  const outsideCore = nodesAt(cluster, otherSite);
+  const fitsInCore = nodesAt(cluster, core).filter(isUntainted).length >= 3;
+  const staysInCore = outsideCore.length === 0 || (fitsInCore && !outsideCore.some(hasVolume));
+  if (staysInCore) return volumeProblems(cluster, core, 3);
+  return [...volumeProblems(cluster, core, 2), ...volumeProblems(cluster, otherSite, 1)];
 }
 
 function misplacedMarks({ nodes, core }: Cluster): Problem[] {
   const groups = quorumGroups(nodes, core);
   return nodes.filter(isMarked).flatMap((node): Problem[] => {
     const path = `${node.path}.quorumMember`;
-    if (!isUntainted(node) || node.localPathGiB === 0) {
+    if (!isUntainted(node) || !hasVolume(node)) {
       const message =
         "expected only on a node that runs workloads, with localPathGiB and without a GPU, got true";
       return [{ path, message, ...removalFix(path) }];
     }
-    if (groups.some(({ site, count }) => site === node.site || count === 1)) return [];
+    const canBeMember = groups.some(({ site, count }) => site === node.site || count === 1);
+    if (canBeMember) return [];
     const message = `expected on three nodes, got it on three of site ${core} and on this one`;
     return [{ path, message, ...removalFix(path) }];
   });
 }
+
+/** Whether the nodes ask for three members. @param quorum the members that the topology has found */
+function needsThreeMembers(
+  cluster: Cluster,
+  quorum: readonly Pick<TopologyNode, "name">[],
+): boolean {
+  const { nodes, core } = cluster;
+  const marked = nodes.filter(isMarked);
+  const selectsSingleNode =
+    marked.length === 1 && quorum.some(({ name }) => name === marked[0]?.name);
+  if (selectsSingleNode) return false;
+  if (nodes.filter(isControlPlane).length > 1) return true;
+  // A single member explains one mark, and only in the core site.
+  const validMarks = marked.length - misplacedMarks(cluster).length;
+  const explainedMarks = marked.some(({ site }) => site === core) ? 1 : 0;
+  return validMarks > explainedMarks;
+}
+
+function memberProblems(
+  cluster: Cluster,
+  quorum: readonly Pick<TopologyNode, "name">[],
+): Problem[] {
+  if (quorum.length === 3) return selectionProblems(cluster);
+  if (needsThreeMembers(cluster, quorum)) return threeMemberProblems(cluster);
+  if (quorum.length === 0) return volumeProblems(cluster, cluster.core, 1);
+  return selectionProblems(cluster);
+}
+
+const hasPodsOnMembers = (settings: PartialSettings): boolean =>
+  installedPods(settings).some(({ placement }) => placement === "members");
 
 /**
  * Checks the volumes of Galera and Vault. A cluster with several control planes needs three, unless
@@ -121,23 +173,11 @@ export const quorumMembers: Check = (settings) => {
   const { core, quorum, alwaysOn, api } = topologyOf(settings);
   const isValid = hasValidRoles(settings) && nodes.every((node) => node.localPathGiB !== undefined);
   // Other checks report a core site without a control plane, or without a node for workloads.
-  if (!isValid || alwaysOn.length === 0 || api.length === 0) return [];
-  const hasVault = settings.vault?.external === undefined;
-  const cluster = { nodes, core, hasGalera: settings.dns?.zones?.length !== 0, hasVault };
-  const hasMembers =
-    cluster.hasGalera || installedPods(settings).some(({ placement }) => placement === "members");
-  if (!hasMembers) return [];
-  const misplaced = misplacedMarks(cluster);
-  const groups = quorumGroups(nodes, core);
-  const former = formerMemberProblems(cluster, groups);
-  const selections =
-    former.length > 0 ? former : groups.flatMap((group) => selectionProblems(cluster, group));
-  if (quorum.length === 3) return [...misplaced, ...selections];
-  const marked = nodes.filter(isMarked);
-  const isSelected = marked.length === 1 && quorum.some(({ name }) => name === marked[0]?.name);
-  const needsThree =
-    nodes.filter(({ role }) => role === "controlplane").length > 1 ||
-    marked.length - misplaced.length > Number(marked.some(({ site }) => site === core));
-  if (needsThree && !isSelected) return [...misplaced, ...threeMemberProblems(cluster)];
-  return [...misplaced, ...(quorum.length === 0 ? volumeProblems(cluster, core, 1) : selections)];
+  const hasCoreNodes = alwaysOn.length > 0 && api.length > 0;
+  if (!isValid || !hasCoreNodes) return [];
+
+  const hasGalera = settings.dns?.zones?.length !== 0;
+  if (!hasGalera && !hasPodsOnMembers(settings)) return [];
+  const cluster = { nodes, core, hasGalera, hasVault: settings.vault?.external === undefined };
+  return [...misplacedMarks(cluster), ...memberProblems(cluster, quorum)];
 };

@@ -1,4 +1,4 @@
-import { portsOf, rangeText } from "./ports";
+import { type AppPort, portsOf, rangeText } from "./ports";
 import { mayBeHttp } from "../network/knownPorts";
 import { isUntainted, type TopologySettings } from "../nodes/topology";
 import { valueAt } from "../../base/values";
@@ -6,18 +6,25 @@ import type { App } from "./app";
 
 /* The address `http://<node>:<port>` of an application with `access: home` that publishes its HTTP port. */
 
+interface LanNode {
+  readonly name: string;
+  readonly address: string;
+}
+
+function publishesTcpPort(item: unknown, port: unknown): boolean {
+  const first = valueAt(item, "port");
+  const last = valueAt(item, "to") ?? first;
+  const isOnlyThisPort = first === port && last === port;
+  const isTcp = valueAt(item, "protocol") !== "udp";
+  const publish = valueAt(item, "publish") ?? false;
+  return isOnlyThisPort && isTcp && publish !== false;
+}
+
 /** The item of `ports` that publishes the HTTP port. It also reads invalid values. */
-export const webItemOf = (port: unknown, ports: unknown): unknown =>
-  [ports]
-    .flat()
-    .find(
-      (one) =>
-        port !== undefined &&
-        valueAt(one, "port") === port &&
-        (valueAt(one, "to") ?? port) === port &&
-        valueAt(one, "protocol") !== "udp" &&
-        (valueAt(one, "publish") ?? false) !== false,
-    );
+export function webItemOf(port: unknown, ports: unknown): unknown {
+  if (port === undefined) return undefined;
+  return [ports].flat().find((item) => publishesTcpPort(item, port));
+}
 
 /** The number under which clients reach the HTTP port, if it is published. */
 export function webPortOf(app: { port?: number | undefined; ports?: unknown }): number | undefined {
@@ -31,39 +38,50 @@ export const lanPortsFor = (port: number): readonly object[] => [
 ];
 
 /** The nodes that can answer at the published ports of an application: only one that runs its pod does. */
-export const lanNodesOf = (
+export function lanNodesOf(
   { nodes = [] }: Pick<TopologySettings, "nodes">,
   app: { readonly node?: string | undefined },
-): readonly { readonly name: string; readonly address: string }[] =>
-  nodes.flatMap((node) => {
-    const [name, address] = [valueAt(node, "name"), valueAt(node, "address")];
-    const isChosen = node?.site === "home" && isUntainted(node) && (app.node ?? name) === name;
-    return isChosen && typeof name === "string" && typeof address === "string"
-      ? [{ name, address }]
-      : [];
+): readonly LanNode[] {
+  return nodes.flatMap((node) => {
+    if (node?.site !== "home" || !isUntainted(node)) return [];
+    const name = valueAt(node, "name");
+    const address = valueAt(node, "address");
+    if (typeof name !== "string" || typeof address !== "string") return [];
+    const chosenName = app.node ?? name;
+    return name === chosenName ? [{ name, address }] : [];
   });
+}
 
 /** As a browser writes the origin. */
 export const httpUrl = (address: string, port: number): string =>
-  `http://${address}${port === 80 ? "" : `:${port}`}`;
+  port === 80 ? `http://${address}` : `http://${address}:${port}`;
 
-/** Its published ports in the LAN, the HTTP port first. Without `port`, a TCP port counts as HTTP unless another protocol is known for it. */
-export function lanAddressesOf(app: App, nodes: ReturnType<typeof lanNodesOf>): readonly string[] {
-  const web = webItemOf(app.port, app.ports);
-  const ports = app.access === "home" ? app.ports?.filter((one) => one !== web) : [];
-  const others = portsOf({ ports }).flatMap(({ port, to, protocol, publicPort }) => {
-    if (publicPort === undefined) return [];
-    const isPage = app.port === undefined && protocol === "tcp" && !to && mayBeHttp(port);
-    const range = rangeText({ port: publicPort, ...(to && { to: publicPort + to - port }) });
-    return nodes.map(({ address }) =>
-      isPage ? httpUrl(address, publicPort) : `${protocol}://${address}:${range}`,
-    );
-  });
-  return [app.lanUrl ?? [], others].flat();
+/** Without `port` in the application, a single TCP port counts as HTTP unless another protocol is known for it. */
+function servesPages(app: App, { port, to, protocol }: AppPort): boolean {
+  const isSingleTcpPort = protocol === "tcp" && !to;
+  return app.port === undefined && isSingleTcpPort && mayBeHttp(port);
+}
+
+/** The address of a port or a range on each node. An unpublished one has none. */
+function addressesOfRange(app: App, range: AppPort, nodes: readonly LanNode[]): readonly string[] {
+  const { port, to, protocol, publicPort } = range;
+  if (publicPort === undefined) return [];
+  if (servesPages(app, range)) return nodes.map(({ address }) => httpUrl(address, publicPort));
+  const published = to ? { port: publicPort, to: publicPort + to - port } : { port: publicPort };
+  return nodes.map(({ address }) => `${protocol}://${address}:${rangeText(published)}`);
+}
+
+/** Its published ports in the LAN, the HTTP port first. */
+export function lanAddressesOf(app: App, nodes: readonly LanNode[]): readonly string[] {
+  const webAddresses = app.lanUrl === undefined ? [] : [app.lanUrl];
+  if (app.access !== "home") return webAddresses;
+  const webItem = webItemOf(app.port, app.ports);
+  const otherRanges = portsOf({ ports: app.ports?.filter((item) => item !== webItem) });
+  return [...webAddresses, ...otherRanges.flatMap((range) => addressesOfRange(app, range, nodes))];
 }
 
 export const isPlainHttp = (address: string): boolean => address.startsWith("http://");
 
 /** Those of its addresses in the LAN that a browser opens. */
-export const lanPagesOf = (app: App, nodes: ReturnType<typeof lanNodesOf>): readonly string[] =>
+export const lanPagesOf = (app: App, nodes: readonly LanNode[]): readonly string[] =>
   lanAddressesOf(app, nodes).filter(isPlainHttp);

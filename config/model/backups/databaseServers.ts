@@ -13,6 +13,20 @@ const logins = {
   mysql: /^(FILE__)?(MARIADB|MYSQL)_(USER|(ALLOW_EMPTY_)?(ROOT_)?PASSWORD)(_FILE)?$/,
 } as const;
 
+/** `PGDATA=/data` or `--datadir /data`. It captures the directory without a last slash. */
+const directoryOption = /(?:\bPGDATA=|--(?:datadir|dbpath)[= ])(\/[\w./-]*\w)(?=\/?( |$))/;
+
+/** Any setting that can move the data directory. In JSON, `"-D` is the start of an argument. */
+const directorySetting = /\bPGDATA\b|datadir|DATADIR|data_directory|db[pP]ath|"-D/;
+
+/** `PGPORT=5433`, `--port 5433` or `-p5433`. It captures the port. */
+const portOption =
+  /(?:^| )(?:CLI_OPTS=)?(?:PGPORT=|MYSQL_TCP_PORT=|(?:--)?port=|--port |-[pP] ?)(\d+)\b/;
+
+const serverProgram = /(^|\/)(postgres|mysqld|mariadbd|mongod)$/;
+const temporaryDirectory = /^\/(tmp|dev\/shm)(\/|$)/;
+const usualDataDirectory = /^\/(var\/lib\/(mysql|postgresql)|bitnami)/;
+
 export type DatabaseEngine = keyof typeof logins;
 
 export interface DatabaseServer {
@@ -29,7 +43,7 @@ export interface DatabaseServer {
 }
 
 export const engineOf = ({ image }: Pick<AppContainer, "image">): DatabaseEngine | undefined =>
-  (["postgres", "mysql"] as const).find((one) => one === officialFamilyOf(image));
+  (["postgres", "mysql"] as const).find((engine) => engine === officialFamilyOf(image));
 
 /** The command line and the variables of a container, as one text. */
 export const optionsOf = ({ command = [], args = [], env = {} }: AppContainer): string =>
@@ -39,20 +53,34 @@ export const hasBackup = (app: App, { source }: ChosenMount): boolean =>
   source?.key === "volumes" && app.skipBackup?.includes(source.path) !== true;
 
 const statedDirectoryOf = (container: AppContainer): string | undefined =>
-  /(?:\bPGDATA=|--(?:datadir|dbpath)[= ])(\/[\w./-]*\w)(?=\/?( |$))/.exec(
-    optionsOf(container),
-  )?.[1];
+  directoryOption.exec(optionsOf(container))?.[1];
 
+/** The innermost mount that contains a path. */
 const mountAbove = (mounts: readonly ChosenMount[], path: string): ChosenMount | undefined =>
   mounts
     .filter(({ target }) => isWithin(path, target))
-    .toSorted((a, b) => b.target.length - a.target.length)[0];
+    .toSorted((left, right) => right.target.length - left.target.length)[0];
 
 /** With another program, the container may be a client. */
 function startsServer(container: AppContainer): boolean {
-  const words = [...(container.command ?? []), ...(container.args ?? [])];
-  const [first = "-"] = words.filter((word) => !word.endsWith("docker-entrypoint.sh"));
-  return !isSetupStep(container) && /^-|(^|\/)(postgres|mysqld|mariadbd|mongod)$/.test(first);
+  if (isSetupStep(container)) return false;
+  const { command = [], args = [] } = container;
+  const program = [...command, ...args].find((word) => !word.endsWith("docker-entrypoint.sh"));
+  // Without a program before the options, the entry point starts the server.
+  if (program === undefined || program.startsWith("-")) return true;
+  return serverProgram.test(program);
+}
+
+/** Whether an option, a variable or a file may name another data directory than that of the image. */
+function mayMoveData(app: App, container: AppContainer): boolean {
+  const inherited = container.inheritEnv ? [app.env, app.secrets] : [];
+  return directorySetting.test(JSON.stringify([container, inherited, app.files, app.templates]));
+}
+
+function dataDirectoryOf(app: App, container: AppContainer): string | undefined {
+  const stated = statedDirectoryOf(container);
+  if (stated !== undefined) return stated;
+  return mayMoveData(app, container) ? undefined : layoutOf(container.image)?.directory;
 }
 
 export interface DataPlace {
@@ -66,23 +94,26 @@ export interface DataPlace {
 /** Where a database server keeps its data. Undefined unless its image or its options prove that. */
 export function dataPlaceOf(app: App, container: AppContainer): DataPlace | undefined {
   const layout = layoutOf(container.image);
-  if (layout === undefined && engineOf(container) === undefined) return undefined;
-  const inherited = container.inheritEnv && [app.env, app.secrets];
-  const settings = JSON.stringify([container, inherited, app.files, app.templates]);
-  const isMoved = /\bPGDATA\b|datadir|DATADIR|data_directory|db[pP]ath|"-D/.test(settings);
-  const directory = statedDirectoryOf(container) ?? (isMoved ? undefined : layout?.directory);
-  if (directory === undefined || !startsServer(container)) return undefined;
-  const volume = layout?.volume && isWithin(directory, layout.volume) ? layout.volume : undefined;
+  const isDatabaseImage = layout !== undefined || engineOf(container) !== undefined;
+  if (!isDatabaseImage || !startsServer(container)) return undefined;
+  const directory = dataDirectoryOf(app, container);
+  if (directory === undefined) return undefined;
+
   const mount = mountAbove(mountsOf(app, container), directory);
-  const isHidden = volume !== undefined && !isWithin(mount?.target ?? "", volume);
-  return { directory, root: volume ?? directory, mount: isHidden ? undefined : mount };
+  const imageVolume = layout?.volume;
+  if (!imageVolume || !isWithin(directory, imageVolume))
+    return { directory, root: directory, mount };
+  // The `VOLUME` of the image hides a mount above it.
+  const isMountVisible = mount !== undefined && isWithin(mount.target, imageVolume);
+  return { directory, root: imageVolume, mount: isMountVisible ? mount : undefined };
 }
 
 /** The place of data that a restart loses, although the application has volumes. Data in /tmp is meant to be lost. */
 export function lostPlaceOf(app: App, container: AppContainer): DataPlace | undefined {
   const place = dataPlaceOf(app, container);
-  const isLost = place && !place.mount && !/^\/(tmp|dev\/shm)(\/|$)/.test(place.directory);
-  return isLost && Object.keys({ ...app.volumes, ...app.shared }).length > 0 ? place : undefined;
+  if (place === undefined || place.mount !== undefined) return undefined;
+  const hasVolumes = Object.keys({ ...app.volumes, ...app.shared }).length > 0;
+  return hasVolumes && !temporaryDirectory.test(place.directory) ? place : undefined;
 }
 
 /** Not for a client beside a server, and not for data that the owner keeps out of the backup. */
@@ -90,41 +121,48 @@ function needsData(app: App, container: AppContainer): boolean {
   if (lostPlaceOf(app, container)) return true;
   const place = dataPlaceOf(app, container);
   if (place) return place.mount !== undefined && hasBackup(app, place.mount);
-  const isLeftOut = mountsOf(app, container).some(
-    (mount) =>
-      !hasBackup(app, mount) && /^\/(var\/lib\/(mysql|postgresql)|bitnami)/.test(mount.target),
-  );
-  return !isLeftOut && (startsServer(container) || app.containers.length === 0);
+
+  // The data directory is unknown.
+  const isLeftOut = mountsOf(app, container)
+    .filter(({ target }) => usualDataDirectory.test(target))
+    .some((mount) => !hasBackup(app, mount));
+  if (isLeftOut) return false;
+  const isOnlyContainer = app.containers.length === 0;
+  return isOnlyContainer || startsServer(container);
 }
 
+/** The stated data directory, or else each mount. Only those with a backup count. */
 function placesOf(app: App, container: AppContainer): DatabaseServer["places"] {
-  const directory = lostPlaceOf(app, container) ? undefined : statedDirectoryOf(container);
   const mounts = mountsOf(app, container);
-  const chosen = directory === undefined ? mounts : [mountAbove(mounts, directory) ?? []].flat();
-  return chosen
-    .filter((mount) => hasBackup(app, mount))
-    .map(({ target, written, source }) => ({
-      path: written + (directory?.slice(target.length) ?? ""),
-      volume: source?.path ?? written,
-    }));
+  const placeIn = ({ written, source }: ChosenMount, below = "") => ({
+    path: written + below,
+    volume: source?.path ?? written,
+  });
+  const directory = statedDirectoryOf(container);
+  if (directory === undefined || lostPlaceOf(app, container)) {
+    return mounts.filter((mount) => hasBackup(app, mount)).map((mount) => placeIn(mount));
+  }
+  const mount = mountAbove(mounts, directory);
+  if (mount === undefined || !hasBackup(app, mount)) return [];
+  return [placeIn(mount, directory.slice(mount.target.length))];
 }
 
 function portOf(app: App, container: AppContainer, usual: number): number {
-  const option =
-    /(?:^| )(?:CLI_OPTS=)?(?:PGPORT=|MYSQL_TCP_PORT=|(?:--)?port=|--port |-[pP] ?)(\d+)\b/;
-  const stated = Number(option.exec(optionsOf(container))?.[1]);
-  if (stated > 0 && stated < 65_536) return stated;
+  const stated = Number(portOption.exec(optionsOf(container))?.[1]);
+  if (stated >= 1 && stated <= 65535) return stated;
   if (container.role !== "main") return container.port ?? usual;
   const declared = portsOf(app).map(({ port }) => port);
-  return declared.includes(usual) ? usual : (declared[0] ?? usual);
+  if (declared.includes(usual)) return usual;
+  return declared[0] ?? usual;
 }
 
 /** The servers that mount a volume with a backup. */
 export const databaseServersOf = (app: App): readonly DatabaseServer[] =>
   containersOf(app).flatMap((container) => {
     const engine = engineOf(container);
+    if (engine === undefined || isSetupStep(container)) return [];
     const places = placesOf(app, container);
-    if (engine === undefined || isSetupStep(container) || places.length === 0) return [];
+    if (places.length === 0) return [];
     const login = variablesOf(app, container)
       .map(({ name }) => name)
       .filter((name) => logins[engine].test(name));
@@ -141,7 +179,8 @@ export const hasOtherUser = (app: App, { container: { user = app.user } }: Datab
   user !== app.user && app.user !== 0;
 
 /** The application as its backups and restores run: as root, if a server needs that and the namespace allows it. */
-export const withBackupUser = (app: App): App =>
-  app.podSecurity !== "restricted" && databaseServersOf(app).some((one) => hasOtherUser(app, one))
-    ? { ...app, user: 0 }
-    : app;
+export function withBackupUser(app: App): App {
+  if (app.podSecurity === "restricted") return app;
+  const needsRoot = databaseServersOf(app).some((server) => hasOtherUser(app, server));
+  return needsRoot ? { ...app, user: 0 } : app;
+}
