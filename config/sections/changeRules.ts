@@ -11,6 +11,8 @@ export interface Refusal {
   readonly reason: string;
   /** How to reach the goal. Messages replace `<stack>` and `<node>`. */
   readonly steps: string;
+  /** The command that accepts the change, if the steps are to run it with the new value. */
+  readonly appliedBy?: "replace-node";
 }
 
 export interface ChangeRule {
@@ -28,7 +30,18 @@ const upgrade = { kind: "upgrade" } as const;
 const refused = (reason: string, steps: string) =>
   ({ kind: "refused", refusal: { reason, steps } }) as const;
 
-const replaceNode = "run `hybrid replace-node <node> --stack <stack>` with the new value";
+const replaceNode = {
+  steps: "run `hybrid replace-node <node> --stack <stack>` with the new value",
+  appliedBy: "replace-node",
+} as const;
+
+/** A change that only the replacement of its node applies. @param furtherSteps continues the sentence of its steps */
+const needsReplacement = (reason: string, furtherSteps = "") =>
+  ({
+    kind: "refused",
+    refusal: { ...replaceNode, reason, steps: replaceNode.steps + furtherSteps },
+  }) as const;
+
 const otherNode =
   "prepare the removal of the node (docs/runbooks/replace-nodes.md#remove-a-node, steps 1 to 4), then give the node the new value and another name; a VM also needs another `vmId` and `address`";
 const otherCluster =
@@ -46,20 +59,20 @@ const otherHost = {
   ...nodeByNode,
   note: "With `ha`, Proxmox migrates the running VMs.",
   refusal: {
-    ...refused(
+    ...needsReplacement(
       "a VM and its local volumes stay on their host",
-      `${replaceNode}, or migrate a VM without a GPU in Proxmox and run \`pulumi refresh --stack <stack>\`; for one VM after the other. Then move the local volumes (docs/runbooks/move-vms.md#another-proxmox-host)`,
+      ", or migrate a VM without a GPU in Proxmox and run `pulumi refresh --stack <stack>`; for one VM after the other. Then move the local volumes (docs/runbooks/move-vms.md#another-proxmox-host)",
     ).refusal,
     when: "a VM that HA does not manage",
   },
 };
-const otherHardware = refused(
+const otherHardware = needsReplacement(
   "Talos selects the link and partitions the disks only once",
-  `${replaceNode} (docs/machines.md#other-hardware)`,
+  " (docs/machines.md#other-hardware)",
 );
-const otherDataDisk = refused(
+const otherDataDisk = needsReplacement(
   "Talos neither moves nor resizes the partition with the volumes",
-  `${replaceNode} (docs/machines.md#other-hardware). If their \`dataDisk\` is dead, run \`hybrid restore --stack <stack>\` instead (docs/runbooks/disaster.md#a-dead-disk)`,
+  " (docs/machines.md#other-hardware). If their `dataDisk` is dead, run `hybrid restore --stack <stack>` instead (docs/runbooks/disaster.md#a-dead-disk)",
 );
 const otherLocation = refused("a server and its address cannot move", otherNode);
 const otherPrimaryIp = refused(
@@ -202,9 +215,9 @@ const rules = {
   "sites.home.proxmox.bridge": otherNetwork,
   "sites.home.proxmox.vlanId": otherNetwork,
   "sites.home.proxmox.imageDatastore": { ...inPlace, note: "Downloads the images again." },
-  "sites.home.proxmox.diskDatastore": refused(
+  "sites.home.proxmox.diskDatastore": needsReplacement(
     "a VM keeps its disks",
-    `${replaceNode}, for one VM after the other`,
+    ", for one VM after the other",
   ),
   "sites.home.proxmox.volumeDatastore": otherVolumeDatastore,
   "sites.home.proxmox.moreVolumeDatastores": {
@@ -228,10 +241,10 @@ const rules = {
     ...nodeByNode,
     note: "`false` does not evict running pods. It also ends the node's role as a `quorumMember`.",
   },
-  "nodes[].localPathGiB": refused("Talos partitions the disk only once", replaceNode),
-  "nodes[].diskEncryption": refused(
+  "nodes[].localPathGiB": needsReplacement("Talos partitions the disk only once"),
+  "nodes[].diskEncryption": needsReplacement(
     "Talos encrypts a volume only when it creates it",
-    `${replaceNode}, for one node after the other (docs/talos.md#encrypt-a-running-cluster)`,
+    ", for one node after the other (docs/talos.md#encrypt-a-running-cluster)",
   ),
   "nodes[].quorumMember": {
     ...nodeByNode,
@@ -249,7 +262,7 @@ const rules = {
     refusal: {
       when: "a type with a smaller disk than the server has",
       reason: "Hetzner would reject the type and leave the server off",
-      steps: replaceNode,
+      ...replaceNode,
     },
   },
   "nodes[].location": otherLocation,
@@ -257,9 +270,9 @@ const rules = {
   "nodes[].orderedOn": inPlace,
   "nodes[].primaryIpv4.id": otherPrimaryIp,
   "nodes[].primaryIpv4.address": otherPrimaryIp,
-  "nodes[].address": refused(
+  "nodes[].address": needsReplacement(
     "the running node keeps its address, and etcd and the other nodes know it",
-    `${replaceNode} (docs/runbooks/move-vms.md#other-addresses). For a node with 'machine': docs/machines.md#another-router-or-network`,
+    " (docs/runbooks/move-vms.md#other-addresses). For a node with 'machine': docs/machines.md#another-router-or-network",
   ),
   "nodes[].host": otherHost,
   "nodes[].vmId": refused(
@@ -286,7 +299,7 @@ const rules = {
   "nodes[].extensions": upgrade,
   "nodes[].cores": atVmStart,
   "nodes[].memoryMiB": atVmStart,
-  "nodes[].systemDiskGiB": refused("a VM keeps its system disk", replaceNode),
+  "nodes[].systemDiskGiB": needsReplacement("a VM keeps its system disk"),
   "nodes[].gpu": refused("a node gets its GPU and its taint only when it is created", otherNode),
   "nodes[].gpu.pciPath": atVmStart,
   "nodes[].gpu.deviceId": atVmStart,
@@ -668,4 +681,4 @@ export const refusalOf = (key: RefusedKey): Refusal => rules[key].refusal;
 
 /** Whether the steps of a key are a replacement of its node, which therefore accepts the change. */
 export const isAppliedByReplacement = (key: RefusedKey): boolean =>
-  refusalOf(key).steps.startsWith(replaceNode);
+  refusalOf(key).appliedBy === "replace-node";
