@@ -35,7 +35,8 @@ export function checkWithEngine(stack: string, text: string): void {
       ? "use fewer aliases"
       : "put the texts there in quotes, and write one key in each line";
     throw new StackFileError(
-      `Pulumi.${stack}.yaml: ${place}Pulumi cannot read the file: ${reason}. Fix: ${fix}`,
+      `Pulumi.${stack}.yaml: ${place}Pulumi cannot read the file: ${reason}`,
+      { fix },
     );
   } finally {
     rmSync(directory, { recursive: true, force: true });

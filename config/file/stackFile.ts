@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Features } from "../model/features/feature";
-import { messageOf } from "../base/messageOf";
+import { FixableError, fixOf, problemOf } from "../base/fixableError";
 import { stackNames } from "../base/pulumi/stackNames";
 import { parseStackFile } from "./stackText";
 import type { ParsedStackFile } from "./parsedStackFile";
@@ -10,15 +10,24 @@ import { sizeError } from "./yamlLimits";
 import { decodeText, encodingErrors } from "./yamlText";
 
 /** A stack file that is missing or cannot be parsed. */
-export class StackFileError extends Error {
+export class StackFileError extends FixableError {
   public readonly isInvalidInput = true;
+
+  /** @param problem without `fix`, the whole message, which may list several problems with their fixes */
+  public constructor(problem = "", options?: ErrorOptions & { readonly fix?: string | undefined }) {
+    super(problem, options?.fix, options);
+  }
 }
 
 export { stackNames };
 
 function readWith(file: string, parse: (text: string) => ParsedStackFile): ParsedStackFile {
-  const refusal = (reason: string): StackFileError =>
-    new StackFileError(reason.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `));
+  // Each line of a problem names the file.
+  const refusal = (problem: string, fix?: string): StackFileError =>
+    new StackFileError(
+      problem.replaceAll(/(?<![^\n])/g, () => `${path.basename(file)}: `),
+      { fix },
+    );
   const tooLarge = sizeError(statSync(file).size);
   if (tooLarge !== undefined) throw refusal(tooLarge);
   const bytes = readFileSync(file);
@@ -29,7 +38,7 @@ function readWith(file: string, parse: (text: string) => ParsedStackFile): Parse
   try {
     return parse(text);
   } catch (error) {
-    throw refusal(messageOf(error));
+    throw refusal(problemOf(error), fixOf(error));
   }
 }
 
@@ -62,11 +71,11 @@ export function readParsedStack(root: string, stack: string, features?: Features
       ? `rename Pulumi.${stack}.yml to ${file}`
       : `use one of the existing stacks: ${names.join(", ") || "none"}`;
     if (stack === "lab") {
-      throw new StackFileError(
-        "stack: this command does not work on the lab. Fix: name the stack of which it is a copy, or run 'hybrid status --stack lab'",
-      );
+      throw new StackFileError("stack: this command does not work on the lab", {
+        fix: "name the stack of which it is a copy, or run 'hybrid status --stack lab'",
+      });
     }
-    throw new StackFileError(`stack: ${file} does not exist, got "${stack}". Fix: ${fix}`);
+    throw new StackFileError(`stack: ${file} does not exist, got "${stack}"`, { fix });
   }
   const location = path.join(root, file);
   return features ? readStackFileAt(location, features) : sharedStackFileAt(location);

@@ -1,4 +1,5 @@
 import { visit } from "yaml";
+import { FixableError } from "../base/fixableError";
 import { changedValueProblems, isUnquoted } from "./changedValues";
 import {
   configBytes,
@@ -58,7 +59,7 @@ function sizeProblems({
   const sizes = `at most ${formatCount(maximumConfigBytes)} bytes (128 KiB), which Pulumi can pass to a program, got ${formatCount(bytes)}`;
   const keys = `largest keys: ${largestKeys(config, (path) => yaml.lineOf(documentPath(path)))}`;
   if (bytes > maximumConfigBytes) {
-    throw new Error(`config: expected ${sizes}; ${keys}. Fix: ${configSizeFix}`);
+    throw new FixableError(`config: expected ${sizes}; ${keys}`, configSizeFix);
   }
   const message = `is close to its limit of ${sizes}; ${keys}`;
   return [{ path: "config", label: "config", message, ...textFix(configSizeFix), isWarning: true }];
@@ -85,9 +86,9 @@ const duplicateProblems = ({ duplicates }: YamlText): readonly Problem[] =>
 function mapOf(value: unknown, line = 1): Entries {
   if (value === undefined || value === null) return {};
   if (isRecord(value)) return value;
-  const fix = 'Fix: write a line "config:", and indent sections such as "hybrid:cluster:" below it';
-  throw new Error(
-    `line ${line}: expected a map, got a ${Array.isArray(value) ? "list" : "text"}. ${fix}`,
+  throw new FixableError(
+    `line ${line}: expected a map, got a ${Array.isArray(value) ? "list" : "text"}`,
+    'write a line "config:", and indent sections such as "hybrid:cluster:" below it',
   );
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { FixableError } from "../../base/fixableError";
 import { shellQuote } from "../../problems/fix";
 import { type Json, textAt, tryParseJson, valueAt } from "../../base/json";
 
@@ -65,5 +66,5 @@ export function unfinishedJob(app: string, mark?: CopyMark): { cause: string; ne
 
 export function unfinishedJobError(app: string, mark?: CopyMark): Error {
   const { cause, next } = unfinishedJob(app, mark);
-  return new Error(`${app}: ${cause}. Fix: ${next}`);
+  return new FixableError(`${app}: ${cause}`, next);
 }
