@@ -77,8 +77,10 @@ class StatefulSet {
     member.state = "terminating";
     const unready = this.members.filter(({ state }) => state !== "ready");
     this.mostUnready = Math.max(this.mostUnready, unready.length);
-    after(2, () => Object.assign(member, { uid: member.uid + 10, isOutdated: false, state: "starting" }));
-    
+    after(2, () =>
+      Object.assign(member, { uid: member.uid + 10, isOutdated: false, state: "starting" }),
+    );
+
     after(4, () => (member.state = "ready"));
   }
 
@@ -190,7 +192,7 @@ const failWith = (status: number) => (): never => {
 };
 
 const apiOf = (network: Network, answer: (call: Call) => Json, lose: () => never): Connection =>
-  ({ ask: (call: Call) => network.send(() => answer(call), lose) }) as Connection;
+  ({ ask: (call: Call) => network.send(() => answer(call), lose) }) as unknown as Connection;
 
 describe.each([
   ["silence", silence],

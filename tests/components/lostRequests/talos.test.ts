@@ -158,7 +158,9 @@ describe("an existing machine, after the loss of any one request,", () => {
             () => ({ cause: "no Talos answers", fix: "" }),
           ),
         );
-        jest.mocked(planInstallation).mockImplementation(() => ({ refusals: [], wiped: devices }));
+        jest
+          .mocked(planInstallation)
+          .mockImplementation(() => ({ refusals: [], wiped: devices }) as never);
         jest.mocked(wipe).mockImplementation(() => {
           if (devices.length === 0) wipesOfEmptyDisk += 1;
           return network.send(() => void (devices = []), lose);
