@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { createSecureContext } from "node:tls";
 import { parseDocument } from "yaml";
+import { FixableError } from "../../config/base/fixableError";
 import {
   isList,
   type Json,
@@ -66,7 +67,7 @@ function parseKubeconfig(file: string, text: string): Kubeconfig {
   const [error] = document.errors;
   if (error !== undefined) {
     const line = String(error.linePos?.[0].line ?? 1);
-    throw new Error(`${file}: line ${line}: not valid YAML. Fix: correct it, or ${newFile}`);
+    throw new FixableError(`${file}: line ${line}: not valid YAML`, `correct it, or ${newFile}`);
   }
   return { file, content: document.toJS() as Json };
 }
@@ -85,14 +86,15 @@ function findEntry(
     const names = entries.map((entry) => entry.name).join(", ");
     const fix = names === "" ? newFile : `select one of ${names}`;
     const files = configs.map(({ file }) => file).join(", ");
-    throw new Error(`${files}: expected the name of a ${kind}, got '${name}'. Fix: ${fix}`);
+    throw new FixableError(`${files}: expected the name of a ${kind}, got '${name}'`, fix);
   }
   const values = objectAt(found.item, kind);
   const place = `${found.file}: ${kind}s[${name}]`;
   const unsupported = unsupportedKeys[kind].find((key) => (values[key] ?? "") !== "");
   if (unsupported !== undefined) {
-    throw new Error(
-      `${place}.${unsupported}: not supported; this command connects directly, with a client certificate, a token or an exec plugin. Fix: ${newFile}`,
+    throw new FixableError(
+      `${place}.${unsupported}: not supported; this command connects directly, with a client certificate, a token or an exec plugin`,
+      newFile,
     );
   }
   return { file: found.file, place, values };
@@ -103,8 +105,9 @@ function fileAt({ file, place, values }: Entry, key: string): string | undefined
   const name = textAt(values, key);
   if (name === "") return undefined;
   if (/^(-----|LS0t)/.test(name)) {
-    throw new Error(
-      `${place}.${key}: expected a path, got PEM data. Fix: write it to ${key}-data, in base64`,
+    throw new FixableError(
+      `${place}.${key}: expected a path, got PEM data`,
+      `write it to ${key}-data, in base64`,
     );
   }
   const resolved = path.resolve(path.dirname(file), name);
@@ -112,8 +115,9 @@ function fileAt({ file, place, values }: Entry, key: string): string | undefined
     return decodeText(readFileSync(resolved));
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
-    throw new Error(
-      `${place}.${key}: expected a readable file, got '${resolved}' (${code}). Fix: correct the path`,
+    throw new FixableError(
+      `${place}.${key}: expected a readable file, got '${resolved}' (${code})`,
+      "correct the path",
       { cause: error },
     );
   }
@@ -130,10 +134,10 @@ function execPluginOf({ file, place, values }: Entry): ExecPlugin | undefined {
   const [command, apiVersion] = [textAt(exec, "command"), textAt(exec, "apiVersion")];
   if (command === "" || apiVersion === "") {
     const missing = command === "" ? "command" : "apiVersion";
-    throw new Error(`${place}.exec.${missing}: missing. Fix: add it, or ${newFile}`);
+    throw new FixableError(`${place}.exec.${missing}: missing`, `add it, or ${newFile}`);
   }
   if (exec["provideClusterInfo"] === true) {
-    throw new Error(`${place}.exec.provideClusterInfo: not supported. Fix: ${newFile}`);
+    throw new FixableError(`${place}.exec.provideClusterInfo: not supported`, newFile);
   }
   const { args } = exec;
   return {
@@ -145,7 +149,10 @@ function execPluginOf({ file, place, values }: Entry): ExecPlugin | undefined {
       ? args.map((arg) => (typeof arg === "string" ? arg : JSON.stringify(arg)))
       : [],
     env: Object.fromEntries(
-      objectsAt(exec, "env").map((one) => [textAt(one, "name"), textAt(one, "value")]),
+      objectsAt(exec, "env").map((variable) => [
+        textAt(variable, "name"),
+        textAt(variable, "value"),
+      ]),
     ),
     installHint: textAt(exec, "installHint").trim(),
     mayInteract: exec["interactiveMode"] !== "Never",
@@ -156,7 +163,7 @@ function userCredentials(user: Entry): ClientCredentials {
   const [cert, key] = [pemAt(user, "client-certificate"), pemAt(user, "client-key")];
   if ((cert === undefined) !== (key === undefined)) {
     const missing = cert === undefined ? "client-certificate" : "client-key";
-    throw new Error(`${user.place}.${missing}: missing. Fix: add it, or ${newFile}`);
+    throw new FixableError(`${user.place}.${missing}: missing`, `add it, or ${newFile}`);
   }
   const token = (fileAt(user, "tokenFile") ?? textAt(user.values, "token")).trim();
   // As in kubectl, the plugin runs only for a user without other credentials.
@@ -175,7 +182,7 @@ function otherServersOf(configs: readonly Kubeconfig[], own: JsonObject): readon
     .flatMap(({ content }) => objectsAt(content, "clusters"))
     .filter((entry) => textAt(entry, "cluster", "certificate-authority-data") === authority)
     .map((entry) => textAt(entry, "cluster", "server"));
-  return [...new Set(servers)].filter((other) => other !== server && isNodeUrl(other));
+  return [...new Set(servers)].filter((url) => url !== server && isNodeUrl(url));
 }
 
 function accessOf(configs: readonly Kubeconfig[], contextName?: string): ClusterAccess {
@@ -184,8 +191,9 @@ function accessOf(configs: readonly Kubeconfig[], contextName?: string): Cluster
   const cluster = findEntry(configs, "cluster", textAt(context, "cluster"));
   const server = textAt(cluster.values, "server");
   if (URL.parse(server)?.protocol !== "https:") {
-    throw new Error(
-      `${cluster.place}.server: expected an HTTPS URL, got '${server}'. Fix: write https://<address>:6443`,
+    throw new FixableError(
+      `${cluster.place}.server: expected an HTTPS URL, got '${server}'`,
+      "write https://<address>:6443",
     );
   }
   const userName = textAt(context, "user");
@@ -219,8 +227,9 @@ export function accessOfFiles(files: string, contextName?: string, directory = "
     .map((file) => (isHere || file === "" ? file : path.resolve(directory, file)))
     .filter((file) => existsSync(file));
   if (existing.length === 0) {
-    throw new Error(
-      `${files}: no such file. Fix: for a new cluster, run 'hybrid up'. Otherwise run 'hybrid credentials', or set KUBECONFIG`,
+    throw new FixableError(
+      `${files}: no such file`,
+      "for a new cluster, run 'hybrid up'. Otherwise run 'hybrid credentials', or set KUBECONFIG",
     );
   }
   const access = accessOf(
@@ -230,8 +239,9 @@ export function accessOfFiles(files: string, contextName?: string, directory = "
   try {
     createSecureContext({ cert: access.credentials.cert, key: access.credentials.key });
   } catch (error) {
-    throw new Error(
-      `${files}: expected a client certificate and its key in PEM format (${messageOf(error)}). Fix: ${newFile}`,
+    throw new FixableError(
+      `${files}: expected a client certificate and its key in PEM format (${messageOf(error)})`,
+      newFile,
       { cause: error },
     );
   }
@@ -242,7 +252,7 @@ function readKubeconfig(file: string): string {
   try {
     return decodeText(readFileSync(file));
   } catch (error) {
-    throw new Error(`${file}: cannot be read (${messageOf(error)}). Fix: ${newFile}`, {
+    throw new FixableError(`${file}: cannot be read (${messageOf(error)})`, newFile, {
       cause: error,
     });
   }

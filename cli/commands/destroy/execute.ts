@@ -1,3 +1,4 @@
+import { problemOf } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { isTransient, NotYet } from "../../base/wait";
@@ -42,8 +43,12 @@ function untilDone(
     return new NotYet(open);
   };
   // `inventoryOf` wraps the error of a vendor.
-  const tolerates = (error: unknown): boolean => isTransient((error as Error).cause ?? error);
-  return wait.until(look, { what, seconds: 180, pollSeconds: 2, tolerates });
+  const whileLost = (error: unknown): NotYet => {
+    const cause = (error as Error).cause ?? error;
+    if (!isTransient(cause)) throw error;
+    return new NotYet(problemOf(cause));
+  };
+  return wait.until(() => look().catch(whileLost), { what, seconds: 180, pollSeconds: 2 });
 }
 
 const isAmong = (some: readonly { readonly id: number }[], id: number | null): boolean =>
