@@ -37,7 +37,7 @@ export const optionWords = (
   options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>,
 ): readonly string[] =>
   Object.entries(options).flatMap(([name, values]) =>
-    [values].flat().flatMap((one) => (one ? `--${name}${one === true ? "" : `=${one}`}` : [])),
+    [values].flat().flatMap((value) => (value ? `--${name}${value === true ? "" : `=${value}`}` : [])),
   );
 
 /** Reads a switch of a make target. `REPLACE=0` must not replace anything. */
@@ -55,7 +55,7 @@ export function runAlias(
   wordsOf: (args: string[]) => readonly string[],
   { incomplete = exitCodes.incomplete, errorCode, prefix = "", overrides }: AliasOptions = {},
 ): void {
-  const table = commands.map((one) => (isCommand(one) ? asScript({ ...one, ...overrides }) : one));
+  const table = commands.map((entry) => (isCommand(entry) ? asScript({ ...entry, ...overrides }) : entry));
   command(async (interruption, stopAtOnce) => {
     try {
       const own = { machine: thisMachine, interruption, stopAtOnce };

@@ -28,7 +28,7 @@ function shortest(path: string, texts: ReadonlyMap<string, string>): string {
   const maps = [...path.matchAll(/(?<=\w)(?:\[\])?\./g)].map(({ index }) => path.slice(0, index));
   const isUniform = (map: string): boolean =>
     [...texts]
-      .filter(([other]) => [".", "[]"].some((next) => other.startsWith(map + next)))
+      .filter(([key]) => [".", "[]"].some((next) => key.startsWith(map + next)))
       .every(([, text]) => text === texts.get(path));
   return maps.find(isUniform) ?? path;
 }

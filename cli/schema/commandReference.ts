@@ -39,7 +39,7 @@ const sentencesOf = ({ details }: CommandDefinition): readonly string[] =>
 
 /** The texts that three or more commands have. The page states them once. */
 const sharedIn = (texts: readonly string[]): readonly string[] =>
-  [...new Set(texts)].filter((text) => texts.filter((other) => other === text).length >= 3);
+  [...new Set(texts)].filter((text) => texts.filter((candidate) => candidate === text).length >= 3);
 
 const sharedLines = sharedIn(all.flatMap(parametersOf).map(({ line }) => line));
 const sharedSentences = sharedIn(all.flatMap(sentencesOf));

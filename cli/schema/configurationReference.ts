@@ -27,7 +27,7 @@ const linkTo = (key: string): string => `[\`hybrid:${key}\`](#hybrid${key.toLowe
 function featureNote(feature: Feature, features: Features): string {
   const { needs, isImplied } = relationsOf(feature);
   const needed = Object.entries(features)
-    .filter(([, other]) => needs.includes(other))
+    .filter(([, candidate]) => needs.includes(candidate))
     .map(([key]) => linkTo(key));
   const appKeys = Object.keys(feature.appKeys ?? {}).map((key) => `\`${key}\``);
   const charts = feature.charts.map(({ name }) => `\`${name}\``);

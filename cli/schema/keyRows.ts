@@ -70,7 +70,7 @@ export function rowsBelow(path: string, schema: JsonObject): readonly KeyRow[] {
 /** The keys of all variants. Variants share a row if they define its key in the same way. */
 function variantRows(path: string, schema: JsonObject): readonly KeyRow[] {
   // The short forms of a key, such as `database: postgres`, have no keys.
-  const variants = variantsOf(schema).filter((one) => !("const" in one || "enum" in one));
+  const variants = variantsOf(schema).filter((variant) => !("const" in variant || "enum" in variant));
   const rows = new Map<string, { row: KeyRow; conditions: readonly string[] }>();
   for (const variant of variants) {
     const [, value] = selectorOf(variant) ?? [];
@@ -80,8 +80,8 @@ function variantRows(path: string, schema: JsonObject): readonly KeyRow[] {
       rows.set(key, { row, conditions: [...earlier, textAt(value, "const")] });
     }
   }
-  const maps = variants.filter((one) => "properties" in one);
-  const [selector] = maps.map(selectorOf).find((one) => one !== undefined) ?? [];
+  const maps = variants.filter((variant) => "properties" in variant);
+  const [selector] = maps.map(selectorOf).find((candidate) => candidate !== undefined) ?? [];
   return [...rows.values()].map(({ row, conditions }) => {
     if (conditions.length === maps.length) return row;
     // Without a selector, as in `subscribe`, another key can take the place of this one.

@@ -14,7 +14,7 @@ export interface Key {
 
 function valuesOf(schema: JsonObject): string {
   const choices = schema["const"] === undefined ? schema["enum"] : [schema["const"]];
-  if (isList(choices)) return choices.map((one) => `\`${templateText(one)}\``).join(", ");
+  if (isList(choices)) return choices.map((choice) => `\`${templateText(choice)}\``).join(", ");
   const { minimum, maximum } = schema as Readonly<Record<string, Json | undefined>>;
   const isBounded = typeof minimum === "number" && typeof maximum === "number";
   if (isBounded && maximum < Number.MAX_SAFE_INTEGER) {
@@ -56,7 +56,7 @@ const nameOf = ({ path }: Key): string => path.replace(/.*\./, "");
 
 /** The first key of the reference with the name and the meaning of this one, unless that is the key itself. */
 export function originalOf(key: Key, all: readonly Key[]): Key | undefined {
-  const first = all.find((other) => nameOf(other) === nameOf(key) && other.meaning === key.meaning);
+  const first = all.find((candidate) => nameOf(candidate) === nameOf(key) && candidate.meaning === key.meaning);
   return first === key ? undefined : first;
 }
 

@@ -139,7 +139,7 @@ export function parseCommandLine<Definition extends CommandDefinition>(
     const options = optionsOf(entry);
     for (const [name, option] of options) command.addOption(toOption(name, option));
     command.addHelpText("after", examplesText(examples)).action(() => {
-      const absent = Object.fromEntries(options.map(([name, one]) => [name, absentValue(one)]));
+      const absent = Object.fromEntries(options.map(([name, option]) => [name, absentValue(option)]));
       parsed = { definition: entry, args: command.args, options: { ...absent, ...command.opts() } };
     });
   }

@@ -123,7 +123,7 @@ export const schemaProblems = (
 ): readonly string[] =>
   issues
     .flatMap((issue) => problemsOf(schema, value, issue, fixes))
-    .toSorted((one, other) => (lineOf(one.path) ?? 0) - (lineOf(other.path) ?? 0))
+    .toSorted((first, second) => (lineOf(first.path) ?? 0) - (lineOf(second.path) ?? 0))
     .map(({ path, text }) => {
       const line = lineOf(path);
       return [...(line === undefined ? [] : [`line ${line}`]), z.core.toDotPath(path), text]

@@ -71,7 +71,7 @@ export class Progress {
       if (this.#showsDurations) this.say(`${title}: ${secondsOf(phase)} s`);
       return result;
     } finally {
-      this.#show(this.#phases.filter((one) => one !== phase));
+      this.#show(this.#phases.filter((running) => running !== phase));
     }
   }
 

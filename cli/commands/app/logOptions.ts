@@ -8,7 +8,7 @@ function millisecondsOf(text: string, now: number): number {
   if (/^(\d+(\.\d+)?[dhms])+$/.test(text)) {
     const parts = [...text.matchAll(/([\d.]+)(\w)/g)];
     const seconds = parts.map(([, count, unit = ""]) => Number(count) * (unitSeconds[unit] ?? 0));
-    return Math.max(0, now - 1_000 * seconds.reduce((sum, one) => sum + one));
+    return Math.max(0, now - 1_000 * seconds.reduce((sum, part) => sum + part));
   }
   if (/^\d{9,10}(\.\d+)?$/.test(text)) return 1_000 * Number(text);
   return readTime(text)?.start.getTime() ?? NaN;

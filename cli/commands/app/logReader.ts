@@ -66,7 +66,7 @@ export class LogReader {
 
   /** What the containers have written until now, in the order of time. */
   public async history(containers: readonly PodContainer[]): Promise<readonly LogEntry[]> {
-    const entries = (await Promise.all(containers.map((one) => this.#historyOf(one))))
+    const entries = (await Promise.all(containers.map((container) => this.#historyOf(container))))
       .flat()
       .toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time));
     const lines = entries.filter(({ isNote }) => !isNote);

@@ -35,7 +35,7 @@ function printer(
   const pods = new Set(first.map(({ pod }) => nameOf(pod)));
   const labelOf = ({ pod, name }: PodContainer): string =>
     pods.size > 1 ? `${name} ${nameOf(pod).slice(-5)}` : name;
-  const width = Math.max(0, ...first.map((one) => labelOf(one).length));
+  const width = Math.max(0, ...first.map((container) => labelOf(container).length));
   return ({ container, time, text, isNote }) => {
     pods.add(nameOf(container.pod));
     if (isNote) {

@@ -110,7 +110,7 @@ async function firstLoginOfApp(
     hasLogin
       ? note?.replaceAll("<name>", name)
       : "The cluster has created no account in it: see docs/ready-made.md.",
-  ].filter((one) => one !== undefined);
+  ].filter((sentence) => sentence !== undefined);
   const ownOrigin = scalesToZero(entry) ? `http://${name}.${name}` : "http://localhost:8080";
   const origin = hostname === undefined ? (inLan[0] ?? ownOrigin) : `https://${hostname}`;
   return {

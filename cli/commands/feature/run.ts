@@ -19,7 +19,7 @@ function commandOf(invocation: Invocation): Command | undefined {
   const { stack, settings } = invocation;
   const [key = "", ...words] = invocation.args;
   if (!Object.hasOwn(features, key)) {
-    const enabled = settings.features?.map((one) => one.key).join(", ") ?? "";
+    const enabled = settings.features?.map((candidate) => candidate.key).join(", ") ?? "";
     throw new FixableError(
       `feature: expected one that is on (${enabled || "none"}), got ${formatValue(key)}`,
       `correct the name, or add its section to Pulumi.${stack}.yaml`,

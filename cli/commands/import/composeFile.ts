@@ -114,10 +114,10 @@ export function readComposeFile(file: string, sources: Sources, envFile?: string
   // The only variable of the shell that is known.
   const known = new Map([["PWD", sources.pathOf(".")], ...variables]);
   const expanded = (value: unknown, at: Path): unknown => {
-    if (Array.isArray(value)) return value.map((one, index) => expanded(one, [...at, index]));
+    if (Array.isArray(value)) return value.map((item, index) => expanded(item, [...at, index]));
     if (isRecord(value)) {
       const entries = Object.entries(value);
-      return Object.fromEntries(entries.map(([key, one]) => [key, expanded(one, [...at, key])]));
+      return Object.fromEntries(entries.map(([key, child]) => [key, expanded(child, [...at, key])]));
     }
     try {
       return typeof value === "string" ? interpolate(value, known) : value;

@@ -46,12 +46,12 @@ function mountsOf({ mounts }: StorageKeys, service: Service): unknown {
 export function sidecarsOf(draft: AppDraft): readonly Service[] {
   const { main, steps, containers } = draft.pod;
   return containers.reduce<Service[]>((earlier, service) => {
-    const needs = (one: Service): boolean => withDependencies(one, containers).has(service);
+    const needs = (dependent: Service): boolean => withDependencies(dependent, containers).has(service);
     // A server may wait for the migration of its image without `depends_on`.
-    const waits = (one: Service): boolean =>
-      service.dependsOn.has(one.name) ||
-      (steps.includes(one) && one.image === service.image && !steps.some(needs));
-    const isFirst = servicesOfPod(draft.pod).every((one) => earlier.includes(one) || !waits(one));
+    const waits = (member: Service): boolean =>
+      service.dependsOn.has(member.name) ||
+      (steps.includes(member) && member.image === service.image && !steps.some(needs));
+    const isFirst = servicesOfPod(draft.pod).every((member) => earlier.includes(member) || !waits(member));
     // A sidecar would start before its volumes are filled.
     const isFilled = handedOverBy(draft, service).length === 0;
     return isFirst && isFilled && [main, ...steps].some(needs) ? [...earlier, service] : earlier;
@@ -61,7 +61,7 @@ export function sidecarsOf(draft: AppDraft): readonly Service[] {
 /** Undefined for a step that certainly ends before the main container starts. */
 function whenOf({ pod }: AppDraft, step: Service): string | undefined {
   const isLate = withDependencies(step, servicesOfPod(pod)).has(pod.main);
-  if (!isLate && servicesOfPod(pod).some((one) => waitsForEnd(one, step))) return undefined;
+  if (!isLate && servicesOfPod(pod).some((member) => waitsForEnd(member, step))) return undefined;
   const when = isLate ? "beforeRoute, and its command as 'script'" : "beforeStart";
   return marked(`if it ends, write ${when}. Otherwise move it to 'containers', without this key`);
 }
@@ -97,12 +97,12 @@ function noteReplaced(draft: AppDraft): void {
     draft.note(creator, "command", `${reason}. Remove the step that creates one${caveat}`);
   }
   const unused =
-    vpn && tunnelPortsOf(vpn, main).filter((own) => vpn.ports.some((one) => one.port === own));
+    vpn && tunnelPortsOf(vpn, main).filter((own) => vpn.ports.some((vpnPort) => vpnPort.port === own));
   if (vpn !== undefined && unused?.length) {
     draft.note(vpn, "ports", `Gluetun's own servers are not published: ${unused.join(", ")}`);
   }
   if (port !== undefined && hostnames.length === 0) {
-    const isPublished = main.ports.some((one) => one.port === port && one.isPublished);
+    const isPublished = main.ports.some((mapping) => mapping.port === port && mapping.isPublished);
     const fix = isPublished
       ? "Add 'hostname', or import with --domain"
       : "Docker did not publish it either";
@@ -125,7 +125,7 @@ function vpnOf(draft: AppDraft, tunnel: Service) {
       // The default of Gluetun, which `vpn` does not have.
       env: {
         VPN_TYPE: "openvpn",
-        ...Object.fromEntries(variables.filter((one) => !secret.includes(one))),
+        ...Object.fromEntries(variables.filter((variable) => !secret.includes(variable))),
       },
       secrets: Object.fromEntries(secret.map(([name, value]) => [name, all.get(secretOf(value))])),
     },
@@ -205,13 +205,13 @@ export function entryOf(draft: AppDraft): Entries {
 
   const isPrivileged = programs
     .flatMap(capabilitiesOf)
-    .some((one) => !baselineCapability.test(one));
-  const hasRoot = [...users.values()].some((one) => typeof one !== "number" || one === 0);
+    .some((capability) => !baselineCapability.test(capability));
+  const hasRoot = [...users.values()].some((runsAs) => typeof runsAs !== "number" || runsAs === 0);
   const startSeconds = seconds(valueAt(main.written, "healthcheck", "start_period"));
   const stopSeconds = seconds(main.written["stop_grace_period"]);
   const replicas = Number(textIn(main.written, "deploy", "replicas") || 1);
-  const callees = draft.pods.filter((other) =>
-    membersOf(other).some((one) => pod.callees.includes(one)),
+  const callees = draft.pods.filter((otherPod) =>
+    membersOf(otherPod).some((member) => pod.callees.includes(member)),
   );
   const hostname = pod.hostnames.length === 1 ? pod.hostnames[0] : pod.hostnames;
   return {

@@ -14,8 +14,8 @@ import { requiredIn, unsetIn, withoutUnset } from "./variables";
 
 /** The host at which the application reaches a service. */
 export function hostOfService({ pod, pods }: AppDraft, service: Service): string {
-  const other = pods.find((one) => one !== pod && membersOf(one).includes(service));
-  return other === undefined ? "127.0.0.1" : `${other.name}.${other.name}`;
+  const ownerPod = pods.find((candidate) => candidate !== pod && membersOf(candidate).includes(service));
+  return ownerPod === undefined ? "127.0.0.1" : `${ownerPod.name}.${ownerPod.name}`;
 }
 
 export function withAddresses(draft: AppDraft, variable: string, text: string): string {
@@ -99,7 +99,7 @@ function valueOf(draft: AppDraft, service: Service, name: string, value: string)
   }
   if (ofDatabase !== undefined) return `$(${ofDatabase})`;
   const isOfOtherCache = pod.containers.some(
-    (one) => isCache(one) && [...one.env.values()].includes(value),
+    (container) => isCache(container) && [...container.env.values()].includes(value),
   );
   if (
     pod.cache !== undefined &&

@@ -20,8 +20,8 @@ export function handedOverBy({ pod }: AppDraft, service: Service): readonly Moun
   return namedVolumesOf(service).filter(({ source }) =>
     readers.some((reader) =>
       reader.mounts.some(
-        (one) =>
-          one.source === source && (isFront(reader) || (reader === pod.main && one.isReadOnly)),
+        (mount) =>
+          mount.source === source && (isFront(reader) || (reader === pod.main && mount.isReadOnly)),
       ),
     ),
   );

@@ -146,7 +146,7 @@ function keptEffects(
     healthcheck:
       fits("healthcheck.timeout", 5) &&
       fits("healthcheck.start_period", entry["startSeconds"] ?? 300),
-    links: asList(written["links"]).every((one) => new Set(textOrEmpty(one).split(":")).size === 1),
+    links: asList(written["links"]).every((link) => new Set(textOrEmpty(link).split(":")).size === 1),
     logging:
       valueAt(written, "logging", "options") === undefined &&
       /^(json-file|local)?$/.test(text("logging.driver")),
@@ -157,13 +157,13 @@ function keptEffects(
     restart: restartsAlways(service),
     security_opt:
       !capabilitiesOf(service).includes("SYS_ADMIN") &&
-      asList(written["security_opt"]).every((one) =>
-        /^no-new-privileges(.true)?$/.test(textOrEmpty(one)),
+      asList(written["security_opt"]).every((option) =>
+        /^no-new-privileges(.true)?$/.test(textOrEmpty(option)),
       ),
     stop_grace_period: fits("stop_grace_period", entry["stopSeconds"] ?? 30),
     volumes:
       !specialMount.test(JSON.stringify([written["volumes"]])) &&
-      !mounts.some((one) => one.isReadOnly && !hasFileName(one.target) && !isOfHost(one)),
+      !mounts.some((mount) => mount.isReadOnly && !hasFileName(mount.target) && !isOfHost(mount)),
   };
 }
 
@@ -171,9 +171,9 @@ function keptEffects(
 function noteOrder(draft: AppDraft, service: Service): void {
   const order = [...sidecarsOf(draft), ...draft.pod.steps, service];
   const earlier = order.slice(0, order.indexOf(service));
-  for (const other of draft.pods.flatMap(servicesOfPod)) {
-    if (!service.dependsOn.has(other.name) || earlier.includes(other)) continue;
-    draft.note(service, "depends_on", `it may start before ${other.name}`);
+  for (const otherService of draft.pods.flatMap(servicesOfPod)) {
+    if (!service.dependsOn.has(otherService.name) || earlier.includes(otherService)) continue;
+    draft.note(service, "depends_on", `it may start before ${otherService.name}`);
   }
 }
 

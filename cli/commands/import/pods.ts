@@ -101,17 +101,17 @@ export const isBelow = ({ source, type }: Mount, outer: Mount): boolean =>
   !isConfiguration(outer) &&
   !isOfHost(outer);
 
-export const sharesVolume = (one: Service, other: Service): boolean =>
-  one.mounts.some(
+export const sharesVolume = (first: Service, second: Service): boolean =>
+  first.mounts.some(
     (mount) =>
       mount.source !== "" &&
       !mount.isReadOnly &&
       !isOfHost(mount) &&
-      other.mounts.some(
+      second.mounts.some(
         // A database or a proxy only keeps its own data there.
         (own) =>
           own.source === mount.source ||
-          (isBelow(own, mount) && !isBackend(other) && !endsTls(other)),
+          (isBelow(own, mount) && !isBackend(second) && !endsTls(second)),
       ),
   );
 
@@ -122,7 +122,7 @@ export const waitsForEnd = ({ dependsOn }: Service, { name }: Service): boolean 
 export function withDependencies(service: Service, all: readonly Service[]): ReadonlySet<Service> {
   const found = new Set([service]);
   for (const { dependsOn } of found)
-    for (const one of all) if (dependsOn.has(one.name)) found.add(one);
+    for (const candidate of all) if (dependsOn.has(candidate.name)) found.add(candidate);
   return found;
 }
 
@@ -134,7 +134,7 @@ function calleesOf(
   const links = asList(caller.written["links"]).map((link) => textOrEmpty(link).split(":")[0]);
   const named = new Set(addresses.map(({ service }) => service));
   return services.filter(
-    (other) => named.has(other) || caller.dependsOn.has(other.name) || links.includes(other.name),
+    (candidate) => named.has(candidate) || caller.dependsOn.has(candidate.name) || links.includes(candidate.name),
   );
 }
 
@@ -143,20 +143,20 @@ function groupsOf(
   services: readonly Service[],
   callees: ReadonlyMap<Service, readonly Service[]>,
 ): readonly (readonly Service[])[] {
-  const needs = (one: Service, other: Service): boolean =>
-    sharesVolume(one, other) ||
-    waitsForEnd(one, other) ||
-    one.written["network_mode"] === `service:${other.name}` ||
-    ((isPostgres(other) || isCache(other)) && callees.get(one)?.includes(other) === true);
+  const needs = (first: Service, second: Service): boolean =>
+    sharesVolume(first, second) ||
+    waitsForEnd(first, second) ||
+    first.written["network_mode"] === `service:${second.name}` ||
+    ((isPostgres(second) || isCache(second)) && callees.get(first)?.includes(second) === true);
   const groups = services.reduce<Service[][]>((earlier, service) => {
     const joined = earlier.filter((group) =>
-      group.some((other) => needs(service, other) || needs(other, service)),
+      group.some((member) => needs(service, member) || needs(member, service)),
     );
     return [...earlier.filter((group) => !joined.includes(group)), [...joined.flat(), service]];
   }, []);
   return services.flatMap((service) => {
-    const group = groups.find((one) => one.includes(service)) ?? [];
-    const ordered = services.filter((one) => group.includes(one));
+    const group = groups.find((candidate) => candidate.includes(service)) ?? [];
+    const ordered = services.filter((candidate) => group.includes(candidate));
     return ordered[0] === service ? [ordered] : [];
   });
 }
@@ -192,22 +192,22 @@ export function groupIntoPods(
   { project, domain, images, proxies }: PodOptions,
 ): readonly Pod[] {
   const callers = [...services, ...proxies];
-  const addresses = new Map(callers.map((one) => [one, allAddressesOf(one, services)]));
+  const addresses = new Map(callers.map((caller) => [caller, allAddressesOf(caller, services)]));
   const callees = new Map(
     [...addresses].map(([service, named]) => [service, calleesOf(service, named, services)]),
   );
   const addressesOf = (service: Service, among: readonly Service[]): readonly ServiceAddress[] =>
-    among.flatMap((caller) => addresses.get(caller) ?? []).filter((one) => one.service === service);
+    among.flatMap((caller) => addresses.get(caller) ?? []).filter((address) => address.service === service);
   const proxyOf = (service: Service): Service | undefined =>
     isBackend(service) ? undefined : proxies.find((proxy) => callees.get(proxy)?.includes(service));
   // The best sign of the file that browsers reach a service. Without any, it may be each one that is not called.
   const hasVisitors = [isPublished, proxyOf, isOnHost].find((sign) => services.some(sign));
 
-  const seemsToEnd = (one: Service): boolean =>
-    !restartsAlways(one) &&
-    services.some((other) => restartsAlways(other) && !isBackend(other)) &&
-    !(isBackend(one) || isPublished(one) || valueAt(one.written, "healthcheck", "test")) &&
-    one.ports.length + addressesOf(one, callers).length === 0;
+  const seemsToEnd = (service: Service): boolean =>
+    !restartsAlways(service) &&
+    services.some((otherService) => restartsAlways(otherService) && !isBackend(otherService)) &&
+    !(isBackend(service) || isPublished(service) || valueAt(service.written, "healthcheck", "test")) &&
+    service.ports.length + addressesOf(service, callers).length === 0;
 
   const taken = new Set<string>();
   return groupsOf(services, callees).map((group) => {
@@ -216,7 +216,7 @@ export function groupIntoPods(
     const vpn = group.length > 1 ? group.find(isGluetun) : undefined;
     const programs = group.filter((service) => ![database, cache, vpn].includes(service));
     const isStep = (service: Service): boolean =>
-      seemsToEnd(service) || programs.some((one) => waitsForEnd(one, service));
+      seemsToEnd(service) || programs.some((program) => waitsForEnd(program, service));
     const rank = (service: Service): number =>
       [
         routedNamesOf(service).length > 0,
@@ -227,9 +227,9 @@ export function groupIntoPods(
         !isStep(service) && usualPortOf(service) === undefined,
         true,
       ].indexOf(true);
-    const main = programs.reduce((best, one) => (rank(one) < rank(best) ? one : best));
+    const main = programs.reduce((best, program) => (rank(program) < rank(best) ? program : best));
     const depth = (service: Service): number => withDependencies(service, programs).size;
-    const others = programs.filter((one) => one !== main).toSorted((a, b) => depth(a) - depth(b));
+    const others = programs.filter((program) => program !== main).toSorted((a, b) => depth(a) - depth(b));
 
     const outside = services.filter((service) => !group.includes(service));
     const isCalled = (service: Service): boolean =>
@@ -285,7 +285,7 @@ export function groupIntoPods(
           : `${restriction}. Write ${hostnames.join(" or ")} to serve it to the internet; add 'login: proxy' or 'access: home' to restrict it`,
       formerHostnames: [...routedNamesOf(main), ...ownHostsOf(main)],
       calledPorts: [...new Set([calledPorts, isCalled(main) ? (port ?? []) : []].flat())],
-      callees: outside.filter((other) => group.some((one) => callees.get(one)?.includes(other))),
+      callees: outside.filter((candidate) => group.some((member) => callees.get(member)?.includes(candidate))),
     };
   });
 }

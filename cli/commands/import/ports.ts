@@ -31,7 +31,7 @@ export const routesOf = (draft: AppDraft): Entries =>
 /** Whether nothing in the file connects it with another application, so that one may know it by a default name. */
 const isUnconnected = ({ pod, pods }: AppDraft): boolean =>
   pods.length > 1 &&
-  pods.every((other) => other === pod || other.main.image !== pod.main.image) &&
+  pods.every((otherPod) => otherPod === pod || otherPod.main.image !== pod.main.image) &&
   pod.callees.length === 0 &&
   pod.main.ports.every(({ onHost }) => onHost === undefined) &&
   pod.hostnames.length === 0;
@@ -61,16 +61,16 @@ export function portsOf(draft: AppDraft): readonly (Entries | string)[] {
   const isHttp = ({ port, protocol }: Port): boolean => pages.includes(port) && protocol === "tcp";
   const own = [pod.main, ...pod.containers].flatMap((service) =>
     service.ports
-      .filter((one) => !isHttp(one) && !(one.port === 443 && pod.port !== undefined))
-      .map((one) => ({ ...one, isAsked: one.isPublished && !isBackend(service) })),
+      .filter((mapping) => !isHttp(mapping) && !(mapping.port === 443 && pod.port !== undefined))
+      .map((mapping) => ({ ...mapping, isAsked: mapping.isPublished && !isBackend(service) })),
   );
   // Callers keep the number of the HTTP port, which also leads past the proxy of a login.
   const called = pod.calledPorts.map((port) => ({ port, protocol: "tcp" }) as const);
   const all: readonly (Port & { readonly isAsked?: boolean | undefined })[] = [...called, ...own];
-  const unique = new Map(all.map((one) => [`${one.port}/${one.protocol}`, one]));
+  const unique = new Map(all.map((mapping) => [`${mapping.port}/${mapping.protocol}`, mapping]));
   // `expose` may repeat a published port.
-  for (const one of own.filter(({ isAsked }) => isAsked))
-    unique.set(`${one.port}/${one.protocol}`, one);
+  for (const mapping of own.filter(({ isAsked }) => isAsked))
+    unique.set(`${mapping.port}/${mapping.protocol}`, mapping);
   if (pod.port !== undefined && unique.delete("80/tcp") && pod.port !== 80) {
     const fix = "If 80 serves the pages, set 'port: 80'";
     draft.note(pod.main, "ports", `80 is the port of the Service for ${pod.port}. ${fix}`);
@@ -114,10 +114,10 @@ export function clashesOf(draft: AppDraft): ReadonlyMap<Service, string> {
   const clashes = new Map<Service, string>();
   for (const service of [pod.main, ...pod.containers]) {
     for (const port of listenersOf(service, pods)) {
-      const other = users.get(port) ?? service;
-      users.set(port, other);
-      if (other === service) continue;
-      const question = `${other.name} in the same pod listens on ${port} too. Configure another port in ${service.name} and in its callers, and write it here and in 'ports'`;
+      const firstUser = users.get(port) ?? service;
+      users.set(port, firstUser);
+      if (firstUser === service) continue;
+      const question = `${firstUser.name} in the same pod listens on ${port} too. Configure another port in ${service.name} and in its callers, and write it here and in 'ports'`;
       clashes.set(service, marked(question));
     }
   }

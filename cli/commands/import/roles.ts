@@ -42,9 +42,9 @@ export const readyMadeOf = (service: Service): string | undefined =>
   )?.[0];
 
 const usualPorts: Readonly<Record<string, number>> = {
-  elasticsearch: 9_200,
-  memcached: 11_211,
-  rabbitmq: 5_672,
+  elasticsearch: 9200,
+  memcached: 11211,
+  rabbitmq: 5672,
   ...databasePorts,
 };
 
@@ -81,10 +81,10 @@ export const namedPortsOf = (service: Service): readonly number[] =>
   });
 
 const tunnelServers = {
-  HTTPPROXY_LISTENING_ADDRESS: 8_888,
-  SHADOWSOCKS_LISTENING_ADDRESS: 8_388,
-  HTTP_CONTROL_SERVER_ADDRESS: 8_000,
-  HEALTH_SERVER_ADDRESS: 9_999,
+  HTTPPROXY_LISTENING_ADDRESS: 8888,
+  SHADOWSOCKS_LISTENING_ADDRESS: 8388,
+  HTTP_CONTROL_SERVER_ADDRESS: 8000,
+  HEALTH_SERVER_ADDRESS: 9999,
 };
 
 /** The ports of Gluetun's own servers. A program behind it can have that of a server that is off. */

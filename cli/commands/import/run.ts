@@ -99,8 +99,8 @@ async function secretFilesOf(
 ) {
   const { sources, content, variables } = compose;
   const names = services
-    .filter((one) => !isPostgres(one))
-    .flatMap((one) => grantsOf(one, "secrets"))
+    .filter((service) => !isPostgres(service))
+    .flatMap((service) => grantsOf(service, "secrets"))
     .map(({ source }) => source);
   const field = (name: string, key: string): string => textIn(content, "secrets", name, key);
   const pathOf = (name: string): string => sources.pathOf(field(name, "file"));
@@ -117,10 +117,10 @@ async function secretFilesOf(
 const overridesOf = ({ file }: ComposeFile): readonly string[] =>
   ["yaml", "yml"]
     .map((extension) => file.replace(/(?<=compose)\.ya?ml$/, `.override.${extension}`))
-    .filter((other) => other !== file && isFile(other))
+    .filter((overrideFile) => overrideFile !== file && isFile(overrideFile))
     .map(
-      (other) =>
-        `${path.basename(other)}: it is not read. Import the output of 'docker compose config'`,
+      (overrideFile) =>
+        `${path.basename(overrideFile)}: it is not read. Import the output of 'docker compose config'`,
     );
 
 export async function run(invocation: Import): Promise<number> {
@@ -133,7 +133,7 @@ export async function run(invocation: Import): Promise<number> {
   const file = fileOf(target);
   const sources = new Sources(path.dirname(file));
   const beside = [sources.pathOf(".env")].filter(
-    (one) => options.envFile === undefined && isFile(one),
+    (envFile) => options.envFile === undefined && isFile(envFile),
   );
   await allow(invocation, sources, beside);
   const compose = readComposeFile(file, sources, options.envFile ?? beside[0]);
@@ -141,7 +141,7 @@ export async function run(invocation: Import): Promise<number> {
   const envFiles = started
     .flatMap(([, written]) => envFilesOf(compose, written))
     .map(({ absolute }) => absolute)
-    .filter((one) => !sources.read.includes(one));
+    .filter((absolutePath) => !sources.read.includes(absolutePath));
   await allow(invocation, sources, envFiles);
   const services = started.map(([name, written]) => ({
     ...serviceOf(compose, name, written),

@@ -86,7 +86,7 @@ export class Secrets {
     this.configKeys = new Set(takenKeys);
     this.uses = services.flatMap(usesOf);
     const hasClient = ({ service, value }: Use): boolean =>
-      this.uses.some((other) => other.value === value && other.service.image !== service.image);
+      this.uses.some((otherUse) => otherUse.value === value && otherUse.service.image !== service.image);
     this.checked = new Set(
       this.uses
         .filter(
@@ -103,7 +103,7 @@ export class Secrets {
     const plain = new Set(valuesOf(false));
     this.distinctive = [...new Set(valuesOf(true))]
       .filter((value) => /^(?=.*[^a-z]).{8}/s.test(value) && !plain.has(value))
-      .toSorted((one, other) => other.length - one.length);
+      .toSorted((first, second) => second.length - first.length);
   }
 
   public of(pod: Pod): ReadonlyMap<string, Secret> {

@@ -38,11 +38,11 @@ export function byProfile({ services, variables }: ComposeFile, given: readonly 
     given.length > 0 ? given : (variables.get("COMPOSE_PROFILES") ?? "").split(/\s*,\s*/);
   const starts = ([, written]: readonly [string, Entries]): boolean =>
     profilesOf(written).length === 0 ||
-    ["*", ...profilesOf(written)].some((one) => chosen.includes(one));
+    ["*", ...profilesOf(written)].some((profile) => chosen.includes(profile));
   const all = Object.entries(services);
   const reasonOf = (written: Entries): string =>
     `Compose starts it only with a profile. To import it, add --profile ${profilesOf(written)[0] ?? ""}`;
-  const others = all.filter((one) => !starts(one));
+  const others = all.filter((service) => !starts(service));
   return {
     started: all.filter(starts),
     optional: new Map(others.map(([name, written]) => [name, reasonOf(written)])),
@@ -54,14 +54,14 @@ const documentRoot = /\/(html|htdocs)$|^\/(srv|usr\/share\/caddy)$/;
 /** A web server that only ends TLS for another service. One that serves the files of a volume stays. */
 const isTlsProxy = (service: Service, services: readonly Service[]): boolean => {
   const others = services.filter(
-    (one) => one !== service && !isBackend(one) && omissionOf(one) === undefined,
+    (candidate) => candidate !== service && !isBackend(candidate) && omissionOf(candidate) === undefined,
   );
   return (
     isWebServer(service) &&
     endsTls(service) &&
     !service.mounts.some(({ target }) => documentRoot.test(target)) &&
     others.length > 0 &&
-    !others.some((other) => sharesVolume(other, service))
+    !others.some((otherService) => sharesVolume(otherService, service))
   );
 };
 
@@ -69,8 +69,8 @@ const isTlsProxy = (service: Service, services: readonly Service[]): boolean => 
 function withPortsOfTunnel(service: Service, services: readonly Service[]): Service {
   const isBehind = ({ written }: Service, { name }: Service): boolean =>
     written["network_mode"] === `service:${name}`;
-  const tunnel = services.find((one) => isGluetun(one) && isBehind(service, one));
-  if (tunnel === undefined || services.find((one) => isBehind(one, tunnel)) !== service)
+  const tunnel = services.find((candidate) => isGluetun(candidate) && isBehind(service, candidate));
+  if (tunnel === undefined || services.find((candidate) => isBehind(candidate, tunnel)) !== service)
     return service;
   const own = tunnelPortsOf(tunnel, service);
   const labels = [...tunnel.labels].filter(([, value]) => !own.includes(Number(value)));
@@ -82,7 +82,7 @@ function withPortsOfTunnel(service: Service, services: readonly Service[]): Serv
 }
 
 export function selectServices(services: readonly Service[]) {
-  const proxies = services.filter((one) => isProxy(one) || isTlsProxy(one, services));
+  const proxies = services.filter((service) => isProxy(service) || isTlsProxy(service, services));
   const reasonOf = (service: Service): string | undefined =>
     omissionOf(service) ??
     (proxies.includes(service)

@@ -161,15 +161,15 @@ function configurationsOf(
   const configs = grantsOf({ written }, "configs").map(({ source }) =>
     valueAt(content, "configs", source),
   );
-  const files = configs.map((one) => sources.pathOf(textIn(one, "file")));
+  const files = configs.map((config) => sources.pathOf(textIn(config, "file")));
   return [
     ...[...mounted, ...files].map((file) => sources.configuration(file)),
-    ...configs.map((one) => textIn(one, "content")),
+    ...configs.map((config) => textIn(config, "content")),
   ].filter(Boolean);
 }
 
 export function serviceOf(compose: ComposeFile, name: string, written: Entries): Service {
-  const each = <T>(key: string, example: string, read: (entry: unknown) => T | undefined): T[] =>
+  const readList = <T>(key: string, example: string, read: (entry: unknown) => T | undefined): T[] =>
     asList(written[key]).map((entry, index) => {
       const value = read(entry);
       if (value !== undefined) return value;
@@ -189,26 +189,26 @@ export function serviceOf(compose: ComposeFile, name: string, written: Entries):
     ...networks.flatMap((network) => asList(valueAt(network, "aliases"))),
   ];
   const conditions = Object.entries(asMap(written["depends_on"])).map(
-    ([other, entry]) => [other, textIn(entry, "condition")] as const,
+    ([dependency, entry]) => [dependency, textIn(entry, "condition")] as const,
   );
   const scratch = asList(written["tmpfs"]).map((entry) => ({
     type: "tmpfs",
     target: textOrEmpty(entry).replace(/:.*/, ""),
   }));
   const mounts = [
-    ...each("volumes", "data:/data", mountOf),
+    ...readList("volumes", "data:/data", mountOf),
     ...scratch.flatMap((entry) => mountOf(entry) ?? []),
   ];
   return {
     name,
-    aliases: [...new Set(aliases.map((one) => textOrEmpty(one).toLowerCase()).filter(Boolean))],
+    aliases: [...new Set(aliases.map((alias) => textOrEmpty(alias).toLowerCase()).filter(Boolean))],
     written,
     image: textOrEmpty(written["image"]).trim(),
     env: new Map([...fromFiles, ...textsOf(written["environment"], compose)]),
     labels: new Map(textsOf(written["labels"], compose)),
     ports: [
-      ...each("ports", "8080:80", (entry) => portOf(entry, true)),
-      ...each("expose", "80", (entry) => portOf(entry, false)),
+      ...readList("ports", "8080:80", (entry) => portOf(entry, true)),
+      ...readList("expose", "80", (entry) => portOf(entry, false)),
     ],
     mounts,
     command: wordsOf(written["command"]),

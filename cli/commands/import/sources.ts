@@ -113,7 +113,7 @@ export class Sources {
         if (names.length > maximumConfigurationFiles) return undefined;
         const status = statSync(path.join(directory, name));
         if (status.isDirectory()) {
-          names.push(...readdirSync(path.join(directory, name)).map((one) => `${name}/${one}`));
+          names.push(...readdirSync(path.join(directory, name)).map((child) => `${name}/${child}`));
         } else if (status.size > maximumConfigurationBytes || !/^[\w./-]+$/.test(name)) {
           return undefined;
         } else if (!/(^|\/)\.git\w+$/.test(name)) files.push(name);

@@ -48,9 +48,9 @@ export function storageOf(draft: AppDraft): StorageKeys {
   /** The outermost directory of another container that contains a mount. */
   const outerOf = (service: Service, mount: Mount): Mount | undefined =>
     programs
-      .flatMap((other) => (other === service ? [] : other.mounts))
+      .flatMap((program) => (program === service ? [] : program.mounts))
       .filter((outer) => isBelow(mount, outer))
-      .toSorted((one, other) => one.source.length - other.source.length)[0];
+      .toSorted((first, second) => first.source.length - second.source.length)[0];
 
   const mountsOf = (service: Service): Record<string, string> => {
     const own: Record<string, string> = {};
@@ -80,20 +80,20 @@ export function storageOf(draft: AppDraft): StorageKeys {
 
     // Docker creates a volume for each that the image declares.
     const declared = (draft.images.get(service.image)?.volumes ?? [])
-      .filter((target) => !service.mounts.some((one) => `${target}/`.startsWith(`${one.target}/`)))
+      .filter((target) => !service.mounts.some((ownMount) => `${target}/`.startsWith(`${ownMount.target}/`)))
       .filter((target) => !/^\/(tmp|run|var\/(run|log|cache|tmp))(\/|$)/.test(target))
       .map((target) => ({ type: "volume", source: "", target, isReadOnly: false }));
-    for (const one of [...service.mounts, ...declared]) {
-      if (outerOf(service, one) !== undefined) continue;
-      const { type, source, target } = one;
+    for (const candidate of [...service.mounts, ...declared]) {
+      if (outerOf(service, candidate) !== undefined) continue;
+      const { type, source, target } = candidate;
       const isWritten = programs.some(({ mounts }) =>
-        mounts.some((other) => other.source === source && !other.isReadOnly),
+        mounts.some((otherMount) => otherMount.source === source && !otherMount.isReadOnly),
       );
       const exists = type === "bind" && existsSync(local(source));
       const settings =
-        exists && isConfiguration(one) ? (compose.sources.fewFilesIn(local(source)) ?? []) : [];
-      if (isOfHost(one)) {
-        draft.note(service, "volumes", `${source}: ${hostReason(one)}`);
+        exists && isConfiguration(candidate) ? (compose.sources.fewFilesIn(local(source)) ?? []) : [];
+      if (isOfHost(candidate)) {
+        draft.note(service, "volumes", `${source}: ${hostReason(candidate)}`);
       } else if (type === "tmpfs") {
         mount("", target, (at) => storage.scratch.push(at));
       } else if (exists ? isFile(local(source)) : type === "bind" && hasFileName(target)) {
@@ -162,7 +162,7 @@ export function storageOf(draft: AppDraft): StorageKeys {
   const pathBelow = (service: Service, mount: Mount): string | undefined => {
     const outer = outerOf(service, mount);
     if (outer === undefined) return undefined;
-    const holder = programs.find((one) => one.mounts.includes(outer)) ?? service;
+    const holder = programs.find((program) => program.mounts.includes(outer)) ?? service;
     const at = pathBelow(holder, outer) ?? mounts.get(holder)?.[outer.target];
     return at && at + mount.source.slice(outer.source.length);
   };

@@ -99,10 +99,10 @@ export function translate(
     };
   };
   // A shared password belongs to the first application that has it, which should be the server.
-  const isCalled = (pod: Pod): number => Number(membersOf(pod).some((one) => hasCaller(pods, one)));
-  const apps = pods.toSorted((one, other) => isCalled(other) - isCalled(one)).map(appOf);
+  const isCalled = (pod: Pod): number => Number(membersOf(pod).some((member) => hasCaller(pods, member)));
+  const apps = pods.toSorted((first, second) => isCalled(second) - isCalled(first)).map(appOf);
   return {
-    apps: apps.toSorted((one, other) => pods.indexOf(one.pod) - pods.indexOf(other.pod)),
+    apps: apps.toSorted((first, second) => pods.indexOf(first.pod) - pods.indexOf(second.pod)),
     notes: [
       ...leftOverOfFile(compose),
       ...[...omitted].map(([name, reason]) => `${name}: ${reason}`),

@@ -40,7 +40,7 @@ export const webPortsOf = ({ ports }: Service): readonly Port[] =>
     ({ port, to }) =>
       to === undefined &&
       mayBeHttp(port) &&
-      !ports.some((one) => one.port === port && one.protocol === "udp"),
+      !ports.some((mapping) => mapping.port === port && mapping.protocol === "udp"),
   );
 
 export const isOnHost = (service: Service): boolean =>
@@ -89,7 +89,7 @@ export function httpPortOf(
         .filter(mayBeHttp)
         .map((port): Port => ({ port, protocol: "tcp" })),
     ].find((ports) => ports.length > 0) ?? [];
-  const among = (ports: readonly number[]) => candidates.find((one) => ports.includes(one.port));
+  const among = (ports: readonly number[]) => candidates.find((candidate) => ports.includes(candidate.port));
   const usual = candidates.filter(({ port, onHost = port }) =>
     [port, onHost].some(isUsualHttpPort),
   );
@@ -101,7 +101,7 @@ export function httpPortOf(
     return { port, isGuess: true, question };
   }
   if (stated !== undefined) return { port, isGuess: false };
-  const choices = [...new Set(usual.map((one) => one.port))];
+  const choices = [...new Set(usual.map((candidate) => candidate.port))];
   if (choices.length > 1) {
     const question = `write the port that serves its pages: ${choices.join(" or ")}. If it is not ${port}, list ${port} in its place in 'ports'`;
     return { port, isGuess: true, question };

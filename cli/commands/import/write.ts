@@ -65,7 +65,7 @@ export class TargetStack {
     const names = translation.apps.map(({ pod }) => pod.name);
     const taken = asList(file.sections["apps"])
       .map((entry) => textOrEmpty(valueAt(entry, "name") ?? valueAt(entry, "use")))
-      .filter((one) => names.includes(one));
+      .filter((entryName) => names.includes(entryName));
     if (taken.length > 0) {
       const fix =
         "remove that entry, or give the service or the project another name in the compose file";

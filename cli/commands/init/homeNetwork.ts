@@ -34,8 +34,8 @@ async function commonBridges(account: Proxmox, hosts: readonly string[]) {
   const [interfaces = []] = all;
   const bridges = interfaces
     .filter(isBridge)
-    .filter(({ iface }) => all.every((own) => own.some((one) => one.iface === iface)))
-    .toSorted((one, other) => one.iface.localeCompare(other.iface));
+    .filter(({ iface }) => all.every((own) => own.some((bridge) => bridge.iface === iface)))
+    .toSorted((left, right) => left.iface.localeCompare(right.iface));
   const [first] = bridges;
   if (first !== undefined) {
     return { interfaces, bridges, usual: bridges.find(({ gateway }) => gateway) ?? first };
@@ -97,9 +97,9 @@ export async function askHomeNetwork(
   );
 
   const resolvers = (await interview.untilFixed(() => account.resolvers(hosts[0] ?? "")))
-    .filter((one) => ipv4.safeParse(one).success)
+    .filter((resolver) => ipv4.safeParse(resolver).success)
     .filter(
-      (one) => contains(lanCidr, one) || !hostOnlyNetworks.some((cidr) => contains(cidr, one)),
+      (resolver) => contains(lanCidr, resolver) || !hostOnlyNetworks.some((cidr) => contains(cidr, resolver)),
     );
   const nameservers = await interview.text(
     "nameservers",
@@ -146,8 +146,8 @@ async function knownAddresses(
   for (let start = 0; start < guests.length; start += requestsAtOnce) {
     const some = guests.slice(start, start + requestsAtOnce);
     // A guest may be deleted or migrated meanwhile.
-    const found = await Promise.allSettled(some.map((one) => account.guestAddresses(one)));
-    addresses.push(...found.flatMap((one) => (one.status === "fulfilled" ? one.value : [])));
+    const found = await Promise.allSettled(some.map((host) => account.guestAddresses(host)));
+    addresses.push(...found.flatMap((result) => (result.status === "fulfilled" ? result.value : [])));
   }
   return addresses;
 }

@@ -23,7 +23,7 @@ async function commonDatastores(account: Proxmox, hosts: readonly string[]) {
     .filter(({ storage }) =>
       all.every((own) => own.some((one) => one.storage === storage && one.active)),
     )
-    .toSorted((one, other) => Number(other.shared) - Number(one.shared) || other.avail - one.avail);
+    .toSorted((first, second) => Number(second.shared) - Number(first.shared) || second.avail - first.avail);
   const [disks, images] = [common.filter(allows("images")), common.filter(allows("import"))];
   if (disks.length > 0 && images.length > 0) return { disks, images };
   const content = disks.length === 0 ? "images" : "import";
@@ -86,7 +86,7 @@ export async function askHomeSite(
   const online = (await interview.untilFixed(() => account.hosts()))
     .filter((host) => host.online)
     .map(({ name }) => ({ value: name }))
-    .toSorted((one, other) => one.value.localeCompare(other.value));
+    .toSorted((first, second) => first.value.localeCompare(second.value));
   const hosts = await interview.choices("hosts", online, vms.length);
   const storage = await askStorage(interview, account, hosts);
   const network = await askHomeNetwork(interview, account, hosts);

@@ -23,13 +23,13 @@ const domainOf = (sections: Sections): string => ownDomainOf(sections) ?? "examp
 
 /** The entry of an application with an address in the LAN; undefined if no node at home runs applications. */
 export function lanApp(use: ReadyMadeName, sections: Sections): object | undefined {
-  const [first, other] = lanNodesOf(sections, {});
+  const [first, second] = lanNodesOf(sections, {});
   const { port } = readyMadeEntries[use].settings(factsOf({ use }, {}));
   const ports = lanPortsFor(Number(port));
   const isAway =
     readyMadeEntries[use].database === "postgres" && topologyOf(sections).core === "vps";
   const places = {
-    ...(other && { node: first?.name }),
+    ...(second && { node: first?.name }),
     ...(isAway && { database: { site: "home" } }),
   };
   return first && { use, access: "home", ports, ...places };

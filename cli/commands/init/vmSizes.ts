@@ -48,7 +48,7 @@ export function fittedSizes(
       .filter(
         ({ host, memoryMiB }) => memoryMiB > minimumMiB && lackingMiB(vms, resources, host) > 0,
       )
-      .toSorted((one, other) => other.memoryMiB - one.memoryMiB);
+      .toSorted((first, second) => second.memoryMiB - first.memoryMiB);
     if (largest === undefined) return vms;
     largest.memoryMiB -= gib;
   }

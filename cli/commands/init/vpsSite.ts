@@ -90,7 +90,7 @@ async function askServers(
   const location = await interview.choice("location", places, { offered: places[0]?.value });
   const fitting = offers
     .filter((offer) => offer.location === location && document.acceptsServers(offer.type, location))
-    .toSorted((one, other) => one.monthly - other.monthly);
+    .toSorted((first, second) => first.monthly - second.monthly);
   const memoryOf = (type = ""): number => sizes[type]?.memoryGiB ?? 0;
   const offered =
     fitting.find(({ type }) => memoryOf(type) >= memoryOf(nodes[0]?.serverType)) ?? fitting.at(-1);
@@ -113,8 +113,8 @@ async function askServers(
 
 function adminCidrsIn(answer: string): readonly string[] {
   const entries = listIn(answer);
-  const adminCidrs = (entries.length === 0 ? [answer] : entries).map((one) =>
-    parseAnswer(hostOrNetwork, one, "an IP address or a network"),
+  const adminCidrs = (entries.length === 0 ? [answer] : entries).map((entry) =>
+    parseAnswer(hostOrNetwork, entry, "an IP address or a network"),
   );
   const settings = { network: { adminCidrs: [...new Set(adminCidrs)] } };
   refuseProblems([...hostBits(settings), ...adminNetworks(settings)]);

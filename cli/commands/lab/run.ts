@@ -25,7 +25,7 @@ export function run(invocation: Invocation<Options>): Promise<number> {
   requireLinux();
   const file = labFile(directory, options);
   const words = [options.verbose ? "--verbose" : undefined, file].filter(
-    (one) => one !== undefined,
+    (word) => word !== undefined,
   );
   return startLabProgram(invocation, "lab/makeLab.ts", ...words);
 }

@@ -52,7 +52,7 @@ function newEntry(nodes: readonly Written[], cluster: string, options: Options):
   // Beside two VPS, the first home node is the third member of Vault.
   const isMember = isControlPlane || (atHome.length === 0 && nodes.length === 2);
   return {
-    name: options.name ?? names.find((one) => !nodes.some(({ name }) => name === one)) ?? "",
+    name: options.name ?? names.find((candidate) => !nodes.some(({ name }) => name === candidate)) ?? "",
     site: "home",
     role: isControlPlane ? "controlplane" : "worker",
     ...(isControlPlane && { workloads: true }),
@@ -70,14 +70,14 @@ function entryIndex(nodes: readonly Written[], address: string, { name, role }: 
   const index = nodes.findIndex((node) =>
     name === undefined ? node.address === address : node.name === name,
   );
-  const [entry, other] = [
+  const [entry, otherNode] = [
     nodes[index],
     nodes.find((node, at) => at !== index && node.address === address),
   ];
-  if (other !== undefined)
+  if (otherNode !== undefined)
     throw new UsageError(
-      `${address}: is the address of the node ${other.name ?? ""}`,
-      `give the machine another address, or add --name ${other.name ?? ""}`,
+      `${address}: is the address of the node ${otherNode.name ?? ""}`,
+      `give the machine another address, or add --name ${otherNode.name ?? ""}`,
     );
   if (entry !== undefined && (entry.site !== "home" || entry.vmId !== undefined))
     throw new UsageError(
@@ -94,17 +94,17 @@ function entryIndex(nodes: readonly Written[], address: string, { name, role }: 
 
 /** The shares as they are written. */
 function sharesIn(sections: Readonly<Record<string, unknown>>): readonly AnyShare[] {
-  const named = Object.entries(sections["shares"] ?? {}).map(([name, one]) => ({
-    ...(one as AnyShare),
+  const named = Object.entries(sections["shares"] ?? {}).map(([name, share]) => ({
+    ...(share as AnyShare),
     name,
   }));
   const all: readonly AnyShare[] = [
     ...(isRecord(sections["sharedStorage"]) ? [sections["sharedStorage"]] : []),
     ...named,
   ];
-  return all.map((one) => ({
-    ...one,
-    filesystem: textOrEmpty(one.filesystem).toLowerCase() || undefined,
+  return all.map((share) => ({
+    ...share,
+    filesystem: textOrEmpty(share.filesystem).toLowerCase() || undefined,
   }));
 }
 
@@ -180,7 +180,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
     return exitCodes.success;
   }
   const nodes = (Array.isArray(sections["nodes"]) ? sections["nodes"] : []).map(
-    (one) => (one ?? {}) as Written,
+    (entry) => (entry ?? {}) as Written,
   );
   const interview = new Interview({
     dialog: await terminal.dialog(),
@@ -192,7 +192,7 @@ export async function run(invocation: Invocation<Options>): Promise<number> {
   // The cluster's credentials go only to a machine of the stack file.
   const read: typeof invocation.readHardware = async (address) => {
     const answer = await invocation.readHardware(address);
-    const isOwn = nodes.some((one) => one.address === address && one.machine);
+    const isOwn = nodes.some((node) => node.address === address && node.machine);
     return "hasConfig" in answer && isOwn
       ? invocation.readHardware(address, await credentials())
       : answer;

@@ -36,17 +36,17 @@ async function askShare(
   prompts: Prompts | undefined,
 ): Promise<AnyShare> {
   const missing = shares.filter(
-    (one) => one.node === node.name && one.filesystem && !fileSystemOf(hardware, one.filesystem),
+    (share) => share.node === node.name && share.filesystem && !fileSystemOf(hardware, share.filesystem),
   );
   const names = missing.map(shareName);
   const replaces = names.length > 0 ? `; ${names.join(" or ")} replaces its missing disk` : "";
-  const isFirst = missing.length === 0 && shares.every((one) => one.name !== undefined);
+  const isFirst = missing.length === 0 && shares.every((share) => share.name !== undefined);
   const name =
     given ??
     (isFirst
       ? "sharedStorage"
       : await prompts?.text(`Name of the share, such as films${replaces}`, names[0]));
-  const old = shares.find((one) => shareName(one) === name);
+  const old = shares.find((share) => shareName(share) === name);
   if (old && (missing.includes(old) || (old.node === node.name && !old.filesystem))) return old;
   if (old)
     throw new UsageError(
@@ -64,8 +64,8 @@ async function askShare(
 function askFilesystem(target: Target, prompts: Prompts | undefined): Promise<string> | undefined {
   const choices = target.hardware.disks.flatMap((disk) =>
     disk.contents
-      .filter((one) => joinRefusal(target, one) === undefined)
-      .map((one) => ({ value: one.uuid ?? "", label: titleOf(disk), hint: contentsText([one]) })),
+      .filter((content) => joinRefusal(target, content) === undefined)
+      .map((content) => ({ value: content.uuid ?? "", label: titleOf(disk), hint: contentsText([content]) })),
   );
   if (choices.length === 0) return undefined;
   return prompts?.one(

@@ -32,7 +32,7 @@ export function useOf(running: RunningNode, disk: Disk): string | undefined {
   const { node, hardware, shares } = running;
   const share = shareOn(disk, shares);
   const { dataDisk } = node.machine;
-  const { mountPoint } = disk.contents.find((one) => one.mountPoint) ?? {};
+  const { mountPoint } = disk.contents.find((content) => content.mountPoint) ?? {};
   if (disksMatching(hardware, node.machine.disk).includes(disk)) return "is the disk of Talos";
   if (dataDisk && !hasDeadDataDisk(running) && disksMatching(hardware, dataDisk).includes(disk))
     return "has the id of machine.dataDisk";
@@ -73,11 +73,11 @@ export function diskLines(running: RunningNode): readonly string[] {
     const role = hasDeadDataDisk(running)
       ? identity && `--data-disk ${JSON.stringify(diskSelector(identity)[1])} `
       : "";
-    const contents = disk.contents.flatMap((one) => {
-      const refusal = joinRefusal(running, one);
-      const has = `has ${contentsText([one])}`;
+    const contents = disk.contents.flatMap((content) => {
+      const refusal = joinRefusal(running, content);
+      const has = `has ${contentsText([content])}`;
       if (refusal === undefined)
-        return [has, `  to keep its files: --filesystem ${one.uuid ?? ""}`];
+        return [has, `  to keep its files: --filesystem ${content.uuid ?? ""}`];
       return use ? [] : [has, `  cannot join: ${refusal}`, `  to keep its files: ${copyFiles}`];
     });
     const lines = [

@@ -26,7 +26,7 @@ export function diskWithCode(
   running: RunningNode,
   code: string,
 ): Disk {
-  const disk = running.hardware.disks.find((one) => momentCode(one) === code.toLowerCase());
+  const disk = running.hardware.disks.find((candidate) => momentCode(candidate) === code.toLowerCase());
   const cause = disk
     ? useOf(running, disk)
     : "is the code of no disk. A code ends when its disk is unplugged or changed, and at a reboot";
@@ -81,7 +81,7 @@ export async function formatDisk(
       return new NotYet("the order has not ended");
     const hardware = await context.readHardware(node.address, credentials);
     if ("cause" in hardware) return new NotYet(hardware.cause);
-    const [made] = hardware.disks.flatMap((one) => partitionOf(one, label) ?? []);
+    const [made] = hardware.disks.flatMap((candidate) => partitionOf(candidate, label) ?? []);
     return made?.uuid && !made.mountPoint ? made.uuid : new NotYet("Talos has not finished it");
   };
   const fix = `look for errors of the disk: talosctl -n ${node.address} dmesg. Then restart the machine, and run: ${readAgain(context, target)}`;

@@ -32,27 +32,27 @@ export function outdatedReport(results: readonly PinResult[]): string {
   const hasNewer = steps.some(({ newer }) => newer !== undefined);
   const command = hasNewer ? "hybrid app update" : "hybrid app update <app>";
   const withReason = (some: readonly PinResult[]) =>
-    some.flatMap((one) => (one.reason === undefined ? [] : [[nameOf(one), one.reason]]));
+    some.flatMap((result) => (result.reason === undefined ? [] : [[nameOf(result), result.reason]]));
   return [
     ...titledTable(
       "Newer versions",
       outdated
         .filter(({ newer }) => newer !== undefined)
-        .map((one) => [nameOf(one), wayText(one, [one.newer ?? ""], true), keyOf(one)]),
+        .map((result) => [nameOf(result), wayText(result, [result.newer ?? ""], true), keyOf(result)]),
     ),
     ...titledTable(
       "New major versions: read their release notes first",
       outdated
-        .filter((one) => one.majors?.length)
-        .map((one) => [
-          nameOf(one),
-          wayText(one, one.majors ?? [], one.newer === undefined && !hasMoved(one)),
-          keyOf(one),
+        .filter((result) => result.majors?.length)
+        .map((result) => [
+          nameOf(result),
+          wayText(result, result.majors ?? [], result.newer === undefined && !hasMoved(result)),
+          keyOf(result),
         ]),
     ),
     ...titledTable(
       "New digests, which can be major versions: read their release notes first",
-      outdated.filter(hasMoved).map((one) => [nameOf(one), tagOf(one.image), keyOf(one)]),
+      outdated.filter(hasMoved).map((result) => [nameOf(result), tagOf(result.image), keyOf(result)]),
     ),
     ...titledTable("Limits of the update", withReason(outdated)),
     ...titledTable("Not compared", withReason(inState("unordered"))),

@@ -12,7 +12,7 @@ export async function run(invocation: Invocation<{ readonly json: boolean }>): P
     const results = (await findVersions(invocation, args)).map(({ result }) => result);
     if (options.json) terminal.json(results);
     else terminal.print(outdatedReport(results));
-    const isComplete = results.every((one) => one.state !== "unknown");
+    const isComplete = results.every((result) => result.state !== "unknown");
     return isComplete ? exitCodes.success : exitCodes.incomplete;
   } catch (error) {
     if (!(error instanceof OfflineError)) throw error;

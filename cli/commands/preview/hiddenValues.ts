@@ -21,18 +21,18 @@ export function valueHider(
   const [hidden, others] = [new Set<string>(), new Set<string>()];
   const collect = (value: unknown, to: Set<string>): void => {
     if (Array.isArray(value) || isRecord(value)) {
-      for (const [key, one] of Object.entries(value))
-        collect(one, hiddenKey.test(key) ? hidden : to);
+      for (const [key, child] of Object.entries(value))
+        collect(child, hiddenKey.test(key) ? hidden : to);
     } else if (typeof value === "string" || typeof value === "number") {
       for (const line of String(value).split("\n")) to.add(line.trim());
     }
   };
   collect(sections, others);
   // The name of an application stays, although a variable repeats it.
-  const values = [...hidden].filter((one) => !others.has(one));
-  const quoted = [...values, ...values.flatMap(piecesOf).filter((one) => !others.has(one))];
+  const values = [...hidden].filter((value) => !others.has(value));
+  const quoted = [...values, ...values.flatMap(piecesOf).filter((piece) => !others.has(piece))];
   return (message, isForeign = false) => {
-    const anywhere = values.filter((one) => (isForeign ? one.length > 3 : !isAmbiguous(one)));
+    const anywhere = values.filter((value) => (isForeign ? value.length > 3 : !isAmbiguous(value)));
     const hidesQuoted =
       isForeign || hasEncrypted || /^\S*[.:](env|files|helmValues)\b/.test(message);
     const hideFound = (finding: string): string =>

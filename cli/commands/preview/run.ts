@@ -48,9 +48,9 @@ function beginSummary({
   options: { summary, diff, json },
 }: Invocation<Options>): void {
   if (summary === undefined) return;
-  const other = diff ? "--diff" : json ? "--json" : args.find((one) => outputOptions.includes(one));
-  if (other)
-    throw new UsageError(`--summary: expected no other output, got ${other}`, "remove one of them");
+  const outputOption = diff ? "--diff" : json ? "--json" : args.find((argument) => outputOptions.includes(argument));
+  if (outputOption)
+    throw new UsageError(`--summary: expected no other output, got ${outputOption}`, "remove one of them");
   try {
     writeFileSync(summary, unfinishedSummary(stack));
   } catch (error) {

@@ -82,7 +82,7 @@ export function summaryOf({
     ...events.findings.filter(isCostReport).map(detailsOf),
   ];
   const hasFailed = events.errors.length > 0 || (!isAccepted && !guarded && !isRejected(events));
-  const warnings = events.warnings.map((one) => hide(one, !ownWarning.test(one)));
+  const warnings = events.warnings.map((warning) => hide(warning, !ownWarning.test(warning)));
   const plain = { ...events, findings: [], errors: [], warnings };
   const text = [
     heading(stack, isAccepted ? "accepted" : "refused"),

@@ -74,9 +74,9 @@ async function tokenRefusals(context: NodeContext, node: DeployedNode): Promise<
     ];
   }
   // A token whose permissions stay unknown must not block a repair.
-  const permissionsOf = (one: string) =>
+  const permissionsOf = (apiToken: string) =>
     context.hetzner
-      .withToken(one)
+      .withToken(apiToken)
       .permissions()
       .catch(() => undefined);
   if ((await permissionsOf(token)) === "read") return refusal("read-only");

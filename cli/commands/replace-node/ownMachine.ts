@@ -51,7 +51,7 @@ export async function planMachine(
     answer,
   );
   return {
-    refusals: refusals.map((one) => refusalText(node, one)),
+    refusals: refusals.map((refusal) => refusalText(node, refusal)),
     keepsVolumes:
       refusals.length > 0 ||
       (keepsVolumes && volumesDisk(old) === volumesDisk(machineKeysOf(node.machine))),

@@ -40,8 +40,8 @@ export const volumesOn = async (
   localVolumes(
     nodeName,
     (await cluster.list("/api/v1/persistentvolumes")).filter(
-      (one) =>
-        !(machine?.keepsVolumes && textAt(one, "spec", "storageClassName") === machineStorageClass),
+      (volume) =>
+        !(machine?.keepsVolumes && textAt(volume, "spec", "storageClassName") === machineStorageClass),
     ),
     await cluster.list("/api/v1/pods"),
     topologyOf(settings).quorum.length > 1,
@@ -49,7 +49,7 @@ export const volumesOn = async (
 
 /** The address of the new server or VM. */
 export function addressAfter({ settings }: NodeContext, { name, address }: DeployedNode): string {
-  const entry = settings.nodes.find((one) => one.name === name);
+  const entry = settings.nodes.find((candidate) => candidate.name === name);
   return entry?.site === "home" ? entry.address : address;
 }
 
@@ -141,7 +141,7 @@ export function refusals(
       options.deleteData
         ? []
         : [
-            ...volumes.filter((one) => !isRecoverable(one)).map(describeVolume),
+            ...volumes.filter((volume) => !isRecoverable(volume)).map(describeVolume),
             ...lostShares(plan.machine),
           ],
       `repair the other replicas, or back up the data and run: ${command} --delete-data`,

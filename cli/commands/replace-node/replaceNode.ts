@@ -57,9 +57,9 @@ async function preview(context: NodeContext, node: DeployedNode, replaces: boole
 }
 
 function nodeNamed({ stack, nodes }: NodeContext, nodeName: string): DeployedNode {
-  const node = nodes.find((one) => one.name === nodeName);
+  const node = nodes.find((candidate) => candidate.name === nodeName);
   if (node !== undefined) return node;
-  const names = nodes.map((one) => one.name);
+  const names = nodes.map((candidate) => candidate.name);
   const similar = nearest(nodeName, names);
   throw new Error(
     `node: not a deployed node of the stack ${stack}, got '${nodeName}'.` +
@@ -139,8 +139,8 @@ export async function replaceNode(
     await withoutOldEntries(context, entries, plan?.node, () =>
       deployNodes(context, up, replacing(node)),
     );
-    const controlPlanes = context.controlPlanes.map((one) =>
-      one.name === node.name ? { ...one, address: addressAfter(context, node) } : one,
+    const controlPlanes = context.controlPlanes.map((controlPlane) =>
+      controlPlane.name === node.name ? { ...controlPlane, address: addressAfter(context, node) } : controlPlane,
     );
     await awaitNewNode(extended(context, { controlPlanes }), node.name);
   } catch (error) {

@@ -38,8 +38,8 @@ export function schematicRefusals(context: NodeContext, node: DeployedNode): rea
   const { stack, settings, nodes, resources } = context;
   const wanted = schematicIdOf(nodeInstaller(settings, node));
   const old = nodes
-    .filter((other) => other.name !== node.name && imageKind(other) === imageKind(node))
-    .map((other) => resources.find(({ urn }) => urn === configurationUrn(context, other.name)))
+    .filter((otherNode) => otherNode.name !== node.name && imageKind(otherNode) === imageKind(node))
+    .map((otherNode) => resources.find(({ urn }) => urn === configurationUrn(context, otherNode.name)))
     .map((configuration) =>
       schematicIdOf(configuredInstaller(configuration?.inputs?.["configPatches"])),
     )

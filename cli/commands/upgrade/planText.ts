@@ -54,8 +54,8 @@ function entryRows(settings: Settings, reboots: readonly UpgradeStep[]): readonl
   if (nodes.length === 1) return [["all traffic from clients", onlyIngress]];
   if (address !== undefined)
     return [[`address ${address}`, "up to 20 s each time another node takes it over"]];
-  const each = `address of each ${site === "vps" ? "VPS" : "node"}`;
-  return [[each, "while it reboots: clients must try another one"]];
+  const eachAddress = `address of each ${site === "vps" ? "VPS" : "node"}`;
+  return [[eachAddress, "while it reboots: clients must try another one"]];
 }
 
 function downtimesOf(

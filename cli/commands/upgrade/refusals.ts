@@ -44,10 +44,10 @@ export const pairRefusals = (
   running.flatMap(({ versions }) => {
     const talos = target.talosVersion ?? versions.talos[0];
     if (talos === undefined) return [];
-    const supported = supportedVersions.find((one) => one.talos === minorOf(talos))?.kubernetes;
+    const supported = supportedVersions.find((candidate) => candidate.talos === minorOf(talos))?.kubernetes;
     const fix =
       supported === undefined
-        ? `set hybrid:cluster.talosVersion to a release of ${supportedVersions.map((one) => one.talos).join(", ")}`
+        ? `set hybrid:cluster.talosVersion to a release of ${supportedVersions.map((candidate) => candidate.talos).join(", ")}`
         : `use Kubernetes ${supported.join(", ")} with it`;
     return [...versions.apiServer, ...versions.kubelet, target.kubernetesVersion ?? []]
       .flat()
@@ -80,7 +80,7 @@ export const installerRefusals = (
   steps: readonly UpgradeStep[],
 ): readonly string[] =>
   steps.flatMap(({ part, node: name, to }) => {
-    const node = settings.nodes.find((one) => one.name === name);
+    const node = settings.nodes.find((candidate) => candidate.name === name);
     if (part !== "talos" || node === undefined) return [];
     const installer = nodeInstaller(settings, node, to);
     // Only the tags of an Image Factory are known to be versions.

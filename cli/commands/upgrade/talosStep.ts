@@ -29,7 +29,7 @@ async function bootedSchematic(context: NodeContext, node: DeployedNode): Promis
   const extensions = (output.match(/^\{$[^]*?^\}$/gm) ?? []).map(
     (text) => JSON.parse(text) as Json,
   );
-  const found = extensions.find((one) => textAt(one, "spec", "metadata", "name") === "schematic");
+  const found = extensions.find((extension) => textAt(extension, "spec", "metadata", "name") === "schematic");
   return textAt(found, "spec", "metadata", "version");
 }
 

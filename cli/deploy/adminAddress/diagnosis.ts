@@ -6,7 +6,7 @@ import type { Settings } from "../../../config/sections/settings";
 import { lookupVariable, publicAddress } from "./publicAddress";
 
 export const talosPort = 50_000;
-export const kubernetesPort = 6_443;
+export const kubernetesPort = 6443;
 
 const isPublic = (host: string): boolean =>
   ipaddr.IPv4.isValidFourPartDecimal(host) && ipaddr.parse(host).range() === "unicast";

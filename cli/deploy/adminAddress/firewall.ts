@@ -77,12 +77,12 @@ export function withAdminChange(
       : { ...properties, rules: changed(rules, "sourceIps", change) };
   };
   const { resources } = state.deployment;
-  const { inputs, outputs, parent } = resources.find((one) => one.urn === urn) ?? {};
+  const { inputs, outputs, parent } = resources.find((resource) => resource.urn === urn) ?? {};
   const changes = new Map<string, Partial<StateResource>>([
     [urn, { inputs: withRules(inputs), outputs: withRules(outputs) }],
   ]);
   // The component has the list as an input, for the policy pack.
-  const cluster = resources.find((one) => one.urn === parent);
+  const cluster = resources.find((resource) => resource.urn === parent);
   if (cluster?.inputs?.["adminCidrs"] !== undefined) {
     const adminCidrs = withChange(toStrings(cluster.inputs["adminCidrs"]), change);
     changes.set(cluster.urn, { inputs: { ...cluster.inputs, adminCidrs } });

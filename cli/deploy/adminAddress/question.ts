@@ -15,12 +15,12 @@ export async function askForChoice(
   adminCidrs: readonly string[],
   cidr: string,
 ): Promise<AddressChoice | undefined> {
-  const single = adminCidrs.filter((one) => one.endsWith("/32") && !one.includes(":"));
+  const single = adminCidrs.filter((adminCidr) => adminCidr.endsWith("/32") && !adminCidr.includes(":"));
   const where = "in the stack file and in the firewall";
   if (single.length > 1) {
     const numbers = single.map((_, index) => `${index + 1}`);
     const question = [
-      ...single.map((one, index) => `  ${index + 1}  ${one}`),
+      ...single.map((adminCidr, index) => `  ${index + 1}  ${adminCidr}`),
       `Which address does ${cidr} replace ${where}? [${numbers.join("/")}/add/no]`,
     ].join("\n");
     const answer = (await terminal.ask(question)).toLowerCase();

@@ -95,7 +95,7 @@ export async function recoverAccess(
   if (firewall === undefined || admits(firewall, address)) return false;
 
   const { adminCidrs, kubernetesCidrs } = settings.network;
-  const cidr = adminCidrs.find((one) => contains(one, address)) ?? `${address}/32`;
+  const cidr = adminCidrs.find((adminCidr) => contains(adminCidr, address)) ?? `${address}/32`;
   let choice: AddressChoice | undefined = {};
   if (isAdmitted(adminCidrs, address)) {
     await context.terminal.requireConsent(

@@ -33,7 +33,7 @@ export function claimsOf({
   releases = [],
 }: Plan): readonly PlannedClaim[] {
   return [
-    ...[...prerequisites, ...objects].flatMap((one) => claimsIn(one.kind, one, one.metadata.name)),
+    ...[...prerequisites, ...objects].flatMap((object) => claimsIn(object.kind, object, object.metadata.name)),
     ...releases.flatMap(({ values }) => claimsIn("Release", { values })),
   ];
 }
@@ -42,7 +42,7 @@ export function claimsOf({
 export function hasClaim(plan: Plan, name: string): boolean {
   const ofCharts = (plan.releases ?? []).flatMap(({ chart }) => chart.workloads);
   return (
-    ofCharts.some((one) => one.name === name && one.claim !== undefined) ||
+    ofCharts.some((workload) => workload.name === name && workload.claim !== undefined) ||
     claimsOf(plan).some(({ owner }) => name.split(" ").some((word) => word === owner))
   );
 }

@@ -63,10 +63,10 @@ function ofApp(
   const stated = before?.inputs["app"];
   const name = typeof stated === "string" ? stated : resourceName.replace(/^.*?-app-/, "");
   const isRemoved = action === "delete";
-  const matters = (one: PlannedResource): boolean =>
-    one.urn.includes(featureType(""))
-      ? !isRemoved || !one.urn.includes(featureType("login"))
-      : !isHarmless(one) && !isNamespace(one);
+  const matters = (resource: PlannedResource): boolean =>
+    resource.urn.includes(featureType(""))
+      ? !isRemoved || !resource.urn.includes(featureType("login"))
+      : !isHarmless(resource) && !isNamespace(resource);
   // Such pods keep running, without network policy and login.
   const leavesPods = isRemoved && before?.inputs["literals"] !== undefined;
   const hasLoss = leavesPods || deletions.some(matters);
@@ -144,9 +144,9 @@ export function entryChanges(
   const candidates = losses.filter(keepsData);
   const deletionsOf = (component: string): readonly PlannedResource[] =>
     candidates.filter(({ urn, before }) => (users.get(urn) ?? before?.parent) === component);
-  const changes = plan.resources.flatMap((one) => {
-    if (one.type === resourceType.app) return ofApp(plan, one, deletionsOf(one.urn));
-    return one.type.startsWith(featureType("")) ? ofFeature(plan, one, deletionsOf(one.urn)) : [];
+  const changes = plan.resources.flatMap((resource) => {
+    if (resource.type === resourceType.app) return ofApp(plan, resource, deletionsOf(resource.urn));
+    return resource.type.startsWith(featureType("")) ? ofFeature(plan, resource, deletionsOf(resource.urn)) : [];
   });
   return withImpliedFeatures(changes, plan);
 }
@@ -154,8 +154,8 @@ export function entryChanges(
 /** The consequences of a change, in the words of the program if the plan has them. */
 export function consequencesOf({ name, rule, warnings, deletions }: EntryChange): string {
   const names = (some: readonly PlannedResource[]): string =>
-    some.map((one) => one.name).join(", ");
-  const keys = deletions.filter((one) => isGenerated(one) && !isHarmless(one));
+    some.map((resource) => resource.name).join(", ");
+  const keys = deletions.filter((resource) => isGenerated(resource) && !isHarmless(resource));
   const unstated =
     warnings.length === 0 ? keys : keys.filter(({ urn }) => urn.includes(featureType("")));
   const edit = rule === "removal" ? "is removed" : `loses ${names(deletions)}`;

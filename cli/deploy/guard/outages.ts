@@ -20,16 +20,16 @@ export type IsAfter = (
   span: { readonly begins: string; readonly ends: string },
 ) => boolean;
 
-function endsBefore(one: Outage, other: Outage, isAfter: IsAfter): boolean {
-  const { begins, ends } = one;
+function endsBefore(first: Outage, second: Outage, isAfter: IsAfter): boolean {
+  const { begins, ends } = first;
   if (ends === undefined) return false;
-  return other.isAtEnd ? !one.isAtEnd : isAfter(other.begins, { begins, ends });
+  return second.isAtEnd ? !first.isAtEnd : isAfter(second.begins, { begins, ends });
 }
 
 /** Whether two outages can overlap in an order of the steps that the dependencies allow. */
-function mayOverlap(one: Outage, other: Outage, isAfter: IsAfter): boolean {
-  if (one.isGated && other.isGated) return false;
-  return !endsBefore(one, other, isAfter) && !endsBefore(other, one, isAfter);
+function mayOverlap(first: Outage, second: Outage, isAfter: IsAfter): boolean {
+  if (first.isGated && second.isGated) return false;
+  return !endsBefore(first, second, isAfter) && !endsBefore(second, first, isAfter);
 }
 
 /** With more outages, the search would take too long. All members then count as unavailable together. */

@@ -66,7 +66,7 @@ export function applyOverrides(
     const own = overrideOf(violation);
     if (own !== undefined) return [own];
     const ofParts = violation.parts?.map(overrideOf) ?? [];
-    return ofParts.every((one) => one !== undefined) ? ofParts : [];
+    return ofParts.every((override) => override !== undefined) ? ofParts : [];
   };
   const used = new Set(violations.flatMap(overridesOf));
   return {

@@ -63,8 +63,8 @@ function billOf(
     const { billables, unknown } = hetznerBillables(hetznerResource(resource, state));
     const day =
       moment === "after" && isNewOrder(resource) ? today : orderedOn(resource.before ?? state);
-    const dated = billables.map((one) =>
-      one.kind === "server" ? { ...one, orderedOn: day } : one,
+    const dated = billables.map((billable) =>
+      billable.kind === "server" ? { ...billable, orderedOn: day } : billable,
     );
     return { unknown, billables: dated };
   });

@@ -111,20 +111,20 @@ export const restartsBy = (
 /** Whether a node certainly reboots for other patches. Before 1.14, Talos does for udev rules. */
 export function needsReboot(old: readonly Json[], next: readonly Json[]): boolean {
   const valuesIn = (patches: readonly Json[]): unknown =>
-    patches.flatMap((one) => valueAt(one, "machine", "udev") ?? []);
+    patches.flatMap((patch) => valueAt(patch, "machine", "udev") ?? []);
   const version = tagOf(imageIn(next, "machine", "install"));
   return minorDistance("v1.14.0", version) < 0 && !isDeepStrictEqual(valuesIn(old), valuesIn(next));
 }
 
 /** Whether the patches in two inputs differ only in rules of the firewall, which Talos applies at once. */
 export function changesOnlyFirewall(...inputs: readonly [unknown, unknown]): boolean {
-  const [old = [], next = []] = inputs.map((one) => [valueAt(one, "configPatches")].flat());
+  const [old = [], next = []] = inputs.map((side) => [valueAt(side, "configPatches")].flat());
   const others = (patches: readonly unknown[]): readonly unknown[] =>
     patches.filter(
-      (one) => !/^kind: NetworkRuleConfig$/m.test(String(one)) || /^---/m.test(String(one)),
+      (patch) => !/^kind: NetworkRuleConfig$/m.test(String(patch)) || /^---/m.test(String(patch)),
     );
   // A preview shows every secret as the same text.
-  const isReadable = next.every((one) => typeof one === "string" && one !== "[secret]");
+  const isReadable = next.every((patch) => typeof patch === "string" && patch !== "[secret]");
   return (
     isReadable && !isDeepStrictEqual(old, next) && isDeepStrictEqual(others(old), others(next))
   );

@@ -15,7 +15,7 @@ function isReachable(
     const resource = byUrn.get(urn);
     const next = resource ? edges(resource) : [];
     if (next.includes(to)) return true;
-    for (const one of next) reached.add(one);
+    for (const reachedUrn of next) reached.add(reachedUrn);
   }
   return false;
 }

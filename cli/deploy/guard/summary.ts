@@ -23,7 +23,7 @@ const nested = (text: string): string => text.replaceAll(/\s*\n\s*/g, "\n  - ");
 
 /** The warnings of the program that no violation quotes. */
 function otherWarnings(plan: Plan): readonly string[] {
-  const quoted = changedEntries(plan).flatMap((one) => (one.isHarmless ? [] : one.warnings));
+  const quoted = changedEntries(plan).flatMap((entry) => (entry.isHarmless ? [] : entry.warnings));
   return (plan.warnings ?? []).filter((warning) => !quoted.includes(warning));
 }
 
@@ -95,7 +95,7 @@ function changeLines({ resources }: Plan, { refused }: GuardVerdict): readonly s
     (refused.some(({ resource }) => resource === urn) ? 0 : actions.length);
   const changes = resources
     .filter(({ action }) => action !== "same")
-    .toSorted((one, other) => rank(one.urn, one.action) - rank(other.urn, other.action));
+    .toSorted((first, second) => rank(first.urn, first.action) - rank(second.urn, second.action));
   const lines = changes.slice(0, maximumChanges).map(({ name, type, action, changed }) => {
     const inputs = changed.length === 0 || action === "create" ? "" : `: ${changed.join(", ")}`;
     return `- ${action} ${code(name)} (${code(type)})${inputs}`;

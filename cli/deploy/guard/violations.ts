@@ -118,10 +118,10 @@ const addressChanges = ({ stack, resources }: Plan): readonly Violation[] =>
 /** The replacement of a machine whose creation has failed loses nothing, and counts as its creation. */
 const withoutFailedCreations = (plan: Plan): Plan => ({
   ...plan,
-  resources: plan.resources.map((one) =>
-    one.action === "replace" && isFailedCreation(one.urn, one.before?.initErrors)
-      ? { ...one, action: "create", before: undefined }
-      : one,
+  resources: plan.resources.map((resource) =>
+    resource.action === "replace" && isFailedCreation(resource.urn, resource.before?.initErrors)
+      ? { ...resource, action: "create", before: undefined }
+      : resource,
   ),
 });
 
@@ -260,5 +260,5 @@ export function violations(planned: Plan, today: string): readonly Violation[] {
     ...removedHardware(plan),
     ...fixedSettings(plan),
     ...priceLosses(plan, today),
-  ].toSorted((one, other) => rules.indexOf(one.rule) - rules.indexOf(other.rule));
+  ].toSorted((first, second) => rules.indexOf(first.rule) - rules.indexOf(second.rule));
 }

@@ -129,7 +129,7 @@ export class Interview {
   ): Promise<readonly string[]> {
     const offered = choices.slice(0, limit).map(({ value }) => value);
     const read = (answer: string): readonly string[] => {
-      const values = [...new Set(listIn(answer).map((one) => chosen(choices, one)))];
+      const values = [...new Set(listIn(answer).map((item) => chosen(choices, item)))];
       if (values.length > 0 && values.length <= limit) return values;
       const expected = limit === 1 ? "one" : `1 to ${limit}`;
       throw new InvalidAnswer(`expected ${expected}, got ${values.length}`);
@@ -260,8 +260,8 @@ interface Rejected {
 function chosen(choices: readonly Choice[], answer: string): string {
   const values = choices.map(({ value }) => value);
   const value =
-    values.find((one) => one === answer) ??
-    values.find((one) => one.toLowerCase() === answer.toLowerCase());
+    values.find((candidate) => candidate === answer) ??
+    values.find((candidate) => candidate.toLowerCase() === answer.toLowerCase());
   if (value !== undefined) return value;
   throw new InvalidAnswer(`expected one of ${values.join(", ")}, got ${formatValue(answer)}`);
 }

@@ -71,9 +71,9 @@ export function identityOf(
   if (!disk.isWritable || disk.contents.some(({ format }) => format === "iso9660"))
     return undefined;
   return [{ wwid: disk.wwid }, { serial: disk.serial }].find(
-    (one) =>
-      diskIdentifier.safeParse(diskSelector(one)[1]).success &&
-      disksMatching(hardware, one).length === 1,
+    (identifier) =>
+      diskIdentifier.safeParse(diskSelector(identifier)[1]).success &&
+      disksMatching(hardware, identifier).length === 1,
   );
 }
 
@@ -120,7 +120,7 @@ function hardwareLines(hardware: Hardware, shares: readonly AnyShare[]): readonl
       `    ${identity ? diskSelector(identity).join(" ") : "not for Talos: a boot medium, read-only, or without an id of its own. It can join later as a share"}`,
       ...(disk.contents.length === 0
         ? [`    ${unrecognized}`]
-        : disk.contents.map((one) => `    has ${contentsText([one])}`)),
+        : disk.contents.map((content) => `    has ${contentsText([content])}`)),
       ...(identity ? [`    code ${eraseCode(disk)}`] : []),
     ];
   };
@@ -197,15 +197,15 @@ async function askDisks(
       ? await interview.choice("dataDisk", [{ value: "none", label: "No" }, ...others], { offered })
       : "none";
   const named = async (key: DiskKey, id: string) => {
-    const one = usable.find(({ value }) => value === id);
-    if (one === undefined) return undefined;
-    const stake = atStake(key, one.disk, hardware, former);
+    const choice = usable.find(({ value }) => value === id);
+    if (choice === undefined) return undefined;
+    const stake = atStake(key, choice.disk, hardware, former);
     const settings = {
-      ...one.identity,
-      sizeGiB: gibOf(one.disk.bytes),
-      ...(await askConsent(interview, one.disk, hardware, stake)),
+      ...choice.identity,
+      sizeGiB: gibOf(choice.disk.bytes),
+      ...(await askConsent(interview, choice.disk, hardware, stake)),
     };
-    return { found: stake.isLocked ? undefined : one.disk, settings };
+    return { found: stake.isLocked ? undefined : choice.disk, settings };
   };
   return { system: await named("disk", chosen), data: await named("dataDisk", second) };
 }
@@ -247,7 +247,7 @@ export async function askMachine(
 ): Promise<NodeKeys> {
   interview.setting.dialog.show(hardwareLines(hardware, shares));
   const link = hardware.links.find(({ addresses }) =>
-    addresses.some((one) => one.startsWith(`${address}/`)),
+    addresses.some((cidr) => cidr.startsWith(`${address}/`)),
   );
   if (link === undefined)
     throw new UsageError(
@@ -302,6 +302,6 @@ export async function askMachine(
 
 /** The section `sites.home`, as DHCP has told it to the machine. */
 export function lanOf(address: string, { links, gateway, nameservers }: Hardware) {
-  const own = links.flatMap((link) => link.addresses).find((one) => one.startsWith(`${address}/`));
+  const own = links.flatMap((link) => link.addresses).find((cidr) => cidr.startsWith(`${address}/`));
   return { lanCidr: networkOf(own ?? `${address}/24`), gateway, nameservers };
 }

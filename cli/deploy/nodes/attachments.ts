@@ -192,17 +192,17 @@ export async function settleAttachments(
   for (const holder of holders) await mountsOf(context, site, holder);
   if (differences.length > 0) await stopPods(context, site, differences);
   for (const holder of holders) {
-    const own = differences.filter((one) => one.holder === holder);
+    const own = differences.filter((difference) => difference.holder === holder);
     context.progress.say(
       `detaching ${own.map(({ claim }) => claim).join(", ")} from ${holder.title}`,
     );
     const isOwn = ({ place }: AttachedDisk): boolean =>
       own.some(({ handle }) => isHandleOf(handle, place));
     await detachDisks(context, site, holder, isOwn, own.flatMap(marksOf));
-    for (const one of await context.cluster.list(attachmentsPath)) {
-      const name = attachedVolumeOf(one);
-      if (nodeNameOf(one) === holder.node?.name && own.some(({ volume }) => volume === name))
-        await forgetAttachment(context.cluster, nameOf(one));
+    for (const attachment of await context.cluster.list(attachmentsPath)) {
+      const name = attachedVolumeOf(attachment);
+      if (nodeNameOf(attachment) === holder.node?.name && own.some(({ volume }) => volume === name))
+        await forgetAttachment(context.cluster, nameOf(attachment));
     }
   }
   await uncordonNodes(context, await nodesAt(context, site), "attachments");

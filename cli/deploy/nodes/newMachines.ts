@@ -22,8 +22,8 @@ export async function soldOut(
       .filter(({ type, location }) => location === place && type in serverTypes)
       .map(({ type }) => type);
     if (types.includes(node.serverType)) return [];
-    const other = types.length > 0 ? `, or set one of ${types.join(", ")}` : "";
-    return `hybrid:nodes[${index}].serverType: is sold out in ${place}, got "${node.serverType}". Fix: wait${other}`;
+    const alternative = types.length > 0 ? `, or set one of ${types.join(", ")}` : "";
+    return `hybrid:nodes[${index}].serverType: is sold out in ${place}, got "${node.serverType}". Fix: wait${alternative}`;
   });
 }
 

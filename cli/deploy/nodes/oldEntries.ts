@@ -37,11 +37,11 @@ export async function idsAtPeers(
         listResources(address, cluster.clients.talos, "cluster", "Affiliates.cluster"),
       ),
   );
-  const entries = answers.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
+  const entries = answers.flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
   // Each node lists itself.
   if (entries.length === 0) return undefined;
-  const named = entries.filter((one) => nodeNames.includes(textAt(one, "nodename")));
-  return [...new Set(named.map((one) => textAt(one, "id")))];
+  const named = entries.filter((entry) => nodeNames.includes(textAt(entry, "nodename")));
+  return [...new Set(named.map((entry) => textAt(entry, "id")))];
 }
 
 export const failureText = ({ service, nodeNames }: OldEntries, error: unknown): string =>
@@ -55,7 +55,7 @@ async function silentNodes(
   const cluster = await administrator().catch(() => undefined);
   const answers = await Promise.all(
     names.map(async (name) => {
-      const node = cluster?.nodes.find((one) => one.name === name);
+      const node = cluster?.nodes.find((candidate) => candidate.name === name);
       return cluster && node && runsTalos(cluster, node);
     }),
   );

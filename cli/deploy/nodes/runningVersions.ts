@@ -46,7 +46,7 @@ function versionsOf(
   const node = findNamed(nodes, name);
   const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
   const staticPod = (program: string): string => {
-    const pod = pods.find((one) => qualifiedName(one) === `kube-system/${program}-${name}`);
+    const pod = pods.find((candidate) => qualifiedName(candidate) === `kube-system/${program}-${name}`);
     return tagOf(textAt(objectsAt(pod, "spec", "containers")[0], "image"));
   };
   const known = (...versions: readonly string[]): readonly string[] =>

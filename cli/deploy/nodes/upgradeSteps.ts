@@ -55,7 +55,7 @@ export function stepsTo(
   target: UpgradeTarget,
   running: readonly RunningNode[],
 ): readonly UpgradeStep[] {
-  const nodes = running.toSorted((one, other) => rank(one) - rank(other));
+  const nodes = running.toSorted((first, second) => rank(first) - rank(second));
   return (["talos", ...kubernetesParts] as const).flatMap((part, index) =>
     nodes.flatMap(({ node, versions, schematic: change }) => {
       const schematic = part === "talos" ? change : undefined;

@@ -153,8 +153,8 @@ function subjectsOf(
   return new Map(
     [...groups].flatMap(([owner, own]) => {
       const operation =
-        (["create", "delete"] as const).find((one) =>
-          own.every((step) => textAt(step, "op") === one),
+        (["create", "delete"] as const).find((candidate) =>
+          own.every((step) => textAt(step, "op") === candidate),
         ) ?? "update";
       const subject: Subject =
         typeof owner === "string"

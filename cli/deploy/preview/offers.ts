@@ -10,14 +10,14 @@ import {
 import { policyKey, splitOffer } from "../../../policies/engine/stackFileLine";
 
 /** Merges two settings, so that the result allows everything that either allows. */
-function union(one: Json | undefined, other: Json): Json {
-  if (isList(one) && isList(other)) return [...new Set([...one, ...other])];
-  if (typeof one === "number" && typeof other === "number") return Math.max(one, other);
-  if (!isObject(one) || !isObject(other)) return other;
-  const entries = Object.entries(other).map(
-    ([key, value]) => [key, union(ownValue(one, key), value)] as const,
+function union(first: Json | undefined, second: Json): Json {
+  if (isList(first) && isList(second)) return [...new Set([...first, ...second])];
+  if (typeof first === "number" && typeof second === "number") return Math.max(first, second);
+  if (!isObject(first) || !isObject(second)) return second;
+  const entries = Object.entries(second).map(
+    ([key, value]) => [key, union(ownValue(first, key), value)] as const,
   );
-  return { ...one, ...Object.fromEntries(entries) };
+  return { ...first, ...Object.fromEntries(entries) };
 }
 
 /**

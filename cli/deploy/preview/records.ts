@@ -100,11 +100,11 @@ export function managedLines(
   ];
   const headingOf = (name: string): string | undefined => {
     const zone = zoneOf(name, zones);
-    if (!zone && !providerZones(dns).some((one) => isWithin(name, one))) return undefined;
+    if (!zone && !providerZones(dns).some((zoneName) => isWithin(name, zoneName))) return undefined;
     // ExternalDNS leaves these records as they are.
     const written = (zone?.records ?? [])
-      .filter((one) => one.name === name && ["A", "AAAA", "CNAME"].includes(one.type))
-      .map((one) => `${one.type} ${valuesOf(one).join(", ")}`);
+      .filter((record) => record.name === name && ["A", "AAAA", "CNAME"].includes(record.type))
+      .map((record) => `${record.type} ${valuesOf(record).join(", ")}`);
     if (written.length > 0) return `${written.join(", ")} (a record in hybrid:dns.zones)`;
     const place = zone ? "on its name servers" : `at ${provider}`;
     return `${type} ${values.join(", ")} (${place}${withRoute.includes(name) ? "" : ", once a route has the name"})`;

@@ -55,7 +55,7 @@ export function versionChanges(steps: readonly Step[]): readonly VersionChange[]
   const deployed = imagesOf(steps, "before");
   const ofPlatform: readonly string[] = Object.values(platformImages);
   return [...imagesOf(steps, "after")]
-    .toSorted(([one], [other]) => (one < other ? -1 : 1))
+    .toSorted(([first], [second]) => (first < second ? -1 : 1))
     .flatMap(([app, planned]) => {
       const changed = [...planned].flatMap(([container, next]) => {
         const old = deployed.get(app)?.get(container) ?? next;

@@ -39,7 +39,7 @@ export async function readIncomplete(
   const unread: string[] = [];
   for (const { urn, initErrors = [] } of incomplete) {
     const name = urn.split("::").at(-1) ?? urn;
-    const found = state.deployment.resources.find((one) => one.urn === urn);
+    const found = state.deployment.resources.find((resource) => resource.urn === urn);
     if (found === undefined) log(`${name}: no longer exists; the next deployment creates it`);
     else if ((found.initErrors ?? []).length > 0) unread.push(name);
     else if (isFailedCreation(urn, initErrors) && needsReplacement(found)) {

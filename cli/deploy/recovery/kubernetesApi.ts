@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { tcpError } from "../../base/tcp";
 
-const apiPort = 6_443;
+const apiPort = 6443;
 const connectMilliseconds = 3_000;
 const handshakeMilliseconds = 30_000;
 

@@ -183,7 +183,7 @@ class OrphanImport {
     const ids = new Map<Candidate, string>();
     const { deployment } = await this.pulumi.state();
     const authorityPem = kubernetesAuthority(deployment.resources);
-    for (const candidate of found.filter((one) => !isVm(one))) {
+    for (const candidate of found.filter((orphan) => !isVm(orphan))) {
       const id = await findId(candidate, this.findNumber, authorityPem);
       if (id !== undefined) ids.set(candidate, id);
     }
@@ -217,9 +217,9 @@ class OrphanImport {
   /** `ignoreChanges` keeps the old inputs, so they must be those of the program. Providers compare the outputs. */
   async #setProgramInputs(imported: readonly Candidate[]): Promise<ExportedState> {
     const current = await this.pulumi.state();
-    const resources = current.deployment.resources.map((one) => {
-      const candidate = imported.find(({ urn }) => urn === one.urn);
-      return candidate ? { ...one, inputs: { ...one.inputs, ...candidate.inputs } } : one;
+    const resources = current.deployment.resources.map((resource) => {
+      const candidate = imported.find(({ urn }) => urn === resource.urn);
+      return candidate ? { ...resource, inputs: { ...resource.inputs, ...candidate.inputs } } : resource;
     });
     const state = withResources(current, resources);
     await this.pulumi.importState(state);

@@ -51,7 +51,7 @@ export function readVms(
   const isOwn = ({ vm, name }: (typeof found)[number]): boolean => name === vm.inputs["name"];
   return {
     own: found.filter(isOwn).map(({ vm }) => vm),
-    foreign: found.filter((one) => !isOwn(one)),
+    foreign: found.filter((match) => !isOwn(match)),
   };
 }
 
@@ -82,7 +82,7 @@ export const incompleteVms = (
 ): readonly string[] =>
   resources
     .filter(
-      ({ urn, type }) => type === resourceType.homeVm && adopted.some((one) => one.urn === urn),
+      ({ urn, type }) => type === resourceType.homeVm && adopted.some((candidate) => candidate.urn === urn),
     )
     .filter(({ outputs }) => outputs?.["started"] === false)
     .filter((vm) => unfinished.includes(vm.urn) || hasSmallDisk(vm))

@@ -25,10 +25,10 @@ export interface Accounts {
 }
 
 function providerOf(resources: readonly Resource[], site: Site): Resource | undefined {
-  const used = resources.find((one) => isAt(site, one) && isOfProgram(one))?.provider;
+  const used = resources.find((resource) => isAt(site, resource) && isOfProgram(resource))?.provider;
   const name = `pulumi:providers:${packages[site]}::${site === "vps" ? "hetzner" : "home"}`;
-  return resources.find((one) =>
-    used === undefined ? one.urn.endsWith(name) : referenceOf(one) === used,
+  return resources.find((resource) =>
+    used === undefined ? resource.urn.endsWith(name) : referenceOf(resource) === used,
   );
 }
 

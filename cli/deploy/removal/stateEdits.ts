@@ -35,12 +35,12 @@ export function without(
 ): ExportedState {
   const removedKeys = new Set(removed.map(referenceOf));
   const keptKeys = new Set(kept.map(referenceOf));
-  const left = state.deployment.resources.filter((one) => !removedKeys.has(referenceOf(one)));
+  const left = state.deployment.resources.filter((resource) => !removedKeys.has(referenceOf(resource)));
   const urns = new Set(left.map(({ urn }) => urn));
   const keptUrns = new Set(kept.map(({ urn }) => urn));
   const root = left.find(({ type }) => type === resourceType.stack)?.urn;
-  const resources = left.map((one) =>
-    linkedOnlyTo(keptKeys.has(referenceOf(one)) ? keptUrns : urns, one, root),
+  const resources = left.map((resource) =>
+    linkedOnlyTo(keptKeys.has(referenceOf(resource)) ? keptUrns : urns, resource, root),
   );
   return { ...state, deployment: { ...state.deployment, resources, pending_operations: [] } };
 }
@@ -51,16 +51,16 @@ export function withoutUnusedProviders(state: ExportedState): ExportedState {
   const used = new Set(resources.map(({ provider }) => provider));
   return without(
     state,
-    resources.filter((one) => isProvider(one) && !used.has(referenceOf(one))),
+    resources.filter((resource) => isProvider(resource) && !used.has(referenceOf(resource))),
   );
 }
 
 /** The provider sends its requests to the host in the state. @param hosts by URN */
 export function withHosts(state: ExportedState, hosts: ReadonlyMap<string, string>): ExportedState {
-  const resources = state.deployment.resources.map((one) => {
-    const nodeName = hosts.get(one.urn);
-    if (nodeName === undefined) return one;
-    return { ...one, inputs: { ...one.inputs, nodeName }, outputs: { ...one.outputs, nodeName } };
+  const resources = state.deployment.resources.map((resource) => {
+    const nodeName = hosts.get(resource.urn);
+    if (nodeName === undefined) return resource;
+    return { ...resource, inputs: { ...resource.inputs, nodeName }, outputs: { ...resource.outputs, nodeName } };
   });
   return withResources(state, resources);
 }

@@ -54,7 +54,7 @@ export async function backUpAfterRun(
     return { tasks: [text], hasFailed: true };
   }
   const { all } = await destinationsOf(context, settings);
-  const isLocal = all.every((one) => isOnThisMachine(one, directory));
+  const isLocal = all.every((destination) => isOnThisMachine(destination, directory));
   if ((await sheetProblem(context).catch(messageOf)) !== undefined)
     tasks.push(
       `Keep the keys of the backups away from this machine: hybrid sheet --stack ${stack}`,

@@ -64,11 +64,11 @@ async function render(
     };
   }
   // A secret or a later output need not be a string. Only an error that does not depend on it is certain.
-  const other = await errorWith(undefined);
-  if (other === "") return undefined;
+  const secondError = await errorWith(undefined);
+  if (secondError === "") return undefined;
   return {
-    text: `cannot be rendered: ${other}. Fix: correct its values in hybrid:helmValues or in custom/`,
-    isCertain: other === error,
+    text: `cannot be rendered: ${secondError}. Fix: correct its values in hybrid:helmValues or in custom/`,
+    isCertain: secondError === error,
   };
 }
 

@@ -70,8 +70,8 @@ export function findingLines(findings: readonly CheckResult[], stack: string): r
   const subjects = [...new Set(joined.map(({ subject }) => subject))].join(", ");
   return [
     ...findings
-      .filter((one) => !joined.includes(one))
-      .map((one) => `${one.check}: ${findingText(one)}`),
+      .filter((finding) => !joined.includes(finding))
+      .map((finding) => `${finding.check}: ${findingText(finding)}`),
     ...(subjects
       ? [`not checked: ${subjects}. For the causes: hybrid doctor --stack ${stack}`]
       : []),

@@ -40,7 +40,7 @@ export async function backUpInNewPlace(
   // This machine may not reach the bucket. The operator's word must then do.
   const earlier = await list(log).catch(() => undefined);
   const isNew = ({ id }: { readonly id: string }): boolean =>
-    !earlier?.some((one) => one.id === id);
+    !earlier?.some((backup) => backup.id === id);
   let looks = 0;
   const attempt = async (): Promise<true | NotYet> => {
     // The first look is a pause.

@@ -10,7 +10,7 @@ export interface Update extends VersionChange {
 
 function editOf(settings: Settings, { app, container, from, oldImage }: Update): string {
   if (container !== undefined) return `the image ${oldImage} for its container ${container}`;
-  const entry = resolvedAppsOf(settings).find((one) => one.app.name === app)?.entry;
+  const entry = resolvedAppsOf(settings).find((resolved) => resolved.app.name === app)?.entry;
   const hasVersion =
     entry?.version !== undefined || (entry?.use !== undefined && entry.image === undefined);
   if (hasVersion && from !== oldImage) return `'version: "${from}"'`;
@@ -28,7 +28,7 @@ export function formerVersions(
   const lines = updates
     .filter(
       ({ app, isDowngrade }) =>
-        !isDowngrade && !ways.some((one) => one.startsWith(`${opening(app)} `)),
+        !isDowngrade && !ways.some((way) => way.startsWith(`${opening(app)} `)),
     )
     .map((update) => `  ${update.app}: set ${editOf(settings, update)}`);
   const title = `To go back to a former version, edit the application in hybrid:apps, and run: hybrid up --stack ${stack}`;
@@ -58,11 +58,11 @@ export function goBackText(
   const stop = ({ updates }: DataPart): string =>
     `set ${updates.map((update) => editOf(settings, update)).join(", ")} and 'stopped: true'`;
   // The backup of a server has the files of its former version.
-  const alsoStop = (one: DataPart): string =>
-    one.updates.length > 0 ? `; for ${one.name}, ${stop(one)}` : "";
+  const alsoStop = (part: DataPart): string =>
+    part.updates.length > 0 ? `; for ${part.name}, ${stop(part)}` : "";
   const saved = servers.filter(({ restore, isLacking }) => restore !== undefined && !isLacking);
   const own = saved.filter(({ callers }) => callers.length === 1);
-  const shared = saved.filter((one) => !own.includes(one));
+  const shared = saved.filter((part) => !own.includes(part));
   const lacking = [app, ...servers].filter(({ isLacking }) => isLacking);
   const steps = [
     `In hybrid:apps, ${stop(app)}${own.map(alsoStop).join("")}. Then: ${up}`,
@@ -78,8 +78,8 @@ export function goBackText(
         `  ${name} has data without a backup from before this deployment. The former version may refuse or damage that data.`,
     ),
     ...shared.map(
-      (one) =>
-        `  These steps do not restore ${one.name}, which ${one.callers.join(", ")} share. To restore it for all of them, stop all of them in step 1${alsoStop(one)}. Before the last step: ${one.restore}`,
+      (part) =>
+        `  These steps do not restore ${part.name}, which ${part.callers.join(", ")} share. To restore it for all of them, stop all of them in step 1${alsoStop(part)}. Before the last step: ${part.restore}`,
     ),
     ...(app.callers.length > 0 && !app.isLacking
       ? [`  This also restores the data of ${app.callers.join(", ")}: stop them in step 1.`]

@@ -33,7 +33,7 @@ async function obstacleOf(
   machine: DeployedMachine,
 ): Promise<string | undefined> {
   const { name, address, ...keys } = machine;
-  const node = context.settings.nodes.find((one) => one.name === name);
+  const node = context.settings.nodes.find((candidate) => candidate.name === name);
   // Without a machine config, the node can still get other hardware.
   if (address === "")
     return isOwnMachine(node) && isDeepStrictEqual(machineKeysOf(node.machine), keys)

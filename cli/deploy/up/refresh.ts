@@ -93,7 +93,7 @@ export async function refreshObjects(
   }
   if (refreshes) {
     const others = resourcesIn(await state.overview(), settings.cluster.name).filter(
-      (one) => !isRepeated(one),
+      (resource) => !isRepeated(resource),
     );
     for (const warning of additionWarnings(others)) progress.say(warning);
   }

@@ -53,11 +53,11 @@ function callsOf(settings: Settings, { resources }: Plan): readonly Call[] {
   // An application in TypeScript has a policy in each namespace that it calls.
   const inCode = objects
     .filter(
-      (one) => textAt(one, "kind") === "CiliumNetworkPolicy" && nameOf(one).startsWith("from."),
+      (policy) => textAt(policy, "kind") === "CiliumNetworkPolicy" && nameOf(policy).startsWith("from."),
     )
-    .map((one) => [nameOf(one).replace("from.", ""), namespaceOf(one)] as const);
+    .map((policy) => [nameOf(policy).replace("from.", ""), namespaceOf(policy)] as const);
   return [
-    ...all.flatMap(({ name, calls }) => [...new Set(calls)].map((one) => [name, one] as const)),
+    ...all.flatMap(({ name, calls }) => [...new Set(calls)].map((callee) => [name, callee] as const)),
     ...inCode,
   ].filter(([caller, called]) => {
     const app = all.find(({ name }) => name === called);
@@ -82,9 +82,9 @@ function withServers(
 
 /** Whether it runs a database server whose data directory is on no volume with a backup. */
 function hasUnsavedDatabase(settings: Settings, name: string): boolean {
-  const app = appsIn(settings).find((one) => one.name === name);
+  const app = appsIn(settings).find((candidate) => candidate.name === name);
   if (app === undefined) return false;
-  if (containersOf(app).some((one) => lostPlaceOf(app, one))) return true;
+  if (containersOf(app).some((container) => lostPlaceOf(app, container))) return true;
   if (!isServer(app)) return false;
   const place = dataPlaceOf(app, mainContainerOf(app));
   if (place) return place.mount === undefined || !hasBackup(app, place.mount);
@@ -149,7 +149,7 @@ export function updateNotes(context: UpContext, plan: Plan): readonly string[] {
 /** The id of the backup that was just taken. Without one, the time selects it. */
 async function backupToRestore(own: readonly Holder[], time: string): Promise<string> {
   const first = ["volumes", "bucket"].flatMap((kind) =>
-    own.filter((one) => one.kind === kind && !one.isExport),
+    own.filter((holder) => holder.kind === kind && !holder.isExport),
   )[0];
   const backups = (await first?.list(() => undefined).catch(() => [])) ?? [];
   return shortId(regularOf(backups).at(-1)?.id ?? time);
@@ -233,7 +233,7 @@ export async function backUpFound(
   );
   if (saved.length === 0) return [];
   const textOf = async (app: string): Promise<string> => {
-    const servers = await Promise.all(serversOf(calls, app).map((one) => partOf(one, true)));
+    const servers = await Promise.all(serversOf(calls, app).map((server) => partOf(server, true)));
     return goBackText(settings, stack, await partOf(app, false), servers);
   };
   return progress.phase("reading the backups", () => Promise.all(saved.map(textOf)));

@@ -17,7 +17,7 @@ export const isFirstDeployment = (directory: string, state: ExportedState): bool
   !existsSync(path.join(directory, "kubeconfig")) ||
   !hasGateway(state) ||
   state.deployment.resources.some(
-    (one) => one.initErrors !== undefined && !isRepeated(one) && one.created === one.modified,
+    (resource) => resource.initErrors !== undefined && !isRepeated(resource) && resource.created === resource.modified,
   );
 
 /**

@@ -127,14 +127,14 @@ export async function lookUp(
     const version = tagOf(image) === "" ? imageVersion(image) : written(tagOf(image));
     const known = { app, ...(container !== undefined && { container }), path, image, version };
     const tags = async () => {
-      const [own = [], ...others] = await Promise.all(imagesOf(pin).map((one) => tagsOf(one, pin)));
+      const [own = [], ...others] = await Promise.all(imagesOf(pin).map((pinned) => tagsOf(pinned, pin)));
       return {
         own: [...own],
-        common: [...own].filter((tag) => others.every((one) => one.has(tag))),
+        common: [...own].filter((tag) => others.every((tagSet) => tagSet.has(tag))),
       };
     };
     try {
-      const choice = await choose(pin, { tags, build: (one) => buildOf(one, pin) });
+      const choice = await choose(pin, { tags, build: (pinned) => buildOf(pinned, pin) });
       const { newer, majors } = choice;
       return {
         ...known,

@@ -24,8 +24,8 @@ const isDate = (release: Release): boolean => /^20\d{6}/.test(String(firstOf(rel
 export const successorsOf = (current: Release, all: readonly Release[]): readonly Release[] =>
   all
     .filter(({ variant, prerelease }) => variant === current.variant && prerelease === undefined)
-    .filter((one) => isOlder(current, one))
-    .filter((one) => firstOf(one) - firstOf(current) <= (isDate(current) ? 1e6 : largestStep));
+    .filter((release) => isOlder(current, release))
+    .filter((release) => firstOf(release) - firstOf(current) <= (isDate(current) ? 1e6 : largestStep));
 
 /**
  * The newest successor of the same major version, and that of each later one in ascending order. They have the
@@ -34,16 +34,16 @@ export const successorsOf = (current: Release, all: readonly Release[]): readonl
  * @param series how many numbers are the major version of a database server
  */
 export function newestOf(current: Release, later: readonly Release[], series?: number) {
-  const major = (one: Release): string =>
+  const major = (release: Release): string =>
     String(
-      series === undefined && firstOf(one) > 0 ? majorOf(one) : one.numbers.slice(0, series ?? 2),
+      series === undefined && firstOf(release) > 0 ? majorOf(release) : release.numbers.slice(0, series ?? 2),
     );
   const precision = current.numbers.length;
   const newest = (wanted: string): Release | undefined => {
     const withPrecision = (length: number): Release | undefined =>
       later
         .filter(
-          (one) => major(one) === wanted && (one.numbers.length === length || isOneBuild(one)),
+          (release) => major(release) === wanted && (release.numbers.length === length || isOneBuild(release)),
         )
         .toSorted(compareReleases)
         .at(-1);
@@ -51,10 +51,10 @@ export function newestOf(current: Release, later: readonly Release[], series?: n
     const isShortened = wanted !== major(current) && precision > 2;
     return withPrecision(precision) ?? (isShortened ? withPrecision(precision - 1) : undefined);
   };
-  const others = [...new Set(later.map(major))].filter((one) => one !== major(current));
+  const others = [...new Set(later.map(major))].filter((line) => line !== major(current));
   return {
     newer: newest(major(current)),
-    majors: others.flatMap((one) => newest(one) ?? []).toSorted(compareReleases),
+    majors: others.flatMap((line) => newest(line) ?? []).toSorted(compareReleases),
   };
 }
 
@@ -77,9 +77,9 @@ export function upToStop(image: string, from: Release, all: readonly Release[]) 
   const unknown = later.map(lineOf).filter((line) => isOlder(lineOf(last), line));
   const requiredStops = [...(entry.requiredStops ?? []), ...new Set(unknown.map(({ tag }) => tag))];
   const isAtStop = requiredStops.some((stop) => `${stop}.`.startsWith(`${lineOf(from).tag}.`));
-  const ofLine = later.filter((one) => isAtStop && lineOf(one).tag === lineOf(from).tag);
+  const ofLine = later.filter((release) => isAtStop && lineOf(release).tag === lineOf(from).tag);
   return (ofLine.length > 0 ? ofLine : later).filter(
-    (one) => skippedStop({ ...entry, requiredStops }, from, one) === undefined,
+    (release) => skippedStop({ ...entry, requiredStops }, from, release) === undefined,
   );
 }
 
@@ -98,22 +98,22 @@ const formOf = ({ tag }: Release): string =>
 /** Why a release without a successor is not known to be the newest. */
 export function doubtOf(current: Release, all: readonly Release[], hasDigest: boolean) {
   const others = all
-    .filter((one) => ["", prefixOf(current)].includes(prefixOf(one)))
-    .filter((one) => (isUnstable(current) || !isUnstable(one)) && (isDate(current) || !isDate(one)))
-    .toSorted((one, other) => compareTexts(other.tag, one.tag));
-  const equal = others.filter((one) => compareReleases(one, current) === 0);
+    .filter((release) => ["", prefixOf(current)].includes(prefixOf(release)))
+    .filter((release) => (isUnstable(current) || !isUnstable(release)) && (isDate(current) || !isDate(release)))
+    .toSorted((first, second) => compareTexts(second.tag, first.tag));
+  const equal = others.filter((release) => compareReleases(release, current) === 0);
   const own = equal.filter(
     ({ variant, tag }) => variant === current.variant && tag !== current.tag,
   );
   const precision = current.numbers.length;
   const later =
-    others.find((one) => isOlder(current, one)) ??
+    others.find((release) => isOlder(current, release)) ??
     // Commits have no order, and `17-3.5` has a second version in its suffix.
     own.find(({ numbers, build }) => numbers.length === precision && build !== current.build) ??
     equal.find(
-      (one) =>
-        one.tag.startsWith(`${current.tag}-security`) ||
-        (formOf(one) === formOf(current) && compareTexts(one.tag, current.tag) > 0),
+      (release) =>
+        release.tag.startsWith(`${current.tag}-security`) ||
+        (formOf(release) === formOf(current) && compareTexts(release.tag, current.tag) > 0),
     );
   if (later) return `${later.tag} may be newer, but is no successor of ${current.tag}`;
   const exact =

@@ -58,7 +58,7 @@ const wordsOf = ({ kind, name }: Holder): readonly string[] =>
 /** A claim and a database can have the same name. */
 function exactWord(holder: Holder, all: readonly Holder[]): string {
   const word = wordOf(holder);
-  const isShared = all.some((one) => one !== holder && wordsOf(one).includes(word));
+  const isShared = all.some((candidate) => candidate !== holder && wordsOf(candidate).includes(word));
   return isShared ? (wordsOf(holder).at(-1) ?? word) : word;
 }
 
@@ -71,16 +71,16 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
     const fix = all.length > 0 ? `choose from ${all.map(wordOf).join(", ")}` : "omit it";
     throw new UsageError(`--volume: expected a volume with a backup, got '${volume}'`, fix);
   }
-  const words = [...new Set(holders.flatMap((one) => [one.kind, exactWord(one, holders)]))];
-  const other = only.find((word) => !holders.flatMap(wordsOf).includes(word));
-  if (other !== undefined) {
+  const words = [...new Set(holders.flatMap((holder) => [holder.kind, exactWord(holder, holders)]))];
+  const unknownWord = only.find((word) => !holders.flatMap(wordsOf).includes(word));
+  if (unknownWord !== undefined) {
     throw new UsageError(
-      `--only: expected a part with a backup, got '${other}'`,
+      `--only: expected a part with a backup, got '${unknownWord}'`,
       `choose from ${words.join(", ")}`,
     );
   }
   if (only.length === 0) return undefined;
-  return holders.filter((one) => wordsOf(one).some((word) => only.includes(word)));
+  return holders.filter((holder) => wordsOf(holder).some((word) => only.includes(word)));
 }
 
 const atMoment = (time: string): Backup => ({ id: time, time });
@@ -108,11 +108,11 @@ function warnIfIncomplete(
 ): void {
   if (!backup.isIncomplete) return;
   const complete = regularOf(all).findLast(({ isIncomplete }) => !isIncomplete);
-  const other = complete
+  const alternative = complete
     ? `For the last complete one (${backupText(complete)}), add ${flags}--at ${shortId(complete.id)}`
     : "No backup is complete";
   log(
-    `warning: this backup lacks files, or the copy of a database (${partOf(holder)}, ${backupText(backup)}). ${other}`,
+    `warning: this backup lacks files, or the copy of a database (${partOf(holder)}, ${backupText(backup)}). ${alternative}`,
   );
 }
 
@@ -166,12 +166,12 @@ export async function choose(
   const shares = holders.filter(isLeft);
   if (shares.length > 0) log("The shared directories stay as they are.");
   const all = holders
-    .filter((one) => !isLeft(one))
-    .toSorted((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
+    .filter((holder) => !isLeft(holder))
+    .toSorted((left, right) => order.indexOf(left.kind) - order.indexOf(right.kind));
   const wanted = named(all, wish) ?? (wish.all ? all : undefined);
   const isOptional = ({ kind }: Holder): boolean => wanted === undefined && kind !== "volumes";
   const omitted = confirm === undefined ? all.filter(isOptional) : [];
-  const candidates = (wanted ?? all).filter((one) => !omitted.includes(one));
+  const candidates = (wanted ?? all).filter((holder) => !omitted.includes(holder));
   const [first] = candidates;
   if (first === undefined) {
     const owner = all[0]?.owner ?? "";

@@ -86,7 +86,7 @@ async function save(
 
 async function write(restore: Restore, prepared: readonly PreparedRestore[]): Promise<void> {
   const { name, users, log } = restore;
-  const wereRunning = await Promise.all(users.map((one) => one.isRunning()));
+  const wereRunning = await Promise.all(users.map((user) => user.isRunning()));
   let replaces = restore.isConfirmed;
   const staysStopped =
     (why: string) =>
@@ -96,8 +96,8 @@ async function write(restore: Restore, prepared: readonly PreparedRestore[]): Pr
       throw error;
     };
   const start = async (all: readonly Workloads[], state: string): Promise<void> => {
-    for (const one of all)
-      await one.start().catch(staysStopped(`its start has failed; its data is ${state}`));
+    for (const user of all)
+      await user.start().catch(staysStopped(`its start has failed; its data is ${state}`));
   };
   const begun = await save(restore, prepared, wereRunning.includes(false)).catch(
     async (error: unknown) => {

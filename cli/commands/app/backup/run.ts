@@ -24,7 +24,7 @@ export async function runAppBackups(
         : `${app.name}: the bucket shows no backup, but one succeeded at ${last}. Fix: 'hybrid doctor' checks the bucket. After a change of bucket or prefix, run: hybrid app backup ${app.name}`,
     );
   }
-  const items = snapshots.map((one) => ({ ...one, sizeMiB: (one.sizeBytes ?? 0) / 2 ** 20 }));
+  const items = snapshots.map((snapshot) => ({ ...snapshot, sizeMiB: (snapshot.sizeBytes ?? 0) / 2 ** 20 }));
   if (options.json) terminal.json(items);
   else terminal.print(backupTable(snapshots));
   return 0;

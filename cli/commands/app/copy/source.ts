@@ -19,7 +19,7 @@ function mayHaveFiles(directory: string): boolean {
   try {
     return readdirSync(directory, { withFileTypes: true })
       .filter(({ name }) => name !== "lost+found")
-      .some((one) => !one.isDirectory() || mayHaveFiles(path.join(directory, one.name)));
+      .some((entry) => !entry.isDirectory() || mayHaveFiles(path.join(directory, entry.name)));
   } catch {
     // The copy reports it.
     return true;

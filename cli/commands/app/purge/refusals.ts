@@ -44,12 +44,12 @@ const appFoldersOf = (directory: string, stack: string): readonly string[] =>
 /** A copy of a stack file names the same folder, in which only the application's name tells backups apart. */
 export function requireOwnBackups(name: string, directory: string, stack: string): void {
   const own = appFoldersOf(directory, stack);
-  for (const other of stackNames(directory)) {
-    if ([stack, labStack].includes(other) || !namesIn(directory, "apps", other).includes(name))
+  for (const otherStack of stackNames(directory)) {
+    if ([stack, labStack].includes(otherStack) || !namesIn(directory, "apps", otherStack).includes(name))
       continue;
-    const folder = appFoldersOf(directory, other).find((one) => own.includes(one));
+    const folder = appFoldersOf(directory, otherStack).find((candidate) => own.includes(candidate));
     if (folder === undefined) continue;
-    const what = `which is in Pulumi.${other}.yaml, with its backups in the same folder, ${folder}`;
+    const what = `which is in Pulumi.${otherStack}.yaml, with its backups in the same folder, ${folder}`;
     throw refusal(name, what, "add --keep-backups, and give each stack its own 'prefix'");
   }
 }
@@ -96,9 +96,9 @@ export async function requireUnusedNamespace(context: PurgeContext): Promise<voi
   if (!isOfApp) throw refusal(name, "a namespace that no application has created", otherName);
   for (const [kind, api, resource] of workloads) {
     const running = (await context.cluster.findAll(`/${api}/namespaces/${name}/${resource}`)).find(
-      (one) =>
-        isActive(one) &&
-        !objectsAt(one, "metadata", "ownerReferences").some((owner) =>
+      (object) =>
+        isActive(object) &&
+        !objectsAt(object, "metadata", "ownerReferences").some((owner) =>
           podOwners.includes(textAt(owner, "kind")),
         ),
     );

@@ -46,7 +46,7 @@ function write(
     updates.map((update) => [keysOf(update.pin), valueOf(update)]),
   );
   if (edited === undefined) {
-    const edits = updates.map((one) => `hybrid:${one.pin.path} to "${valueOf(one)}"`).join(", ");
+    const edits = updates.map((update) => `hybrid:${update.pin.path} to "${valueOf(update)}"`).join(", ");
     throw new FixableError(
       `${name}: expected plain entries in hybrid:apps, got an anchor that others share, or JSON in a text. Nothing was changed`,
       `set ${edits}, and run 'hybrid up'`,
@@ -86,12 +86,12 @@ export async function run(invocation: UpInvocation): Promise<number> {
     invocation.terminal.note(error.message);
   });
   if (found === undefined) return exitCodes.incomplete;
-  const steps = found.map((one) => {
-    const { app, container = app } = one.pin;
+  const steps = found.map((version) => {
+    const { app, container = app } = version.pin;
     return {
-      pin: one.pin,
-      isCompared: one.result.state !== "unordered",
-      ...nextVersion(one, args.includes(app), deployed.get(app)?.get(container)),
+      pin: version.pin,
+      isCompared: version.result.state !== "unordered",
+      ...nextVersion(version, args.includes(app), deployed.get(app)?.get(container)),
     };
   });
   const updates = steps.flatMap(({ pin, image }) => (image === undefined ? [] : { pin, image }));

@@ -76,13 +76,13 @@ async function sourceOf(
   }
   const { holders, failures } = await findOthers();
   const claims = holders.filter(({ reader }) => reader !== undefined);
-  const [holder, other] = claims.filter((one) => (volume ?? one.name) === one.name);
-  if (holder?.reader !== undefined && other === undefined)
+  const [holder, secondHolder] = claims.filter((claim) => (volume ?? claim.name) === claim.name);
+  if (holder?.reader !== undefined && secondHolder === undefined)
     return { holder, template: holder.reader, volumes: [volumeBranch(holder.name ?? "", "/")] };
   if (claims.length > 0 || volume !== undefined) {
     const fix =
       claims.length > 0
-        ? `choose from ${claims.map((one) => one.name).join(", ")}`
+        ? `choose from ${claims.map((claim) => claim.name).join(", ")}`
         : "omit it: the path selects a volume of an application";
     throw new UsageError(
       `--volume: expected a claim with a backup, got ${formatValue(volume)}`,
@@ -158,10 +158,10 @@ export async function readFiles(
   const { holder, template, volumes } = await sourceOf(app, options.volume, () =>
     findOthers(reading),
   );
-  if (!volumes.some((one) => isWithin(wanted, one.path) || isWithin(one.path, wanted))) {
+  if (!volumes.some((branch) => isWithin(wanted, branch.path) || isWithin(branch.path, wanted))) {
     throw new UsageError(
       `${wanted}: is in no volume with a backup`,
-      `name a path in ${volumes.map((one) => one.path).join(" or ")}`,
+      `name a path in ${volumes.map((branch) => branch.path).join(" or ")}`,
     );
   }
   const { backup } = await shownBackup(holder, options.at ?? "latest", app.log);

@@ -82,14 +82,14 @@ export async function branchesOf(
 ): Promise<readonly Branch[]> {
   const all = [...volumes, ...(await copiesOf(restic, id, volumes))];
   // The copy of a whole volume takes its place.
-  const sorted = [...new Map(all.map((one) => [one.path, one])).values()].toSorted(
-    (one, other) => one.path.length - other.path.length,
+  const sorted = [...new Map(all.map((branch) => [branch.path, branch])).values()].toSorted(
+    (first, second) => first.path.length - second.path.length,
   );
-  const above = sorted.findLast((one) => isWithin(path, one.path));
+  const above = sorted.findLast((branch) => isWithin(path, branch.path));
   return [
     ...(above
       ? [{ path, stored: posix.join(above.stored, posix.relative(above.path, path)) }]
       : []),
-    ...sorted.filter((one) => one !== above && isWithin(one.path, path)),
+    ...sorted.filter((branch) => branch !== above && isWithin(branch.path, path)),
   ];
 }
