@@ -17,6 +17,9 @@ export interface ControlPlane {
   readonly isDemoted: boolean;
 }
 
+/** The URN of its parent; "" without one. */
+const parentOf = (resource: PlannedResource): string => latestState(resource)?.parent ?? "";
+
 /** The role in the inputs of a node component, the tags of a VM or the labels of a server. */
 const roleOf = (inputs: Readonly<Record<string, unknown>> = {}): unknown => {
   const { labels, tags, role } = inputs;
@@ -25,43 +28,41 @@ const roleOf = (inputs: Readonly<Record<string, unknown>> = {}): unknown => {
   return (labels as Readonly<Record<string, unknown>> | undefined)?.["hybrid.cluster/role"];
 };
 
+/** Whether etcd was bootstrapped before the plan. @param cluster "" accepts any */
+function isBootstrapped({ resources }: Plan, cluster: string): boolean {
+  const bootstraps = resources.flatMap(({ type, before }) =>
+    type === bootstrapType && before !== undefined ? [before] : [],
+  );
+  return bootstraps.some(({ parent }) => cluster === "" || parent === cluster);
+}
+
 /** All control planes before or after the plan. Machines without a role do not count. */
-export function controlPlanes({ resources }: Plan): readonly ControlPlane[] {
+export function controlPlanes(plan: Plan): readonly ControlPlane[] {
+  const { resources } = plan;
   const byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
   const nodeOf = (resource: PlannedResource): PlannedResource | undefined => {
-    const parent = byUrn.get(latestState(resource)?.parent ?? "");
+    const parent = byUrn.get(parentOf(resource));
     return parent?.type === resourceType.talosNode ? parent : undefined;
   };
   const configurations = resources.filter(({ type }) => type === resourceType.configurationApply);
-  const isBootstrapped = (cluster: string): boolean =>
-    resources.some(
-      ({ type, before }) =>
-        type === bootstrapType &&
-        before !== undefined &&
-        (cluster === "" || before.parent === cluster),
-    );
+  const configurationOf = (node: PlannedResource): PlannedResource | undefined =>
+    configurations.find((configuration) => parentOf(configuration) === node.urn);
 
   return resources.filter(isMachineResource).flatMap((machine): readonly ControlPlane[] => {
     const node = nodeOf(machine);
-    const source = node ?? machine;
-    const [before, after] = [roleOf(source.before?.inputs), roleOf(source.after?.inputs)];
-    if (before !== "controlplane" && after !== "controlplane") return [];
-    const cluster = (node && latestState(node)?.parent) ?? "";
-    const configuration = configurations.find(
-      (candidate) => node !== undefined && nodeOf(candidate)?.urn === node.urn,
-    );
+    const { before, after } = node ?? machine;
+    const wasControlPlane = roleOf(before?.inputs) === "controlplane";
+    const nextRole = roleOf(after?.inputs);
+    if (!wasControlPlane && nextRole !== "controlplane") return [];
+
+    const cluster = node === undefined ? "" : parentOf(node);
+    const configuration = node && configurationOf(node);
+    const existed = wasControlPlane && machine.before !== undefined;
     const wasConfigured = configuration === undefined || configuration.before !== undefined;
-    const existed = machine.before !== undefined && before === "controlplane";
-    return [
-      {
-        name: machine.name,
-        cluster,
-        machine,
-        configuration,
-        isVoter: existed && wasConfigured && isBootstrapped(cluster),
-        isDemoted: before === "controlplane" && after !== undefined && after !== "controlplane",
-      },
-    ];
+    const isVoter = existed && wasConfigured && isBootstrapped(plan, cluster);
+    const getsOtherRole = nextRole !== undefined && nextRole !== "controlplane";
+    const isDemoted = wasControlPlane && getsOtherRole;
+    return [{ name: machine.name, cluster, machine, configuration, isVoter, isDemoted }];
   });
 }
 
@@ -71,42 +72,48 @@ const hasGate = (resource: PlannedResource, moment: "Create" | "Update"): boolea
   return hooks.includes(`Before${moment}`) && hooks.includes(`After${moment}`);
 };
 
-/** The times in which a plan makes a control plane unavailable. */
-export function outagesOf({
-  name,
-  machine,
-  configuration,
-  isDemoted,
-}: ControlPlane): readonly Outage[] {
-  const outage = (
-    { urn: begins }: PlannedResource,
-    cause: string,
-    options: Partial<Pick<Outage, "ends" | "isGated" | "isAtEnd">> = {},
-  ): Outage => ({
-    voter: name,
-    begins,
-    cause,
-    ends: undefined,
-    isGated: false,
-    isAtEnd: false,
-    ...options,
-  });
-  if (machine.action === "delete") return [outage(machine, "deleted", { isAtEnd: true })];
-  if (isReplacedOrDeleted(machine)) {
-    // The new machine joins etcd when its machine config is applied. The gate waits for it.
-    const rejoins =
-      configuration?.after !== undefined &&
-      isReplacedOrDeleted(configuration) &&
-      hasGate(configuration, "Create");
-    return [outage(machine, "replaced", { ends: rejoins ? configuration.urn : undefined })];
-  }
-  const demotion = isDemoted ? [outage(configuration ?? machine, "changed to a worker")] : [];
-  const restarts = [machine, ...(configuration ? [configuration] : [])].flatMap((resource) => {
-    const isReapplied = resource === configuration && resource.action === "replace";
-    const cause = isReapplied ? "its machine config is applied again" : restartCause(resource);
-    if (cause === undefined) return [];
-    const isGated = hasGate(resource, isReapplied ? "Create" : "Update") && !staysOff(resource);
-    return [outage(resource, cause, { ends: isGated ? resource.urn : undefined, isGated })];
-  });
-  return [...demotion, ...restarts];
+/** An outage of any control plane. */
+type Interruption = Omit<Outage, "voter">;
+
+/** An outage whose end no step of the plan waits for. */
+const unawaited = ({ urn }: PlannedResource, cause: string): Interruption => ({
+  begins: urn,
+  cause,
+  ends: undefined,
+  isGated: false,
+  isAtEnd: false,
+});
+
+/** The new machine joins etcd when its machine config is applied. The gate waits for it. */
+function replacementOf({ machine, configuration }: ControlPlane): Interruption {
+  const outage = unawaited(machine, "replaced");
+  if (configuration?.after === undefined) return outage;
+  const awaitsJoin = isReplacedOrDeleted(configuration) && hasGate(configuration, "Create");
+  return awaitsJoin ? { ...outage, ends: configuration.urn } : outage;
 }
+
+/** @param resource a server, a VM or a machine config. @returns undefined if its change restarts nothing */
+function restartBy(resource: PlannedResource): Interruption | undefined {
+  const isReapplied =
+    resource.type === resourceType.configurationApply && resource.action === "replace";
+  const cause = isReapplied ? "its machine config is applied again" : restartCause(resource);
+  if (cause === undefined) return undefined;
+  const outage = unawaited(resource, cause);
+  const isGated = hasGate(resource, isReapplied ? "Create" : "Update") && !staysOff(resource);
+  return isGated ? { ...outage, isGated, ends: resource.urn } : outage;
+}
+
+function interruptionsOf(controlPlane: ControlPlane): readonly Interruption[] {
+  const { machine, configuration, isDemoted } = controlPlane;
+  if (machine.action === "delete") return [{ ...unawaited(machine, "deleted"), isAtEnd: true }];
+  if (isReplacedOrDeleted(machine)) return [replacementOf(controlPlane)];
+  const demotion = isDemoted
+    ? unawaited(configuration ?? machine, "changed to a worker")
+    : undefined;
+  const restarts = [restartBy(machine), configuration && restartBy(configuration)];
+  return [demotion, ...restarts].filter((outage) => outage !== undefined);
+}
+
+/** The times in which a plan makes a control plane unavailable. */
+export const outagesOf = (controlPlane: ControlPlane): readonly Outage[] =>
+  interruptionsOf(controlPlane).map((outage) => ({ voter: controlPlane.name, ...outage }));

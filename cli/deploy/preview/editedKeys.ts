@@ -1,6 +1,13 @@
 import { stringify } from "yaml";
 import { stackSchemaOf } from "../../../config/sections/stackSchema";
-import { deepEqual, isList, isObject, type Json, textAt } from "../../../config/base/json";
+import {
+  deepEqual,
+  isList,
+  isObject,
+  type Json,
+  type JsonObject,
+  textAt,
+} from "../../../config/base/json";
 import type { DecryptedConfig } from "../../../config/base/pulumi/cli";
 import { readStackFile } from "../../../config/file/stackFile";
 import { parseSection } from "../../../config/file/stackText";
@@ -16,83 +23,171 @@ type Value = Json | undefined;
 const mayBeSecret =
   /"(env|args|\w*[cC]ommand|script|backupCopies|files|templates|secrets|secretFiles|pullSecret|authorization|hybrid:(helmValues|talosPatches|telemetry)|apps:[^"]*)"|:\/\/[^\s"]*@|\?/;
 
+/** Longer values would fill the screen. */
+const mostCharacters = 600;
+
+/** Pulumi prints this for a secret of another passphrase. */
+const undecryptable = "ERROR_UNABLE_TO_DECRYPT";
+
+/** The sections that are lists of named entries. */
+const entryKinds: Readonly<Record<string, KeyEdit["kind"]>> = {
+  "hybrid:apps": "app",
+  "hybrid:nodes": "node",
+};
+
+/** A key that differs. Its path starts with the section, and has `[name]` or `[index]` for an entry of a list. */
+interface Difference {
+  readonly path: readonly string[];
+  readonly before: Value;
+  readonly after: Value;
+}
+
 const nameOf = (entry: Value): string =>
   textAt(entry, "name") || textAt(entry, "use") || textAt(entry, "username");
 
-/** The keys of a map, or the entries of a list of maps that `other` lacks. Undefined for any other value. */
-function partsOf(value: Value = {}, other: Value, isFormer = false): Map<string, Json> | undefined {
-  if (isObject(value)) return new Map(Object.entries(value));
-  if (!isList(value) || !value.every(isObject)) return undefined;
-  const others = isList(other) ? other.filter(isObject) : [];
-  const isUnique = (name: string, list: readonly Json[]): boolean =>
-    list.filter((one) => nameOf(one) === name).length === 1;
-  const added = others.filter((one) => !value.some((own) => nameOf(own) === nameOf(one)));
-  return new Map(
-    value.flatMap((entry, index) => {
-      if (others.some((one) => deepEqual(one, entry))) return [];
-      const name = nameOf(entry);
-      const renamed = added.find((one) => deepEqual({ ...one, name }, entry));
-      if (isFormer && renamed && !isUnique(name, others)) return [[`[${nameOf(renamed)}]`, entry]];
-      return [[`[${name && isUnique(name, value) ? name : index}]`, entry]];
-    }),
-  );
+const entriesNamed = (name: string, list: readonly JsonObject[]): readonly JsonObject[] =>
+  list.filter((entry) => nameOf(entry) === name);
+
+/** The new name of an entry of which nothing else has changed; undefined for any other. */
+function newNameOf(
+  entry: JsonObject,
+  former: readonly JsonObject[],
+  next: readonly JsonObject[],
+): string | undefined {
+  const name = nameOf(entry);
+  if (entriesNamed(name, next).length === 1) return undefined;
+  const added = next.filter((candidate) => entriesNamed(nameOf(candidate), former).length === 0);
+  const renamed = added.find((candidate) => deepEqual({ ...candidate, name }, entry));
+  return renamed && nameOf(renamed);
 }
 
-/** The innermost keys that differ, each with its path and both values. */
-function differences(path: string[], before: Value, after: Value): [string[], Value, Value][] {
+/** The entries that the other list lacks, by their key in a path. A renamed one has its new name on both sides. */
+function changedEntries(
+  list: readonly JsonObject[],
+  otherList: readonly JsonObject[],
+  side: "before" | "after",
+): Map<string, Json> {
+  const changed = new Map<string, Json>();
+  for (const [index, entry] of list.entries()) {
+    if (otherList.some((candidate) => deepEqual(candidate, entry))) continue;
+    const name = nameOf(entry);
+    const hasUniqueName = name !== "" && entriesNamed(name, list).length === 1;
+    const ownKey = hasUniqueName ? name : index;
+    const newName = side === "before" ? newNameOf(entry, list, otherList) : undefined;
+    changed.set(`[${newName ?? ownKey}]`, entry);
+  }
+  return changed;
+}
+
+/** The keys of a map, or the changed entries of a list of maps. Undefined for any other value. */
+function partsOf(
+  value: Value = {},
+  otherValue: Value,
+  side: "before" | "after",
+): Map<string, Json> | undefined {
+  if (isObject(value)) return new Map(Object.entries(value));
+  if (!isList(value) || !value.every(isObject)) return undefined;
+  return changedEntries(value, isList(otherValue) ? otherValue.filter(isObject) : [], side);
+}
+
+/** The innermost keys that differ. */
+function differences(path: readonly string[], before: Value, after: Value): readonly Difference[] {
   if (deepEqual(before, after)) return [];
-  const [old, next] = [partsOf(before, after, true), partsOf(after, before)];
-  const keys = old && next ? [...new Set([...next.keys(), ...old.keys()])] : [];
-  if (keys.length === 0) return [[path, before, after]];
-  return keys.flatMap((key) => differences([...path, key], old?.get(key), next?.get(key)));
+  const asWhole = [{ path, before, after }];
+  const formerParts = partsOf(before, after, "before");
+  const nextParts = partsOf(after, before, "after");
+  if (formerParts === undefined || nextParts === undefined) return asWhole;
+  const keys = [...new Set([...nextParts.keys(), ...formerParts.keys()])];
+  if (keys.length === 0) return asWhole;
+  return keys.flatMap((key) =>
+    differences([...path, key], formerParts.get(key), nextParts.get(key)),
+  );
 }
 
 const dotted = (path: readonly string[]): string => path.join(".").replaceAll(/\.(?=\[)/g, "");
 
 const oneLine = { collectionStyle: "flow", flowCollectionPadding: false, lineWidth: 0 } as const;
 
+const longWord = /(\S{40})\S{5,}(\S{40})/g;
+
 /** On one line, and in words that fit a screen. */
-const shown = (value: Value): string =>
-  (value === undefined ? "not set" : stringify(value, oneLine).trim()).replaceAll(
-    /(\S{40})\S{5,}(\S{40})/g,
-    "$1…$2",
-  );
+function shown(value: Value): string {
+  if (value === undefined) return "not set";
+  return stringify(value, oneLine).trim().replaceAll(longWord, "$1…$2");
+}
 
 /** The note of the nearest rule at or above a key. */
 function noteOf(path: readonly string[]): string | undefined {
-  const key = dotted(path.map((one) => one.replace(/^\[.*/, "[]"))).replace("hybrid:", "");
+  const key = dotted(path.map((part) => part.replace(/^\[.*/, "[]"))).replace("hybrid:", "");
   const rule = stackSchemaOf(features).changeRules[key];
-  return rule || path.length === 1 ? rule?.note : noteOf(path.slice(0, -1));
+  if (rule !== undefined) return rule.note;
+  return path.length > 1 ? noteOf(path.slice(0, -1)) : undefined;
+}
+
+/** Whether the values of a key are safe to print, and short enough. */
+function canShow({ path, before, after }: Difference): boolean {
+  const json = JSON.stringify([path, before, after]);
+  const hasSeveralLines = json.includes("\\n");
+  return !mayBeSecret.test(json) && !hasSeveralLines && json.length <= mostCharacters;
+}
+
+function changeText(difference: Difference, isSecret: boolean): string {
+  const { before, after } = difference;
+  if (!isSecret && canShow(difference)) return `${shown(before)} → ${shown(after)}`;
+  if (before === undefined) return "is set";
+  return after === undefined ? "is removed" : "changes";
+}
+
+/** A path as one key, with control characters escaped. */
+const keyText = (path: readonly string[]): string => JSON.stringify(dotted(path)).slice(1, -1);
+
+/** The application, node or section that a path is in, and the key within it. */
+function placeOf(path: readonly string[]): Pick<KeyEdit, "kind" | "name" | "key"> {
+  const [section = "", entry = "", ...withinEntry] = path;
+  const kind = entryKinds[section];
+  if (kind === undefined || withinEntry.length === 0)
+    return { kind: "part", name: section, key: keyText(path.slice(1)) };
+  return { kind, name: entry.slice(1, -1), key: keyText(withinEntry) };
+}
+
+function editOf(difference: Difference, isSecret: boolean): KeyEdit {
+  const { path, before, after } = difference;
+  // The note of a name is about a rename, not about an entry that comes or goes.
+  const addsOrRemovesName = path.at(-1) === "name" && [before, after].includes(undefined);
+  return {
+    ...placeOf(path),
+    text: changeText(difference, isSecret),
+    isNew: before === undefined,
+    note: addsOrRemovesName ? undefined : noteOf(path),
+  };
+}
+
+type Section = DecryptedConfig[string] | undefined;
+
+function valueOf(section: Section): Value {
+  const { objectValue, secret, value } = section ?? {};
+  return (objectValue ?? (secret ? value : parseSection(value))) as Value;
+}
+
+function editsOfSection(name: string, former: Section, next: Section): readonly KeyEdit[] {
+  if (former?.value === undecryptable) return [];
+  const [before, after] = [valueOf(former), valueOf(next)];
+  const isEncrypted = [former, next].some((section) => section?.secret);
+  // A single value can be a secret that was set without encryption.
+  const isSingleValue = typeof (after ?? before) !== "object";
+  return differences([name], before, after).map((difference) =>
+    editOf(difference, isEncrypted || isSingleValue),
+  );
 }
 
 /** The keys in which two configurations differ. */
 export const editsBetween = (former: DecryptedConfig, next: DecryptedConfig): readonly KeyEdit[] =>
-  Object.keys({ ...next, ...former }).flatMap((section) => {
-    const sides = [former[section], next[section]];
-    // Pulumi prints this for a secret of another passphrase.
-    if (!/^(hybrid|apps):/.test(section) || sides[0]?.value === "ERROR_UNABLE_TO_DECRYPT")
-      return [];
-    const [old, wanted] = sides.map(
-      (one) => (one?.objectValue ?? (one?.secret ? one.value : parseSection(one?.value))) as Value,
-    );
-    const isSecret = sides.some((one) => one?.secret) || typeof (wanted ?? old) !== "object";
-    return differences([section], old, wanted).map(([path, before, after]) => {
-      const kind = ({ "hybrid:apps": "app", "hybrid:nodes": "node" } as const)[section];
-      const isOfEntry = kind !== undefined && path.length > 2;
-      const texts = JSON.stringify([path, before, after]);
-      const verb = before === undefined ? "is set" : after === undefined ? "is removed" : "changes";
-      const isHidden =
-        isSecret || mayBeSecret.test(texts) || texts.includes("\\n") || texts.length > 600;
-      return {
-        kind: isOfEntry ? kind : "part",
-        name: isOfEntry ? (path[1]?.slice(1, -1) ?? "") : section,
-        key: JSON.stringify(dotted(path.slice(isOfEntry ? 2 : 1))).slice(1, -1),
-        text: isHidden ? verb : `${shown(before)} → ${shown(after)}`,
-        isNew: before === undefined,
-        note: path.at(-1) === "name" && verb !== "changes" ? undefined : noteOf(path),
-      };
-    });
-  });
+  Object.keys({ ...next, ...former })
+    .filter((name) => /^(hybrid|apps):/.test(name))
+    .flatMap((name) => editsOfSection(name, former[name], next[name]));
+
+/** With one of these flags, a deployment applies only a part of its settings. */
+const targetFlags = ["target", "exclude", "target-replace"];
 
 /**
  * Adds the edits since the last complete deployment to a plan that changes a deployed stack. A later one that has
@@ -108,13 +203,14 @@ export async function withEditedKeys(
     pulumi.decryptedConfig(readStackFile(directory, stack.replace(/.*\//, ""))),
   ]).catch(() => []);
   const updates = history.filter(({ kind }) => kind === "update");
-  const complete = updates.findIndex(
-    ({ result, environment }) =>
-      result === "succeeded" &&
-      !["target", "exclude", "target-replace"].some((flag) => environment?.[`pulumi.flag.${flag}`]),
-  );
-  if (complete < 0) return { ...events, edits: "unknown" };
-  const edits = updates.slice(0, complete + 1).flatMap((one) => editsBetween(one.config, config));
-  const byKey = new Map(edits.map((one) => [`${one.kind} ${one.name} ${one.key}`, one]));
+  const lastComplete = updates.findIndex(({ result, environment }) => {
+    const hadTargets = targetFlags.some((flag) => environment?.[`pulumi.flag.${flag}`]);
+    return result === "succeeded" && !hadTargets;
+  });
+  if (lastComplete < 0) return { ...events, edits: "unknown" };
+  const edits = updates
+    .slice(0, lastComplete + 1)
+    .flatMap((update) => editsBetween(update.config, config));
+  const byKey = new Map(edits.map((edit) => [`${edit.kind} ${edit.name} ${edit.key}`, edit]));
   return { ...events, edits: [...byKey.values()] };
 }
