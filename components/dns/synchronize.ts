@@ -59,10 +59,19 @@ const timeoutSeconds = 600;
 const runbook = "docs/runbooks/dns-zones.md#a-record-is-not-served";
 const operatorLog = `kubectl -n ${dnsNamespace} logs deploy/powerdns-operator`;
 
-const failureOf = (cause: string): Error =>
-  new Error(
-    `dns.zones: not all records are written:\n${cause}\nFix: correct the cause (${runbook}), and run 'hybrid up'`,
-  );
+/** Its cause can have several lines, so the fix has a line of its own. */
+class UnwrittenRecordsError extends FixableError {
+  public override readonly problem: string;
+  public override readonly fix: string;
+
+  public constructor(cause: string) {
+    const problem = `dns.zones: not all records are written:\n${cause}`;
+    const fix = `correct the cause (${runbook}), and run 'hybrid up'`;
+    super(`${problem}\nFix: ${fix}`);
+    this.problem = problem;
+    this.fix = fix;
+  }
+}
 
 const nameOf = (object: KubernetesObject): string => object.metadata?.name ?? "";
 const syncStatus = (object: PowerDnsObject): string => object.status?.syncStatus ?? "";
@@ -246,7 +255,7 @@ export async function synchronizeZones(
       // The operator reports nothing while the PowerDNS API fails. The Job has its response.
       const task = { zones: plans.map(({ name }) => `${name}.`), records: [], obsolete: [] };
       const cause = await runJob(api, settings, { ...common, ...task });
-      throw cause === "" ? error : failureOf(cause);
+      throw cause === "" ? error : new UnwrittenRecordsError(cause);
     },
   );
 
@@ -289,5 +298,5 @@ export async function synchronizeZones(
   const retried = await listSettled(api, recordsPath, isPending);
   const failedRecords = retried.filter(isWanted).filter(hasFailed);
   const cause = causeOf(zones.filter(hasFailed), jobFailure, failedRecords);
-  if (cause !== "") throw failureOf(cause);
+  if (cause !== "") throw new UnwrittenRecordsError(cause);
 }

@@ -27,10 +27,14 @@ export interface Verdict {
   readonly hasEncrypted: boolean;
   /** Of a live preview that has passed. */
   readonly guarded?:
-    ({ readonly plan: Plan; readonly today: string } & Pick<GuardResult, "text">) | undefined;
+    | ({ readonly plan: Plan; readonly today: string } & Pick<GuardResult, "findings" | "advice">)
+    | undefined;
 }
 
-/** Providers and the owner's code warn too. Our warnings begin with a setting or an application, or have a fix. */
+/**
+ * Providers and the owner's code warn too, and the engine does not report who has. Our warnings begin with a setting or
+ * an application, or have a fix. In any other one, more values are hidden.
+ */
 const ownWarning = /^(hybrid:|[Aa]pplication '|App\()|\sFix: |\n +fix: /;
 
 /** GitHub refuses a comment of more than 65,536 characters. */
@@ -91,10 +95,7 @@ export function summaryOf({
       : "\nThis offline preview compares with an empty stack, and the plan guard has not run.\n",
     block("Errors", hasFailed ? errorText(events.errors) : ""),
     block("Violations", findings(true)),
-    block(
-      "Plan guard",
-      (guarded?.text ?? "").replace(/^[^]*?(?=\nFix: undo|$)/, (one) => hide(one)),
-    ),
+    block("Plan guard", guarded ? hide(guarded.findings) + guarded.advice : ""),
     block("Cost", cost.join("\n")),
     block("Advisories", findings(false)),
     block("Plan", hasFailed ? "" : previewReport(stack, plain, {}, settings?.features, settings)),

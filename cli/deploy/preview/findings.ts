@@ -14,7 +14,11 @@ const descriptionOf = ({ message }: PolicyFinding): string => message.replace(/\
 /** The message without the description of the policy. */
 export const detailsOf = ({ message }: PolicyFinding): string => message.replace(/^[^\n]*\n?/, "");
 
-/** Our messages have the form `<finding>. Fix: <the rest of the line>`. Further lines offer a setting. */
+/**
+ * Our messages have the form `<finding>. Fix: <the rest of the line>`. Further lines offer a setting.
+ *
+ * The engine passes on a violation as one string. Its parts serve only the layout: a message of another form is printed whole.
+ */
 function splitAtFix(text: string): { finding: string; fix: string; offer: string } {
   const [, finding = text, fix = "", offer = ""] = /^([^]*?) (Fix: .*)\n?([^]*)$/.exec(text) ?? [];
   return { finding, fix, offer };

@@ -6,6 +6,7 @@ import {
   zonesPath,
 } from "../../../components/dns/synchronize";
 import { gatewayName, gatewayNamespace } from "../../../components/gateway/gateway";
+import { fixOf } from "../../../config/base/fixableError";
 import { messageOf } from "../../../config/base/messageOf";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
@@ -42,7 +43,8 @@ export async function completeRecords(
   } catch (error) {
     signal.throwIfAborted();
     const message = messageOf(error);
-    progress.say(message.includes("Fix:") ? message : `dns.zones: ${message}. Fix: hybrid up`);
+    const hasOwnFix = fixOf(error) !== undefined;
+    progress.say(hasOwnFix ? message : `dns.zones: ${message}. Fix: hybrid up`);
     return false;
   }
 }

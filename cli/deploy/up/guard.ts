@@ -25,6 +25,10 @@ export interface GuardResult {
   readonly isRefused: boolean;
   /** It follows the report of the preview, which lists the changes and the cost. */
   readonly text: string;
+  /** The start of `text`. It can quote values of the stack file. */
+  readonly findings: string;
+  /** The rest of `text`: how to undo or accept what is refused. Empty if no override can accept it. */
+  readonly advice: string;
   /** The warnings of the report that `text` or `question` repeats. */
   readonly quoted: readonly string[];
   /** Completes "… this to the stack main?", after the consequences of the removals that the answer accepts. */
@@ -41,6 +45,11 @@ function questionAbout(entries: readonly EntryChange[]): string {
   const sentence = steps.join(", and ").replace(/^./, (first) => first.toUpperCase());
   const lines = new Set(entries.flatMap((entry) => consequencesOf(entry).split(/\n(?! )/)));
   return [...lines, sentence].join("\n");
+}
+
+function verdictText(isRefused: boolean, isAsked: boolean): string {
+  if (isRefused) return "REFUSED";
+  return isAsked ? "accepted, if you agree below" : "accepted";
 }
 
 /** The message of an entry names it. */
@@ -81,18 +90,19 @@ export function guardPlan(
   const overrides = overrideEntries({ ...verdict, refused }, today).map(indented);
   const onTerminal =
     hasEntries && !canAsk ? `run '${command}' on a terminal and without --yes, or ` : "";
-  const advice = `Fix: undo the change. To accept it instead, ${onTerminal}add this to ${overridesFile}, with a reason:`;
+  const fix = `Fix: undo the change. To accept it instead, ${onTerminal}add this to ${overridesFile}, with a reason:`;
   const entries = changedEntries(plan);
   const isOverridden = ({ resource }: EntryChange): boolean =>
     verdict.overridden.some(({ violation }) => violation.resource === resource);
   const isRefused = refused.length > 0;
+  const heading = `Plan guard: ${verdictText(isRefused, isAsked)}`;
+  const findings = [heading, ...lines.map(indented)].join("\n");
+  const advice = overrides.length > 0 ? `\n${fix}\n${overrides.join("\n")}` : "";
   return {
     isRefused,
-    text: [
-      `Plan guard: ${isRefused ? "REFUSED" : isAsked ? "accepted, if you agree below" : "accepted"}`,
-      ...lines.map(indented),
-      ...(overrides.length > 0 ? [advice, ...overrides] : []),
-    ].join("\n"),
+    text: findings + advice,
+    findings,
+    advice,
     quoted: entries.flatMap((entry) => (isRefused && entry.isHarmless ? [] : entry.warnings)),
     question: questionAbout(entries.filter((entry) => !isOverridden(entry))),
   };

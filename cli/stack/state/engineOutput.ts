@@ -120,10 +120,10 @@ export function findingsOf(output: string): string {
   return [
     ...violationsOf(lastRun),
     ...diagnostics
-      .filter((one) => /^ {4}(warning|error): /m.test(one))
-      .map((one) => one.replace(/^ {2}/gm, "")),
+      .filter((block) => /^ {4}(warning|error): /m.test(block))
+      .map((block) => block.replace(/^ {2}/gm, "")),
   ]
-    .map((one) => one.trimEnd())
+    .map((finding) => finding.trimEnd())
     .join("\n\n");
 }
 
@@ -135,11 +135,17 @@ export function warningsOf(output: string): readonly string[] {
   return [...new Set([...advisories, ...(output.match(/(?<=^ {4})warning: .*/gm) ?? [])])];
 }
 
+/**
+ * A hook's explanation, such as `vps-0 (192.0.2.1): … Fix: …`. The engine prints it among its own diagnostics, which are
+ * only text. A match changes their order and drops repetitions. Without one, all of them are printed.
+ */
+const nodeHint = /(?<=^ {4})[\w.-]+ \([\d.]+\): .* Fix: .*/gm;
+
 /** If a hook has explained the failure of a node: each error of the run once, and then the explanations. */
 function nodeFailureOf(output: string): string | undefined {
   const lastRun = lastRunOf(output);
   const diagnostics = section(lastRun, "Diagnostics");
-  const hints = diagnostics.match(/(?<=^ {4})[\w.-]+ \([\d.]+\): .* Fix: .*/gm);
+  const hints = diagnostics.match(nodeHint);
   if (hints === null || lastRun.includes("[mandatory]")) return undefined;
   const errors = diagnostics.split(/^(?= {2}\S)/m).flatMap((block) => {
     const [heading = ""] = block.trimStart().split("\n");

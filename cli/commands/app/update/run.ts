@@ -46,7 +46,9 @@ function write(
     updates.map((update) => [keysOf(update.pin), valueOf(update)]),
   );
   if (edited === undefined) {
-    const edits = updates.map((update) => `hybrid:${update.pin.path} to "${valueOf(update)}"`).join(", ");
+    const edits = updates
+      .map((update) => `hybrid:${update.pin.path} to "${valueOf(update)}"`)
+      .join(", ");
     throw new FixableError(
       `${name}: expected plain entries in hybrid:apps, got an anchor that others share, or JSON in a text. Nothing was changed`,
       `set ${edits}, and run 'hybrid up'`,
@@ -67,7 +69,9 @@ function write(
       return;
     }
     rewriteFile(file, undone);
-    const instead = messageOf(cause).includes("hybrid up")
+    // The note explains a word of the text that follows it. That text can come from the engine, which passes on no fields.
+    const printsHybridUp = messageOf(cause).includes("hybrid up");
+    const instead = printsHybridUp
       ? `. In place of 'hybrid up' below, run '${["hybrid app update", ...args].join(" ")}'`
       : "";
     progress.say(`${name} has its former versions again${instead}`);
