@@ -13,16 +13,24 @@ export interface WrittenTime {
 
 const dayMilliseconds = 86_400_000;
 
+/** The milliseconds of the smallest unit that a time states. */
+function precisionOf(minute: string | undefined, second: string, fraction: string): number {
+  if (fraction) return 1;
+  if (second) return 1_000;
+  return minute ? 60_000 : dayMilliseconds;
+}
+
 /** Reads a day, with or without a time and a zone. @returns undefined for any other text */
 export function readTime(text: string): WrittenTime | undefined {
   const [, day = "", minute, second = "", fraction = "", zone, hours, minutes = "00"] =
     form.exec(text) ?? [];
-  const offset = hours === undefined ? (zone ? "Z" : "") : `${hours}:${minutes}`;
+  const withoutHours = zone ? "Z" : "";
+  const offset = hours === undefined ? withoutHours : `${hours}:${minutes}`;
   const start = new Date(`${day}T${minute ?? "00:00"}${second}${fraction}${offset}`);
   // Date reads 30 February as a day in March.
   if (Number.isNaN(start.getTime()) || !new Date(day).toISOString().startsWith(day))
     return undefined;
-  const milliseconds = fraction ? 1 : second ? 1_000 : minute ? 60_000 : dayMilliseconds;
+  const milliseconds = precisionOf(minute, second, fraction);
   return { start, milliseconds, hasZone: zone !== undefined };
 }
 

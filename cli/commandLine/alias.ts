@@ -37,7 +37,9 @@ export const optionWords = (
   options: Readonly<Record<string, string | boolean | readonly string[] | undefined>>,
 ): readonly string[] =>
   Object.entries(options).flatMap(([name, values]) =>
-    [values].flat().flatMap((value) => (value ? `--${name}${value === true ? "" : `=${value}`}` : [])),
+    [values]
+      .flat()
+      .flatMap((value) => (value ? `--${name}${value === true ? "" : `=${value}`}` : [])),
   );
 
 /** Reads a switch of a make target. `REPLACE=0` must not replace anything. */
@@ -55,7 +57,9 @@ export function runAlias(
   wordsOf: (args: string[]) => readonly string[],
   { incomplete = exitCodes.incomplete, errorCode, prefix = "", overrides }: AliasOptions = {},
 ): void {
-  const table = commands.map((entry) => (isCommand(entry) ? asScript({ ...entry, ...overrides }) : entry));
+  const table = commands.map((entry) =>
+    isCommand(entry) ? asScript({ ...entry, ...overrides }) : entry,
+  );
   command(async (interruption, stopAtOnce) => {
     try {
       const own = { machine: thisMachine, interruption, stopAtOnce };

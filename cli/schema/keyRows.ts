@@ -70,7 +70,9 @@ export function rowsBelow(path: string, schema: JsonObject): readonly KeyRow[] {
 /** The keys of all variants. Variants share a row if they define its key in the same way. */
 function variantRows(path: string, schema: JsonObject): readonly KeyRow[] {
   // The short forms of a key, such as `database: postgres`, have no keys.
-  const variants = variantsOf(schema).filter((variant) => !("const" in variant || "enum" in variant));
+  const variants = variantsOf(schema).filter(
+    (variant) => !("const" in variant || "enum" in variant),
+  );
   const rows = new Map<string, { row: KeyRow; conditions: readonly string[] }>();
   for (const variant of variants) {
     const [, value] = selectorOf(variant) ?? [];

@@ -56,7 +56,9 @@ const nameOf = ({ path }: Key): string => path.replace(/.*\./, "");
 
 /** The first key of the reference with the name and the meaning of this one, unless that is the key itself. */
 export function originalOf(key: Key, all: readonly Key[]): Key | undefined {
-  const first = all.find((candidate) => nameOf(candidate) === nameOf(key) && candidate.meaning === key.meaning);
+  const first = all.find(
+    (candidate) => nameOf(candidate) === nameOf(key) && candidate.meaning === key.meaning,
+  );
   return first === key ? undefined : first;
 }
 

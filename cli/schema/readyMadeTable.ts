@@ -12,7 +12,10 @@ function rowOf([use, entry]: readonly [string, ReadyMade]): readonly string[] {
   const { title, purpose, database, login, openToStrangers, tested = "never started" } = entry;
   const written = { name: use, use, hostname: "app.example.org", database };
   const app = completeAppIn({}, written as AppSettings);
-  const memoryMiB = sidecarsOf(app).reduce((sum, sidecar) => sum + sidecar.memoryMiB, app.memoryMiB);
+  const memoryMiB = sidecarsOf(app).reduce(
+    (sum, sidecar) => sum + sidecar.memoryMiB,
+    app.memoryMiB,
+  );
   const mode = loginModeOf(login);
   const withoutLogin = mode === "proxy" ? "proxy, required" : "none; not public";
   return [

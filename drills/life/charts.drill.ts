@@ -7,7 +7,7 @@ import { defaultVersions } from "../../catalog/images";
 import { isActive, nameOf } from "../../cli/stack/cluster/objects";
 import { isReplica } from "../../cli/deploy/nodes/volumes";
 import { isReady } from "../../components/kubernetes/readiness";
-import { textAt } from "../../config/base/json";
+import { type JsonObject, textAt } from "../../config/base/json";
 import { resourceType } from "../../config/base/pulumi/resourceTypes";
 import type { ApiClient } from "../../lab/kubernetes/apiClient";
 import { definitions } from "../../lab/kubernetes/definitions/schema";
@@ -61,7 +61,7 @@ async function oneAtATime(context: DrillContext, client: ApiClient): Promise<voi
   const { lab, stackFile } = context.stage;
   const readyPods = async () =>
     (await client.list("v1", "Pod")).filter(
-      (pod) => isReplica(pod) && isActive(pod) && isReady(pod),
+      (pod: JsonObject) => isReplica(pod) && isActive(pod) && isReady(pod),
     );
   // As the active server does. A rolling update of Kubernetes would restart this pod second.
   const active = { apiVersion: "v1", kind: "Pod", namespace: "vault", name: "openbao-1" };

@@ -228,7 +228,8 @@ describe("hybrid monitoring", () => {
           return { stdout: 'x err="401 of https://hooks.example.org/secret"' };
         const pod = args.find((one) => /^(statefulset|deployment)\//.test(one));
         const count = looks.set(pod, (looks.get(pod) ?? 0) + 1).get(pod) ?? 0;
-        return count < 3 ? {} : count === 3 ? { code: 1, stderr: "error: EOF" } : last;
+        if (count < 3) return {};
+        return count === 3 ? { code: 1, stderr: "error: EOF" } : last;
       };
       const { code, stdout } = await hybrid("monitoring test", { programs: { kubectl } });
       expect([code, stdout]).toEqual([expected, expect.stringMatching(text)]);

@@ -46,8 +46,12 @@ function toOption(name: string, definition: OptionDefinition): Option {
   });
 }
 
-const absentValue = ({ value, repeats }: OptionDefinition): false | readonly [] | undefined =>
-  repeats ? [] : value === undefined ? false : undefined;
+/** The value of an option that the command line lacks. */
+function absentValue({ value, repeats }: OptionDefinition): false | readonly [] | undefined {
+  if (repeats) return [];
+  const isSwitch = value === undefined;
+  return isSwitch ? false : undefined;
+}
 
 export const isCommand = <Definition extends CommandDefinition>(
   entry: Definition | GroupDefinition,
@@ -139,7 +143,9 @@ export function parseCommandLine<Definition extends CommandDefinition>(
     const options = optionsOf(entry);
     for (const [name, option] of options) command.addOption(toOption(name, option));
     command.addHelpText("after", examplesText(examples)).action(() => {
-      const absent = Object.fromEntries(options.map(([name, option]) => [name, absentValue(option)]));
+      const absent = Object.fromEntries(
+        options.map(([name, option]) => [name, absentValue(option)]),
+      );
       parsed = { definition: entry, args: command.args, options: { ...absent, ...command.opts() } };
     });
   }

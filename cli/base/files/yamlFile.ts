@@ -78,6 +78,13 @@ interface Problem {
   readonly text: string;
 }
 
+/** @param isSet whether the file has the suggested key too */
+function unknownKeyFix(suggestion: string | undefined, isSet: boolean): string {
+  if (suggestion === undefined) return "remove it";
+  if (isSet) return `move what you need to ${suggestion}, then remove this key`;
+  return `rename it to ${suggestion}`;
+}
+
 function problemsOf(
   schema: z.ZodType,
   value: unknown,
@@ -90,12 +97,7 @@ function problemsOf(
     return issue.keys.map((key) => {
       const suggestion = nearestKey(key, known);
       const isSet = valueAtPath(value, [...path, suggestion ?? key]) !== undefined;
-      const fix =
-        suggestion === undefined
-          ? "remove it"
-          : isSet
-            ? `move what you need to ${suggestion}, then remove this key`
-            : `rename it to ${suggestion}`;
+      const fix = unknownKeyFix(suggestion, isSet);
       const text = `unknown key, expected one of ${known.join(", ")}. Fix: ${fix}`;
       return { path: [...path, key], text };
     });

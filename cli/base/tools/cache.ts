@@ -67,7 +67,7 @@ export const isFromWheel = (file: string | undefined): boolean =>
 function workDirectory(parent: string): string {
   try {
     mkdirSync(parent, { recursive: true });
-    for (const name of readdirSync(parent).filter((one) => one.startsWith(unfinished))) {
+    for (const name of readdirSync(parent).filter((entry) => entry.startsWith(unfinished))) {
       const left = path.join(parent, name);
       const age = Date.now() - (statSync(left, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
       if (age > dayMilliseconds) rmSync(left, { recursive: true, force: true });

@@ -37,7 +37,8 @@ function putOnPath(): void {
   if (isInsideLab()) return;
   const { env } = process;
   const first = programDirectories(projectDirectory());
-  const others = env["PATH"]?.split(path.delimiter).filter((one) => !first.includes(one)) ?? [];
+  const others =
+    env["PATH"]?.split(path.delimiter).filter((folder) => !first.includes(folder)) ?? [];
   env["PATH"] = [...first, ...others].join(path.delimiter);
 }
 

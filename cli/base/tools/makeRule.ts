@@ -10,7 +10,7 @@ import { drillToolOf, isChart, toolNames } from "./recipes";
 /* The Makefile's rule for a tool that is missing, or older than its sources. The argument is its name. */
 
 command(async (interruption) => {
-  const name = toolNames.find((one) => one === process.argv[2]);
+  const name = toolNames.find((toolName) => toolName === process.argv[2]);
   if (name === undefined) throw new Error(`expected one of ${toolNames.join(", ")}`);
   const tool = drillToolOf(name);
   const directory = path.join(packageDirectory, ".tools");

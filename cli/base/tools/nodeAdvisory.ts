@@ -2,17 +2,17 @@
 const lowestSafe = ["22.23.5", "24.22.3", "26.13.1"] as const;
 
 /** Without the library of `config/base/versions.ts`, because every command loads this file. */
-const isBefore = (release: string, other: string): boolean => {
+const isBefore = (release: string, limit: string): boolean => {
   const rank = (text: string): number =>
     text.split(".", 3).reduce((sum, part) => 1_000 * sum + parseInt(part), 0);
-  return rank(release) < rank(other);
+  return rank(release) < rank(limit);
 };
 
 /** Why a Node.js that runs hybrid, such as `24.5.0`, should be replaced. */
 export function nodeAdvisory(
   release: string,
 ): { readonly seen: string; readonly fix: string } | undefined {
-  const safe = lowestSafe.find((one) => parseInt(one) >= parseInt(release));
+  const safe = lowestSafe.find((safeRelease) => parseInt(safeRelease) >= parseInt(release));
   if (safe === undefined || !isBefore(release, safe)) return undefined;
   return {
     seen: `${release} has known vulnerabilities`,

@@ -22,14 +22,18 @@ function unreachableHosts(file: string): readonly string[] {
   return [];
 }
 
+/** How to get a tool without a download of its release. */
+function otherSourceOf({ name, source, wheel }: Tool): string {
+  if (source) return `install Go 1.26 or newer, which builds ${name}`;
+  return wheel ? "install Python 3 with pip" : `install ${name} on PATH`;
+}
+
 /** The ways to a tool whose release is not available. */
-function fixFor({ name, source, wheel }: Tool, isNetwork: boolean): string {
-  const other = source
-    ? `install Go 1.26 or newer, which builds ${name}`
-    : wheel
-      ? "install Python 3 with pip"
-      : `install ${name} on PATH`;
-  return isNetwork ? `check the network and https_proxy, set RELEASE_MIRROR, or ${other}` : other;
+function fixFor(tool: Tool, isNetwork: boolean): string {
+  const otherSource = otherSourceOf(tool);
+  return isNetwork
+    ? `check the network and https_proxy, set RELEASE_MIRROR, or ${otherSource}`
+    : otherSource;
 }
 
 /**

@@ -17,12 +17,12 @@ function isExecutable(file: string): boolean {
 
 /** The first program of this name on PATH, apart from those in the project's `.tools/bin`. */
 export function findProgram(name: string, { directory, env }: Installation): string | undefined {
-  const real = (one: string): string => (existsSync(one) ? realpathSync(one) : one);
+  const real = (folder: string): string => (existsSync(folder) ? realpathSync(folder) : folder);
   const bin = real(path.join(directory, "bin"));
   return (env["PATH"] ?? "")
     .split(path.delimiter)
-    .filter((one) => path.isAbsolute(one) && real(one) !== bin)
-    .map((one) => path.join(one, name))
+    .filter((folder) => path.isAbsolute(folder) && real(folder) !== bin)
+    .map((folder) => path.join(folder, name))
     .find(isExecutable);
 }
 

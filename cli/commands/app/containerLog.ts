@@ -1,4 +1,4 @@
-import { type Json, numberAt, textAt, valueAt } from "../../../config/base/json";
+import type { ContainerTermination } from "../../../config/base/kubernetes/kinds/builtIn";
 import { nameOf } from "../../stack/cluster/objects";
 import type { PodContainer } from "./containers";
 import { type DeployedApp, pathOf } from "./deployedApp";
@@ -8,7 +8,7 @@ export interface ContainerRun {
   readonly id: string;
   readonly isPrevious: boolean;
   /** Its state `terminated`; undefined while it runs. */
-  readonly end: Json | undefined;
+  readonly end: ContainerTermination | undefined;
 }
 
 export interface LogLine {
@@ -19,22 +19,23 @@ export interface LogLine {
 
 /** The oldest first. */
 export function runsOf({ status }: PodContainer): readonly ContainerRun[] {
-  const last = valueAt(status, "lastState", "terminated");
-  const previous = { id: textAt(last, "containerID"), isPrevious: true, end: last };
-  const end = valueAt(status, "state", "terminated");
-  const hasStarted = (end ?? valueAt(status, "state", "running")) !== undefined;
-  const current = { id: hasStarted ? textAt(status, "containerID") : "", isPrevious: false, end };
+  const last = status?.lastState?.terminated;
+  const previous = { id: last?.containerID ?? "", isPrevious: true, end: last };
+  const end = status?.state?.terminated;
+  const hasStarted = (end ?? status?.state?.running) !== undefined;
+  const currentId = hasStarted ? status?.containerID : undefined;
+  const current = { id: currentId ?? "", isPrevious: false, end };
   return (previous.id === current.id ? [current] : [previous, current]).filter(({ id }) => id);
 }
 
 /** How a run has failed; undefined for any other. */
 export function failureOf({ end }: ContainerRun): string | undefined {
-  if (end === undefined || numberAt(end, "exitCode") === 0) return undefined;
-  const reason = textAt(end, "reason");
+  if (!end?.exitCode) return undefined;
+  const reason = end.reason ?? "";
   // For any other reason, the message can be a part of the log.
-  const message = reason === "StartError" ? `: ${textAt(end, "message")}` : "";
+  const message = reason === "StartError" ? `: ${end.message ?? ""}` : "";
   const cause = reason === "OOMKilled" ? "out of memory" : reason + message;
-  return `ended with exit code ${numberAt(end, "exitCode")} (${cause})`;
+  return `ended with exit code ${end.exitCode} (${cause})`;
 }
 
 export const logTimeOf = (

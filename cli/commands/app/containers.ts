@@ -1,22 +1,29 @@
 import { containersOf, containerStatuses } from "../../../components/kubernetes/imagePulls";
-import { type Json, type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import type {
+  Container,
+  ContainerStatus,
+  Pod,
+} from "../../../config/base/kubernetes/kinds/builtIn";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 
 /** A container of one pod. */
 export interface PodContainer {
-  readonly pod: JsonObject;
+  readonly pod: Pod;
   readonly name: string;
   /** Undefined before the pod has a node. */
-  readonly status: Json | undefined;
+  readonly status: ContainerStatus | undefined;
 }
 
 /** In the order of their start. */
-export function containersIn(pod: JsonObject): readonly PodContainer[] {
-  const statuses = containerStatuses(pod);
-  return containersOf(pod["spec"])
-    .map((container) => textAt(container, "name"))
-    .map((name) => ({ pod, name, status: statuses.find((one) => one["name"] === name) }));
+export function containersIn(pod: Pod): readonly PodContainer[] {
+  const statuses: readonly ContainerStatus[] = containerStatuses(pod);
+  const containers: readonly Container[] = containersOf(pod.spec);
+  return containers.map(({ name = "" }) => ({
+    pod,
+    name,
+    status: statuses.find((status) => status.name === name),
+  }));
 }
 
 /** @throws UsageError if none has the name */
@@ -24,9 +31,9 @@ export function containersNamed(
   all: readonly PodContainer[],
   name: string,
 ): readonly PodContainer[] {
-  const found = all.filter((one) => one.name === name);
+  const found = all.filter((container) => container.name === name);
   if (found.length > 0 || all.length === 0) return found;
-  const names = [...new Set(all.map((one) => one.name))].join(", ");
+  const names = [...new Set(all.map((container) => container.name))].join(", ");
   throw new UsageError(
     `--container: expected a container or a setup step, got ${formatValue(name)}`,
     `choose from ${names}`,
@@ -35,11 +42,11 @@ export function containersNamed(
 
 /** Why a container does not run, as the kubelet or the scheduler reports it. Empty if neither does. */
 export function containerObstacle({ pod, status }: PodContainer): string {
-  const unscheduled = objectsAt(pod, "status", "conditions").find(
-    (one) => one["type"] === "PodScheduled" && one["status"] === "False",
+  const waiting = status?.state?.waiting;
+  const unscheduled = pod.status?.conditions?.find(
+    (condition) => condition.type === "PodScheduled" && condition.status === "False",
   );
-  return ["reason", "message"]
-    .map((key) => textAt(status, "state", "waiting", key) || textAt(unscheduled, key))
-    .filter(Boolean)
-    .join(": ");
+  const reason = [waiting?.reason, unscheduled?.reason].find(Boolean);
+  const message = [waiting?.message, unscheduled?.message].find(Boolean);
+  return [reason, message].filter(Boolean).join(": ");
 }

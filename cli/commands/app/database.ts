@@ -1,6 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { FixableError } from "../../../config/base/fixableError";
-import { textAt } from "../../../config/base/json";
+import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
+import type {
+  PostgresDatabase,
+  PostgresRole,
+} from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { messageOf } from "../../../config/base/messageOf";
 import { formatValue } from "../../../config/problems/problem";
 import { inPrimary } from "../../../features/postgres/backups";
@@ -13,20 +17,23 @@ import { type DeployedApp, pathOf } from "./deployedApp";
 export async function findDatabase(app: DeployedApp) {
   const read = (api: string, resource: string) =>
     app.cluster.find(pathOf(api, namespace, resource));
-  const [database, role] = await Promise.all(
-    ["databases", "databaseroles"].map((kind) => read(cnpgApi, `${kind}/${app.name}`)),
-  );
-  const name = textAt(database, "spec", "name");
+  const [database, role]: [PostgresDatabase | undefined, PostgresRole | undefined] =
+    await Promise.all([
+      read(cnpgApi, `databases/${app.name}`),
+      read(cnpgApi, `databaseroles/${app.name}`),
+    ]);
+  const name = database?.spec?.name ?? "";
   if (name === "") {
     throw new FixableError(
       `--database: expected an application with a database, got ${formatValue(app.name)}`,
       "add 'database: postgres' to its entry, and run 'hybrid up'",
     );
   }
-  const secret = await read("v1", `secrets/${textAt(role, "spec", "passwordSecret", "name")}`);
+  const secretName = role?.spec?.passwordSecret?.name ?? "";
+  const secret: Secret | undefined = await read("v1", `secrets/${secretName}`);
   return {
     name,
-    cluster: textAt(database, "spec", "cluster", "name"),
+    cluster: database?.spec?.cluster?.name ?? "",
     password: secretText(secret, "password"),
   };
 }

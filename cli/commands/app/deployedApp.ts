@@ -2,14 +2,14 @@ import { ApiError } from "../../../components/kubernetes/connection";
 import { FixableError } from "../../../config/base/fixableError";
 import { variablesSecret } from "../../../config/model/apps/external";
 import { stoppedAnnotation } from "../../../config/model/apps/stopped";
-import {
-  type Json,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../config/base/json";
+import type {
+  Container,
+  CronJob,
+  Deployment,
+  Pod,
+  PodSpec,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { nearest } from "../../../config/base/nearest";
 import { volumeName } from "../../../config/model/apps/names";
 import { knativeServiceName, servingApi } from "../../../config/model/apps/scaleToZero";
@@ -22,28 +22,40 @@ import { namesIn } from "../../stack/stackEntries";
 
 /* An application as the cluster has it. So the commands also serve one in TypeScript, and need no valid stack file. */
 
+/** A Deployment, a CronJob or a Knative Service. That has its pods in `template`, as a Deployment does. */
+export type AppWorkload = KubernetesObject & {
+  readonly spec?: NonNullable<Deployment["spec"]> & NonNullable<CronJob["spec"]>;
+};
+
 export interface DeployedApp {
   readonly cluster: Cluster;
   readonly name: string;
   readonly kind: "server" | "job" | "knative" | "external";
-  /** Its Deployment, CronJob or Knative Service; null for external pods. */
-  readonly workload: Json;
+  /** Null for external pods. */
+  readonly workload: AppWorkload | null;
 }
 
 export const pathOf = (api: string, app: string, resource: string): string =>
   `/${api === "v1" ? "api" : "apis"}/${api}/namespaces/${app}/${resource}`;
 
 /** The spec of the pods of a Deployment, a CronJob or a Knative Service. */
-export const podSpecOf = (workload: Json | undefined): JsonObject =>
-  objectAt(valueAt(workload, "spec", "jobTemplate") ?? workload, "spec", "template", "spec");
+export function podSpecOf(workload: AppWorkload | null | undefined): PodSpec {
+  const spec = workload?.spec?.jobTemplate?.spec ?? workload?.spec;
+  return spec?.template?.spec ?? {};
+}
+
+/** The containers of a pod, and then its setup steps. */
+export const containersAndSteps = (podSpec: PodSpec): readonly Container[] => [
+  ...(podSpec.containers ?? []),
+  ...(podSpec.initContainers ?? []),
+];
 
 /** The path of a claim in `volumes`; its name if no container mounts it there. */
-export const mountPathOf = (podSpec: Json, claim: string): string =>
-  ["containers", "initContainers"]
-    .flatMap((key) => objectsAt(podSpec, key))
-    .flatMap((container) => objectsAt(container, "volumeMounts"))
-    .map((mount) => textAt(mount, "mountPath"))
-    .find((at) => volumeName(at) === claim) ?? claim;
+export const mountPathOf = (podSpec: PodSpec, claim: string): string =>
+  containersAndSteps(podSpec)
+    .flatMap((container) => container.volumeMounts ?? [])
+    .map((mount) => mount.mountPath ?? "")
+    .find((mountPath) => volumeName(mountPath) === claim) ?? claim;
 
 function unknownApp({ args: [name = ""], directory, stack }: Invocation): Error {
   const names = namesIn(directory, "apps", stack || undefined);
@@ -80,28 +92,23 @@ export async function findApp(invocation: Invocation): Promise<DeployedApp> {
 }
 
 /** The pods of an application, the oldest first, without those of its backups. */
-export async function podsOfApp({
-  cluster,
-  name,
-  kind,
-}: DeployedApp): Promise<readonly JsonObject[]> {
+export async function podsOfApp({ cluster, name, kind }: DeployedApp): Promise<readonly Pod[]> {
   const labelSelector = kind === "external" ? undefined : `app.kubernetes.io/name=${name}`;
-  const pods = await cluster.list(pathOf("v1", name, "pods"), { labelSelector });
+  const pods: readonly Pod[] = await cluster.list(pathOf("v1", name, "pods"), { labelSelector });
   return pods.toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)));
 }
 
 export const hasStoppedEntry = ({ workload }: DeployedApp): boolean =>
-  annotationOf(workload, stoppedAnnotation) === "true";
+  annotationOf(workload ?? undefined, stoppedAnnotation) === "true";
 
-export const isScaledDown = ({ workload }: DeployedApp): boolean =>
-  valueAt(workload, "spec", "replicas") === 0;
+export const isScaledDown = ({ workload }: DeployedApp): boolean => workload?.spec?.replicas === 0;
 
 function absence(app: DeployedApp): string {
   if (hasStoppedEntry(app))
     return "is stopped. Fix: remove 'stopped: true' from its entry, and run 'hybrid up'";
   if (isScaledDown(app)) return `is scaled to 0. Fix: hybrid app restart ${app.name}`;
   return {
-    job: `is a job, and has a pod only for a run, at '${textAt(app.workload, "spec", "schedule")}' in UTC`,
+    job: `is a job, and has a pod only for a run, at '${app.workload?.spec?.schedule ?? ""}' in UTC`,
     knative: "sleeps, and has no pod. Fix: send it a request",
     external: "has no pod. Fix: deploy its manifests or its chart",
     server: "has no pod. Fix: 'hybrid status' names the cause",

@@ -1,5 +1,4 @@
 import { ApiError } from "../../../components/kubernetes/connection";
-import { textAt } from "../../../config/base/json";
 import { messageOf } from "../../../config/base/messageOf";
 import { queueProxy } from "../../../config/model/apps/scaleToZero";
 import { NotYet } from "../../base/wait";
@@ -166,7 +165,7 @@ export class LogReader {
           .filter(({ time }) => time >= since);
         for (const line of lines) this.#advance(container, line);
         // The status has whole seconds.
-        const finished = parseLine(textAt(run.end, "finishedAt"))?.time ?? "";
+        const finished = parseLine(run.end?.finishedAt ?? "")?.time ?? "";
         const endTime = [finished, lines.at(-1)?.time ?? ""].toSorted().at(-1) ?? "";
         entries = [
           ...entries,

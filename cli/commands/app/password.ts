@@ -5,7 +5,7 @@ import { lanNodesOf, lanPagesOf } from "../../../config/model/apps/lanAddress";
 import { resolvedAppsOf } from "../../../config/model/apps/resolved";
 import { lanEdit } from "../../../config/checks/network/lanAddress";
 import type { PlannedAccount } from "../../../config/model/features/plan";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
 import { entryOf, factsOf } from "../../../config/model/apps/readyMadeSettings";
 import {
   knativeServiceName,
@@ -18,7 +18,7 @@ import { table } from "../../base/terminal/table";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { secretText } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
-import { pathOf, podSpecOf } from "./deployedApp";
+import { type AppWorkload, pathOf, podSpecOf } from "./deployedApp";
 
 type Reader = Pick<Cluster, "find">;
 
@@ -35,7 +35,7 @@ async function deployed(
   api: string,
   namespace: string,
   object: string,
-): Promise<Json> {
+): Promise<JsonObject> {
   const found = await cluster.find(pathOf(api, namespace, object));
   if (found !== undefined) return found;
   throw new FixableError(`${namespace}: expected ${object} in the cluster, got none`, "hybrid up");
@@ -55,15 +55,15 @@ async function deployedValue(
   variable: string,
 ): Promise<string | undefined> {
   const app = entry.name;
-  const deployment = await (scalesToZero(entry)
+  const workload: AppWorkload = await (scalesToZero(entry)
     ? deployed(cluster, servingApi, app, `services/${knativeServiceName(app)}`)
     : deployed(cluster, "apps/v1", app, `deployments/${app}`));
-  const main = objectsAt(podSpecOf(deployment), "containers").find(({ name }) => name === app);
-  const found = objectsAt(main, "env").find(({ name }) => name === variable);
+  const main = podSpecOf(workload).containers?.find(({ name }) => name === app);
+  const found = main?.env?.find(({ name }) => name === variable);
   if (found === undefined) return undefined;
-  const reference = (key: string): string => textAt(found, "valueFrom", "secretKeyRef", key);
-  if (reference("name") === "") return textAt(found, "value");
-  return secretValue(cluster, { namespace: app, name: reference("name"), key: reference("key") });
+  const reference = found.valueFrom?.secretKeyRef;
+  if (!reference?.name) return found.value ?? "";
+  return secretValue(cluster, { namespace: app, name: reference.name, key: reference.key ?? "" });
 }
 
 /** An entry of `hybrid:apps`, or else the account of a feature. */

@@ -2,13 +2,14 @@ import { isReady } from "../../../components/kubernetes/readiness";
 import { FixableError } from "../../../config/base/fixableError";
 import { unfinishedJobError } from "../../../config/deployed/apps/copyMark";
 import { restoringAnnotation } from "../../../config/model/apps/stopped";
-import {
-  type Json,
-  type JsonObject,
-  numberAt,
-  objectsAt,
-  valueAt,
-} from "../../../config/base/json";
+import type {
+  CronJob,
+  DaemonSet,
+  Deployment,
+  Pod,
+  StatefulSet,
+} from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { printable } from "../../base/terminal/printable";
 import { NotYet } from "../../base/wait";
 import { Application } from "../../stack/cluster/application";
@@ -34,45 +35,66 @@ const fieldManager = "hybrid-restart";
 
 /** What a restart waits for. */
 interface Replacement {
-  readonly isNew: (pod: Json) => boolean;
+  readonly isNew: (pod: Pod) => boolean;
   /** The number of new pods. */
   readonly count: number;
 }
 
 /** Knative would keep a changed template as a new revision, so its pods are deleted. */
-async function deletePods(app: DeployedApp, pods: readonly JsonObject[]): Promise<Replacement> {
+async function deletePods(app: DeployedApp, pods: readonly Pod[]): Promise<Replacement> {
   const old = pods.map(nameOf);
   for (const name of old) await app.cluster.remove(pathOf("v1", app.name, `pods/${name}`));
   // The application may fall asleep meanwhile.
   return { isNew: (pod) => !old.includes(nameOf(pod)), count: 0 };
 }
 
-/** The workloads of an application that have pods, with their number. */
-async function workloadsOf({ cluster, name, kind, workload }: DeployedApp) {
-  const listed = async (resource: string) =>
-    (await cluster.list(pathOf("apps/v1", name, resource))).map(
-      (object) => [resource, object] as const,
-    );
-  const all =
-    kind === "external"
-      ? (await Promise.all(["deployments", "statefulsets", "daemonsets"].map(listed))).flat()
-      : [["deployments", workload] as const];
-  return all
-    .map(([resource, object]) => ({
-      path: pathOf("apps/v1", name, `${resource}/${nameOf(object)}`),
-      count:
-        numberAt(object, "spec", "replicas") + numberAt(object, "status", "desiredNumberScheduled"),
-    }))
-    .filter(({ count }) => count > 0);
+/** A workload that a restart patches. */
+interface Rollout {
+  readonly path: string;
+  /** The number of its pods. */
+  readonly count: number;
+}
+
+/** The workloads of an application that have pods. */
+async function workloadsOf({
+  cluster,
+  name,
+  kind,
+  workload,
+}: DeployedApp): Promise<readonly Rollout[]> {
+  const rolloutOf = (resource: string, object: KubernetesObject, count = 0): readonly Rollout[] =>
+    count > 0 ? [{ path: pathOf("apps/v1", name, `${resource}/${nameOf(object)}`), count }] : [];
+  if (kind !== "external")
+    return rolloutOf("deployments", workload ?? {}, workload?.spec?.replicas);
+  const list = (resource: string) => cluster.list(pathOf("apps/v1", name, resource));
+  const [deployments, statefulSets, daemonSets]: [
+    readonly Deployment[],
+    readonly StatefulSet[],
+    readonly DaemonSet[],
+  ] = await Promise.all([list("deployments"), list("statefulsets"), list("daemonsets")]);
+  return [
+    ...deployments.flatMap((object) => rolloutOf("deployments", object, object.spec?.replicas)),
+    ...statefulSets.flatMap((object) => rolloutOf("statefulsets", object, object.spec?.replicas)),
+    ...daemonSets.flatMap((object) =>
+      rolloutOf("daemonsets", object, object.status?.desiredNumberScheduled),
+    ),
+  ];
+}
+
+/** @throws Error if a restore or a copy has stopped the application, and has not ended */
+async function refuseStartDuringJob({ cluster, name, workload }: DeployedApp): Promise<void> {
+  const backup: CronJob | undefined = await cluster.find(
+    pathOf("batch/v1", name, "cronjobs/backup"),
+  );
+  const isMarked = annotationOf(workload ?? undefined, restoringAnnotation) !== "";
+  if (backup?.spec?.suspend === true || isMarked) throw unfinishedJobError(name);
 }
 
 /** @param replicas of its entry, for a Deployment that was scaled to 0 */
 async function rollOut(app: DeployedApp, replicas: number): Promise<Replacement> {
   const { cluster, name } = app;
   const starts = isScaledDown(app);
-  const backup = starts && (await cluster.find(pathOf("batch/v1", name, "cronjobs/backup")));
-  const isMarked = starts && annotationOf(app.workload, restoringAnnotation);
-  if (valueAt(backup, "spec", "suspend") === true || isMarked) throw unfinishedJobError(name);
+  if (starts) await refuseStartDuringJob(app);
   const workloads = starts
     ? [{ path: pathOf("apps/v1", name, `deployments/${name}`), count: replicas }]
     : await workloadsOf(app);
@@ -98,7 +120,7 @@ function faultOf(container: PodContainer): string | undefined {
   if (/^(ImagePullBackOff|InvalidImageName|CreateContainerConfigError)/.test(obstacle))
     return obstacle;
   const last = runsOf(container).at(-1);
-  const hasCrashed = numberAt(container.status, "restartCount") >= toleratedCrashes;
+  const hasCrashed = (container.status?.restartCount ?? 0) >= toleratedCrashes;
   return hasCrashed && last ? failureOf(last) : undefined;
 }
 
@@ -106,10 +128,9 @@ function faultOf(container: PodContainer): string | undefined {
 const baseSeconds = 600;
 
 /** The time that the probes of a pod give its start. */
-const startSecondsOf = (pod: Json): number =>
-  objectsAt(pod, "spec", "containers")
-    .map((one) => valueAt(one, "startupProbe"))
-    .map((probe) => numberAt(probe, "failureThreshold") * numberAt(probe, "periodSeconds"))
+const startSecondsOf = (pod: Pod): number =>
+  (pod.spec?.containers ?? [])
+    .map(({ startupProbe: probe }) => (probe?.failureThreshold ?? 0) * (probe?.periodSeconds ?? 0))
     .reduce((most, seconds) => Math.max(most, seconds), 0);
 
 async function waitForPods(
@@ -139,7 +160,7 @@ async function waitForPods(
         : (containers.map(containerObstacle).find(Boolean) ??
           `${fresh.length - waiting.length} of ${Math.max(count, fresh.length)} new pods are ready`);
     progress.status(printable(state));
-    const stated = numberAt(app.workload, "spec", "progressDeadlineSeconds") - baseSeconds;
+    const stated = (app.workload?.spec?.progressDeadlineSeconds ?? 0) - baseSeconds;
     const limit =
       baseSeconds + Math.max(1, count) * Math.max(0, stated, ...pods.map(startSecondsOf));
     if (wait.clock.milliseconds() - start <= 1_000 * limit) return new NotYet();
@@ -169,7 +190,7 @@ export async function run(invocation: Invocation): Promise<number> {
     return 0;
   }
   const entry = stackEntries(directory, "apps", stack || undefined).find(
-    (one) => entryName(one) === name,
+    (candidate) => entryName(candidate) === name,
   );
   const replicas = Number(entry?.["replicas"]) || 1;
   const replacement = await (awake ? deletePods(app, awake) : rollOut(app, replicas));

@@ -1,7 +1,7 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { FixableError } from "../../../config/base/fixableError";
 import { externalProxy } from "../../../config/model/apps/external";
-import { type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { formatValue } from "../../../config/problems/problem";
 import { UsageError } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
@@ -13,10 +13,10 @@ import { containersIn, containersNamed, containerObstacle, type PodContainer } f
 import { preparePsql } from "./database";
 import { type DeployedApp, findApp, podsOfApp, withoutPod } from "./deployedApp";
 
-function mainContainerOf(pod: JsonObject): readonly PodContainer[] {
+function mainContainerOf(pod: Pod): readonly PodContainer[] {
   const main =
     annotationOf(pod, "kubectl.kubernetes.io/default-container") ||
-    textAt(objectsAt(pod, "spec", "containers")[0], "name");
+    (pod.spec?.containers?.[0]?.name ?? "");
   return containersIn(pod).filter(({ name }) => name === main);
 }
 
@@ -33,7 +33,7 @@ async function containerFor(app: DeployedApp, wanted?: string): Promise<PodConta
       ? pods.flatMap(mainContainerOf)
       : containersNamed(pods.flatMap(containersIn), wanted)
   ).toSorted((a, b) => rank(a) - rank(b));
-  const running = candidates.findLast(({ status }) => valueAt(status, "state", "running"));
+  const running = candidates.findLast(({ status }) => status?.state?.running);
   if (running !== undefined) return running;
   const last = candidates.at(-1);
   const obstacle = printable((last && containerObstacle(last)) ?? "") || "it has ended";

@@ -117,7 +117,9 @@ export function readComposeFile(file: string, sources: Sources, envFile?: string
     if (Array.isArray(value)) return value.map((item, index) => expanded(item, [...at, index]));
     if (isRecord(value)) {
       const entries = Object.entries(value);
-      return Object.fromEntries(entries.map(([key, child]) => [key, expanded(child, [...at, key])]));
+      return Object.fromEntries(
+        entries.map(([key, child]) => [key, expanded(child, [...at, key])]),
+      );
     }
     try {
       return typeof value === "string" ? interpolate(value, known) : value;

@@ -46,12 +46,15 @@ function mountsOf({ mounts }: StorageKeys, service: Service): unknown {
 export function sidecarsOf(draft: AppDraft): readonly Service[] {
   const { main, steps, containers } = draft.pod;
   return containers.reduce<Service[]>((earlier, service) => {
-    const needs = (dependent: Service): boolean => withDependencies(dependent, containers).has(service);
+    const needs = (dependent: Service): boolean =>
+      withDependencies(dependent, containers).has(service);
     // A server may wait for the migration of its image without `depends_on`.
     const waits = (member: Service): boolean =>
       service.dependsOn.has(member.name) ||
       (steps.includes(member) && member.image === service.image && !steps.some(needs));
-    const isFirst = servicesOfPod(draft.pod).every((member) => earlier.includes(member) || !waits(member));
+    const isFirst = servicesOfPod(draft.pod).every(
+      (member) => earlier.includes(member) || !waits(member),
+    );
     // A sidecar would start before its volumes are filled.
     const isFilled = handedOverBy(draft, service).length === 0;
     return isFirst && isFilled && [main, ...steps].some(needs) ? [...earlier, service] : earlier;
@@ -97,7 +100,8 @@ function noteReplaced(draft: AppDraft): void {
     draft.note(creator, "command", `${reason}. Remove the step that creates one${caveat}`);
   }
   const unused =
-    vpn && tunnelPortsOf(vpn, main).filter((own) => vpn.ports.some((vpnPort) => vpnPort.port === own));
+    vpn &&
+    tunnelPortsOf(vpn, main).filter((own) => vpn.ports.some((vpnPort) => vpnPort.port === own));
   if (vpn !== undefined && unused?.length) {
     draft.note(vpn, "ports", `Gluetun's own servers are not published: ${unused.join(", ")}`);
   }
@@ -157,6 +161,15 @@ function sqliteOf({ pod }: AppDraft, { mounts, volumes }: StorageKeys): readonly
   return sqlitePatterns([...new Set(directories)].filter((at) => typeof volumes[at] === "number"));
 }
 
+/** The key `podSecurity`; undefined if the default is enough. */
+function podSecurityFor(needs: {
+  readonly isPrivileged: boolean;
+  readonly hasRoot: boolean;
+}): string | undefined {
+  if (needs.isPrivileged) return "privileged";
+  return needs.hasRoot ? "baseline" : undefined;
+}
+
 /** The entry of `hybrid:apps` for a pod. Its keys without a value are undefined or empty. */
 export function entryOf(draft: AppDraft): Entries {
   const { pod, site } = draft;
@@ -167,7 +180,10 @@ export function entryOf(draft: AppDraft): Entries {
   // Volumes need the user of the application, which is the default of its other containers.
   const user = userOf(draft, main, Object.keys(storage.volumes).length > 0);
   const users = new Map(
-    programs.map((one) => [one, one === main ? user : userOf(draft, one, user !== undefined)]),
+    programs.map((service) => [
+      service,
+      service === main ? user : userOf(draft, service, user !== undefined),
+    ]),
   );
   const clashes = clashesOf(draft);
   const names = new Set([pod.name]);
@@ -237,7 +253,7 @@ export function entryOf(draft: AppDraft): Entries {
     templates: storage.templates,
     mounts: mountsOf(storage, main),
     user: users.get(main),
-    podSecurity: isPrivileged ? "privileged" : hasRoot ? "baseline" : undefined,
+    podSecurity: podSecurityFor({ isPrivileged, hasRoot }),
     capabilities: capabilitiesOf(main),
     ...devicesOf(draft),
     replicas: replicas > 1 ? replicas : undefined,

@@ -14,7 +14,9 @@ import { requiredIn, unsetIn, withoutUnset } from "./variables";
 
 /** The host at which the application reaches a service. */
 export function hostOfService({ pod, pods }: AppDraft, service: Service): string {
-  const ownerPod = pods.find((candidate) => candidate !== pod && membersOf(candidate).includes(service));
+  const ownerPod = pods.find(
+    (candidate) => candidate !== pod && membersOf(candidate).includes(service),
+  );
   return ownerPod === undefined ? "127.0.0.1" : `${ownerPod.name}.${ownerPod.name}`;
 }
 

@@ -43,7 +43,9 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
   const isNeeded = (service: Service): boolean => {
     // A worker waits for the main container of the same image, without a connection.
     const waiting = programs.filter(
-      (one) => one.dependsOn.has(service.name) && (one === pod.main || one.image !== service.image),
+      (client) =>
+        client.dependsOn.has(service.name) &&
+        (client === pod.main || client.image !== service.image),
     );
     if ([pod.main, ...pod.containers].includes(service)) return waiting.includes(program);
     const users = waiting.length > 0 ? waiting : [pod.main];
@@ -65,7 +67,7 @@ export function hiddenAddressesOf(draft: AppDraft, program: Service): Record<str
       const question = `a configuration file names ${service.name}. Write ${address} there${key}. Then remove this variable`;
       return [[variable, marked(question)]];
     }
-    const isNamed = programs.some((one) => names(one, service, allAddressesOf));
+    const isNamed = programs.some((client) => names(client, service, allAddressesOf));
     return isNeeded(service) && !isNamed ? [[variable, asVariable(service.name, address)]] : [];
   });
   const { database } = pod;

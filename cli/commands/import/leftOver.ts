@@ -146,7 +146,9 @@ function keptEffects(
     healthcheck:
       fits("healthcheck.timeout", 5) &&
       fits("healthcheck.start_period", entry["startSeconds"] ?? 300),
-    links: asList(written["links"]).every((link) => new Set(textOrEmpty(link).split(":")).size === 1),
+    links: asList(written["links"]).every(
+      (link) => new Set(textOrEmpty(link).split(":")).size === 1,
+    ),
     logging:
       valueAt(written, "logging", "options") === undefined &&
       /^(json-file|local)?$/.test(text("logging.driver")),

@@ -134,7 +134,10 @@ function calleesOf(
   const links = asList(caller.written["links"]).map((link) => textOrEmpty(link).split(":")[0]);
   const named = new Set(addresses.map(({ service }) => service));
   return services.filter(
-    (candidate) => named.has(candidate) || caller.dependsOn.has(candidate.name) || links.includes(candidate.name),
+    (candidate) =>
+      named.has(candidate) ||
+      caller.dependsOn.has(candidate.name) ||
+      links.includes(candidate.name),
   );
 }
 
@@ -182,7 +185,7 @@ function restrictionOf(
       ? `only the proxy ${proxy.name} reached it`
       : "Docker did not publish it on all addresses";
   }
-  const ports = proxies.flatMap((one) => one.ports);
+  const ports = proxies.flatMap((service) => service.ports);
   const isPrivate = ports.length > 0 && !ports.some((port) => port.isPublished);
   return isPrivate ? "Docker did not publish its proxy on all addresses" : undefined;
 }
@@ -197,7 +200,9 @@ export function groupIntoPods(
     [...addresses].map(([service, named]) => [service, calleesOf(service, named, services)]),
   );
   const addressesOf = (service: Service, among: readonly Service[]): readonly ServiceAddress[] =>
-    among.flatMap((caller) => addresses.get(caller) ?? []).filter((address) => address.service === service);
+    among
+      .flatMap((caller) => addresses.get(caller) ?? [])
+      .filter((address) => address.service === service);
   const proxyOf = (service: Service): Service | undefined =>
     isBackend(service) ? undefined : proxies.find((proxy) => callees.get(proxy)?.includes(service));
   // The best sign of the file that browsers reach a service. Without any, it may be each one that is not called.
@@ -206,7 +211,11 @@ export function groupIntoPods(
   const seemsToEnd = (service: Service): boolean =>
     !restartsAlways(service) &&
     services.some((otherService) => restartsAlways(otherService) && !isBackend(otherService)) &&
-    !(isBackend(service) || isPublished(service) || valueAt(service.written, "healthcheck", "test")) &&
+    !(
+      isBackend(service) ||
+      isPublished(service) ||
+      valueAt(service.written, "healthcheck", "test")
+    ) &&
     service.ports.length + addressesOf(service, callers).length === 0;
 
   const taken = new Set<string>();
@@ -229,7 +238,9 @@ export function groupIntoPods(
       ].indexOf(true);
     const main = programs.reduce((best, program) => (rank(program) < rank(best) ? program : best));
     const depth = (service: Service): number => withDependencies(service, programs).size;
-    const others = programs.filter((program) => program !== main).toSorted((a, b) => depth(a) - depth(b));
+    const others = programs
+      .filter((program) => program !== main)
+      .toSorted((a, b) => depth(a) - depth(b));
 
     const outside = services.filter((service) => !group.includes(service));
     const isCalled = (service: Service): boolean =>
@@ -255,10 +266,12 @@ export function groupIntoPods(
           main.ports.length === 0 &&
           main.written["network_mode"] !== "host"));
     const port = hasPort ? http.port : undefined;
+    const guessQuestion = port === undefined ? undefined : http.question;
 
     const own = toDnsLabel(main.name);
     const isNamed = own.includes(project) || (isEntry && !genericName.test(own));
-    const wanted = isNamed ? own : isEntry && !taken.has(project) ? project : `${project}-${own}`;
+    const inProject = isEntry && !taken.has(project) ? project : `${project}-${own}`;
+    const wanted = isNamed ? own : inProject;
     const name = takeName(toDnsLabel(wanted), taken);
     const hostnames =
       isVisited && (port !== undefined || isUnknown) ? entryHostnames(main, name, domain) : [];
@@ -275,9 +288,7 @@ export function groupIntoPods(
       isPortGuessed: port !== undefined && http.isGuess,
       portQuestion: isUnknown
         ? "write the port on which it serves HTTP. If it has none, remove 'port' and 'hostname'"
-        : port === undefined
-          ? undefined
-          : http.question,
+        : guessQuestion,
       hostnames,
       hostnameQuestion:
         restriction === undefined || hostnames.length === 0
@@ -285,7 +296,9 @@ export function groupIntoPods(
           : `${restriction}. Write ${hostnames.join(" or ")} to serve it to the internet; add 'login: proxy' or 'access: home' to restrict it`,
       formerHostnames: [...routedNamesOf(main), ...ownHostsOf(main)],
       calledPorts: [...new Set([calledPorts, isCalled(main) ? (port ?? []) : []].flat())],
-      callees: outside.filter((candidate) => group.some((member) => callees.get(member)?.includes(candidate))),
+      callees: outside.filter((candidate) =>
+        group.some((member) => callees.get(member)?.includes(candidate)),
+      ),
     };
   });
 }

@@ -86,7 +86,9 @@ export class Secrets {
     this.configKeys = new Set(takenKeys);
     this.uses = services.flatMap(usesOf);
     const hasClient = ({ service, value }: Use): boolean =>
-      this.uses.some((otherUse) => otherUse.value === value && otherUse.service.image !== service.image);
+      this.uses.some(
+        (otherUse) => otherUse.value === value && otherUse.service.image !== service.image,
+      );
     this.checked = new Set(
       this.uses
         .filter(

@@ -54,7 +54,8 @@ const documentRoot = /\/(html|htdocs)$|^\/(srv|usr\/share\/caddy)$/;
 /** A web server that only ends TLS for another service. One that serves the files of a volume stays. */
 const isTlsProxy = (service: Service, services: readonly Service[]): boolean => {
   const others = services.filter(
-    (candidate) => candidate !== service && !isBackend(candidate) && omissionOf(candidate) === undefined,
+    (candidate) =>
+      candidate !== service && !isBackend(candidate) && omissionOf(candidate) === undefined,
   );
   return (
     isWebServer(service) &&

@@ -47,8 +47,10 @@ export interface Service {
   readonly keepsPostgres?: boolean;
 }
 
-export const asList = (value: unknown): readonly unknown[] =>
-  Array.isArray(value) ? value : value === undefined || value === null ? [] : [value];
+export function asList(value: unknown): readonly unknown[] {
+  if (Array.isArray(value)) return value;
+  return value === undefined || value === null ? [] : [value];
+}
 
 export const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(textOrEmpty(value));
 
@@ -169,7 +171,11 @@ function configurationsOf(
 }
 
 export function serviceOf(compose: ComposeFile, name: string, written: Entries): Service {
-  const readList = <T>(key: string, example: string, read: (entry: unknown) => T | undefined): T[] =>
+  const readList = <T>(
+    key: string,
+    example: string,
+    read: (entry: unknown) => T | undefined,
+  ): T[] =>
     asList(written[key]).map((entry, index) => {
       const value = read(entry);
       if (value !== undefined) return value;

@@ -80,7 +80,10 @@ export function storageOf(draft: AppDraft): StorageKeys {
 
     // Docker creates a volume for each that the image declares.
     const declared = (draft.images.get(service.image)?.volumes ?? [])
-      .filter((target) => !service.mounts.some((ownMount) => `${target}/`.startsWith(`${ownMount.target}/`)))
+      .filter(
+        (target) =>
+          !service.mounts.some((ownMount) => `${target}/`.startsWith(`${ownMount.target}/`)),
+      )
       .filter((target) => !/^\/(tmp|run|var\/(run|log|cache|tmp))(\/|$)/.test(target))
       .map((target) => ({ type: "volume", source: "", target, isReadOnly: false }));
     for (const candidate of [...service.mounts, ...declared]) {
@@ -91,7 +94,9 @@ export function storageOf(draft: AppDraft): StorageKeys {
       );
       const exists = type === "bind" && existsSync(local(source));
       const settings =
-        exists && isConfiguration(candidate) ? (compose.sources.fewFilesIn(local(source)) ?? []) : [];
+        exists && isConfiguration(candidate)
+          ? (compose.sources.fewFilesIn(local(source)) ?? [])
+          : [];
       if (isOfHost(candidate)) {
         draft.note(service, "volumes", `${source}: ${hostReason(candidate)}`);
       } else if (type === "tmpfs") {

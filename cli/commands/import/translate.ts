@@ -99,7 +99,8 @@ export function translate(
     };
   };
   // A shared password belongs to the first application that has it, which should be the server.
-  const isCalled = (pod: Pod): number => Number(membersOf(pod).some((member) => hasCaller(pods, member)));
+  const isCalled = (pod: Pod): number =>
+    Number(membersOf(pod).some((member) => hasCaller(pods, member)));
   const apps = pods.toSorted((first, second) => isCalled(second) - isCalled(first)).map(appOf);
   return {
     apps: apps.toSorted((first, second) => pods.indexOf(first.pod) - pods.indexOf(second.pod)),

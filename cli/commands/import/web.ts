@@ -89,7 +89,8 @@ export function httpPortOf(
         .filter(mayBeHttp)
         .map((port): Port => ({ port, protocol: "tcp" })),
     ].find((ports) => ports.length > 0) ?? [];
-  const among = (ports: readonly number[]) => candidates.find((candidate) => ports.includes(candidate.port));
+  const among = (ports: readonly number[]) =>
+    candidates.find((candidate) => ports.includes(candidate.port));
   const usual = candidates.filter(({ port, onHost = port }) =>
     [port, onHost].some(isUsualHttpPort),
   );

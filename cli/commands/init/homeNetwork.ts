@@ -99,7 +99,8 @@ export async function askHomeNetwork(
   const resolvers = (await interview.untilFixed(() => account.resolvers(hosts[0] ?? "")))
     .filter((resolver) => ipv4.safeParse(resolver).success)
     .filter(
-      (resolver) => contains(lanCidr, resolver) || !hostOnlyNetworks.some((cidr) => contains(cidr, resolver)),
+      (resolver) =>
+        contains(lanCidr, resolver) || !hostOnlyNetworks.some((cidr) => contains(cidr, resolver)),
     );
   const nameservers = await interview.text(
     "nameservers",
@@ -147,7 +148,9 @@ async function knownAddresses(
     const some = guests.slice(start, start + requestsAtOnce);
     // A guest may be deleted or migrated meanwhile.
     const found = await Promise.allSettled(some.map((host) => account.guestAddresses(host)));
-    addresses.push(...found.flatMap((result) => (result.status === "fulfilled" ? result.value : [])));
+    addresses.push(
+      ...found.flatMap((result) => (result.status === "fulfilled" ? result.value : [])),
+    );
   }
   return addresses;
 }

@@ -21,9 +21,11 @@ async function commonDatastores(account: Proxmox, hosts: readonly string[]) {
   const all = await Promise.all(hosts.map((host) => account.datastores(host)));
   const common = (all[0] ?? [])
     .filter(({ storage }) =>
-      all.every((own) => own.some((one) => one.storage === storage && one.active)),
+      all.every((own) => own.some((ofHost) => ofHost.storage === storage && ofHost.active)),
     )
-    .toSorted((first, second) => Number(second.shared) - Number(first.shared) || second.avail - first.avail);
+    .toSorted(
+      (first, second) => Number(second.shared) - Number(first.shared) || second.avail - first.avail,
+    );
   const [disks, images] = [common.filter(allows("images")), common.filter(allows("import"))];
   if (disks.length > 0 && images.length > 0) return { disks, images };
   const content = disks.length === 0 ? "images" : "import";

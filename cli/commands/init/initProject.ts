@@ -324,7 +324,9 @@ function isHandwritten(request: InitRequest, stack: string): boolean {
 export async function initProject(request: InitRequest): Promise<void> {
   const { directory, options, env } = request;
   const named = typeof options.stack === "string" ? options.stack : undefined;
-  const unfinished = unfinishedStacks(directory).find((candidate) => (named ?? candidate) === candidate);
+  const unfinished = unfinishedStacks(directory).find(
+    (candidate) => (named ?? candidate) === candidate,
+  );
   const isOnlyNamed = named !== undefined && givenKeys(request).length === 1;
   const stack = named ?? unfinished ?? "main";
   // Without a terminal and without a token, `--stack` only completes the project.

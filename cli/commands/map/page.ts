@@ -1,3 +1,4 @@
+import { isObject } from "../../../config/base/json";
 import { createHash } from "node:crypto";
 import { totalEuros } from "../../../config/model/cost/bill";
 import { textAt } from "../../../config/base/json";
@@ -31,8 +32,8 @@ export function clusterMap(
   return {
     settings: { ...settings, cluster: { ...settings.cluster, talosVersion } },
     ...(cluster ? livePlacement(settings, cluster) : plannedPlacement(settings)),
-    bill: billOf(settings, cluster?.volumes),
-    eurosIfNew: eurosIfNew(settings, cluster?.volumes),
+    bill: billOf(settings, cluster?.volumes.filter(isObject)),
+    eurosIfNew: eurosIfNew(settings, cluster?.volumes.filter(isObject)),
     readAt: cluster && new Date(),
     notes: [
       ...notes,

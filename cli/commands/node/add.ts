@@ -52,7 +52,10 @@ function newEntry(nodes: readonly Written[], cluster: string, options: Options):
   // Beside two VPS, the first home node is the third member of Vault.
   const isMember = isControlPlane || (atHome.length === 0 && nodes.length === 2);
   return {
-    name: options.name ?? names.find((candidate) => !nodes.some(({ name }) => name === candidate)) ?? "",
+    name:
+      options.name ??
+      names.find((candidate) => !nodes.some(({ name }) => name === candidate)) ??
+      "",
     site: "home",
     role: isControlPlane ? "controlplane" : "worker",
     ...(isControlPlane && { workloads: true }),
@@ -121,11 +124,15 @@ function refuseOptions(options: Options, isNode: boolean): void {
   const ofNew = { disk, "volumes-gib": volumesGib, erase: erase[0] };
   const others = isNode ? ofNew : { filesystem, format, share };
   const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined && isNode)
+    throw new UsageError(
+      `--${flag}: is for a machine in maintenance mode, got a running node`,
+      "remove the option, or follow docs/machines.md#other-hardware",
+    );
   if (flag !== undefined)
     throw new UsageError(
-      isNode
-        ? `--${flag}: is for a machine in maintenance mode, got a running node. Fix: remove the option, or follow docs/machines.md#other-hardware`
-        : `--${flag}: is for a running node, got a machine in maintenance mode. Fix: remove the option, and add the disk after the deployment`,
+      `--${flag}: is for a running node, got a machine in maintenance mode`,
+      "remove the option, and add the disk after the deployment",
     );
   if (filesystem !== undefined && format !== undefined)
     throw new UsageError("--format: erases a disk, and --filesystem keeps one", "give one of them");

@@ -36,7 +36,8 @@ async function askShare(
   prompts: Prompts | undefined,
 ): Promise<AnyShare> {
   const missing = shares.filter(
-    (share) => share.node === node.name && share.filesystem && !fileSystemOf(hardware, share.filesystem),
+    (share) =>
+      share.node === node.name && share.filesystem && !fileSystemOf(hardware, share.filesystem),
   );
   const names = missing.map(shareName);
   const replaces = names.length > 0 ? `; ${names.join(" or ")} replaces its missing disk` : "";
@@ -65,7 +66,11 @@ function askFilesystem(target: Target, prompts: Prompts | undefined): Promise<st
   const choices = target.hardware.disks.flatMap((disk) =>
     disk.contents
       .filter((content) => joinRefusal(target, content) === undefined)
-      .map((content) => ({ value: content.uuid ?? "", label: titleOf(disk), hint: contentsText([content]) })),
+      .map((content) => ({
+        value: content.uuid ?? "",
+        label: titleOf(disk),
+        hint: contentsText([content]),
+      })),
   );
   if (choices.length === 0) return undefined;
   return prompts?.one(

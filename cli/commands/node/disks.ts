@@ -58,7 +58,8 @@ export function joinRefusal(
   if (!uuid || hasMbr || !["ext4", "xfs"].includes(format))
     return "Talos mounts only ext4 and XFS, and none behind an MBR";
   if (
-    hardware.disks.flatMap(({ contents }) => contents).filter((one) => one.uuid === uuid).length > 1
+    hardware.disks.flatMap(({ contents }) => contents).filter((found) => found.uuid === uuid)
+      .length > 1
   )
     return "another file system has the same UUID, so unplug one of them";
   return undefined;
@@ -80,8 +81,9 @@ export function diskLines(running: RunningNode): readonly string[] {
         return [has, `  to keep its files: --filesystem ${content.uuid ?? ""}`];
       return use ? [] : [has, `  cannot join: ${refusal}`, `  to keep its files: ${copyFiles}`];
     });
+    const ifUnused = disk.contents.length === 0 ? [unrecognized] : [];
     const lines = [
-      ...(use ? [use] : disk.contents.length === 0 ? [unrecognized] : []),
+      ...(use ? [use] : ifUnused),
       ...contents,
       ...(use || role === undefined
         ? []

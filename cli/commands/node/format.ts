@@ -26,7 +26,9 @@ export function diskWithCode(
   running: RunningNode,
   code: string,
 ): Disk {
-  const disk = running.hardware.disks.find((candidate) => momentCode(candidate) === code.toLowerCase());
+  const disk = running.hardware.disks.find(
+    (candidate) => momentCode(candidate) === code.toLowerCase(),
+  );
   const cause = disk
     ? useOf(running, disk)
     : "is the code of no disk. A code ends when its disk is unplugged or changed, and at a reboot";

@@ -32,13 +32,19 @@ export function outdatedReport(results: readonly PinResult[]): string {
   const hasNewer = steps.some(({ newer }) => newer !== undefined);
   const command = hasNewer ? "hybrid app update" : "hybrid app update <app>";
   const withReason = (some: readonly PinResult[]) =>
-    some.flatMap((result) => (result.reason === undefined ? [] : [[nameOf(result), result.reason]]));
+    some.flatMap((result) =>
+      result.reason === undefined ? [] : [[nameOf(result), result.reason]],
+    );
   return [
     ...titledTable(
       "Newer versions",
       outdated
         .filter(({ newer }) => newer !== undefined)
-        .map((result) => [nameOf(result), wayText(result, [result.newer ?? ""], true), keyOf(result)]),
+        .map((result) => [
+          nameOf(result),
+          wayText(result, [result.newer ?? ""], true),
+          keyOf(result),
+        ]),
     ),
     ...titledTable(
       "New major versions: read their release notes first",
@@ -52,7 +58,9 @@ export function outdatedReport(results: readonly PinResult[]): string {
     ),
     ...titledTable(
       "New digests, which can be major versions: read their release notes first",
-      outdated.filter(hasMoved).map((result) => [nameOf(result), tagOf(result.image), keyOf(result)]),
+      outdated
+        .filter(hasMoved)
+        .map((result) => [nameOf(result), tagOf(result.image), keyOf(result)]),
     ),
     ...titledTable("Limits of the update", withReason(outdated)),
     ...titledTable("Not compared", withReason(inState("unordered"))),

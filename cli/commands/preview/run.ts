@@ -48,9 +48,16 @@ function beginSummary({
   options: { summary, diff, json },
 }: Invocation<Options>): void {
   if (summary === undefined) return;
-  const outputOption = diff ? "--diff" : json ? "--json" : args.find((argument) => outputOptions.includes(argument));
+  const outputOption = [
+    diff && "--diff",
+    json && "--json",
+    ...args.filter((argument) => outputOptions.includes(argument)),
+  ].find(Boolean);
   if (outputOption)
-    throw new UsageError(`--summary: expected no other output, got ${outputOption}`, "remove one of them");
+    throw new UsageError(
+      `--summary: expected no other output, got ${outputOption}`,
+      "remove one of them",
+    );
   try {
     writeFileSync(summary, unfinishedSummary(stack));
   } catch (error) {

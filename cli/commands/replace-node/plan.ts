@@ -1,5 +1,5 @@
 import { type ClusterStatus, clusterStatus } from "../../../components/gate/clusterStatus";
-import { textAt } from "../../../config/base/json";
+import type { PersistentVolume, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { topologyOf, vendorOf } from "../../../config/model/nodes/topology";
 import { machineStorageClass } from "../../../config/model/storage/volumeClasses";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -32,20 +32,23 @@ export interface ReplacementPlan {
   readonly otherProblems: readonly string[];
 }
 
-export const volumesOn = async (
+export async function volumesOn(
   { cluster, settings }: NodeContext,
   nodeName: string,
   machine?: MachinePlan,
-): Promise<readonly LocalVolume[]> =>
-  localVolumes(
+): Promise<readonly LocalVolume[]> {
+  const isKept = (volume: PersistentVolume): boolean =>
+    machine?.keepsVolumes === true && volume.spec?.storageClassName === machineStorageClass;
+  const volumes: readonly PersistentVolume[] = await cluster.list("/api/v1/persistentvolumes");
+  const pods: readonly Pod[] = await cluster.list("/api/v1/pods");
+  const hasReplicas = topologyOf(settings).quorum.length > 1;
+  return localVolumes(
     nodeName,
-    (await cluster.list("/api/v1/persistentvolumes")).filter(
-      (volume) =>
-        !(machine?.keepsVolumes && textAt(volume, "spec", "storageClassName") === machineStorageClass),
-    ),
-    await cluster.list("/api/v1/pods"),
-    topologyOf(settings).quorum.length > 1,
+    volumes.filter((volume) => !isKept(volume)),
+    pods,
+    hasReplicas,
   );
+}
 
 /** The address of the new server or VM. */
 export function addressAfter({ settings }: NodeContext, { name, address }: DeployedNode): string {
@@ -156,6 +159,20 @@ export function refusals(
   ];
 }
 
+/** What happens to the server, the VM or the machine. */
+function renewalStep(
+  node: DeployedNode,
+  newAddress: string,
+  machine: MachinePlan | undefined,
+): string {
+  if (node.site === "vps")
+    return `delete the server, and order a ${node.serverType} at today's price with the address ${node.address}`;
+  if (machine === undefined)
+    return `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`;
+  const kept = machine.keepsVolumes ? ", keep the volumes of applications" : "";
+  return `reset Talos${kept}, and configure the machine at ${newAddress}`;
+}
+
 /** The steps for the operator to confirm. */
 export function describePlan({
   node,
@@ -175,11 +192,7 @@ export function describePlan({
     ...onControlPlane(
       "remove it from etcd. Until the new node joins, no other control plane may fail",
     ),
-    node.site === "vps"
-      ? `delete the server, and order a ${node.serverType} at today's price with the address ${node.address}`
-      : machine === undefined
-        ? `delete the VM ${node.vmId}, and create it again with the address ${newAddress}`
-        : `reset Talos${machine.keepsVolumes ? ", keep the volumes of applications" : ""}, and configure the machine at ${newAddress}`,
+    renewalStep(node, newAddress, machine),
     ...(machine?.erased ?? []),
     "wait until the new node and its pods are ready",
   ];

@@ -140,7 +140,9 @@ export async function replaceNode(
       deployNodes(context, up, replacing(node)),
     );
     const controlPlanes = context.controlPlanes.map((controlPlane) =>
-      controlPlane.name === node.name ? { ...controlPlane, address: addressAfter(context, node) } : controlPlane,
+      controlPlane.name === node.name
+        ? { ...controlPlane, address: addressAfter(context, node) }
+        : controlPlane,
     );
     await awaitNewNode(extended(context, { controlPlanes }), node.name);
   } catch (error) {

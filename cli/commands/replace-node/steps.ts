@@ -1,5 +1,5 @@
 import { clusterStatus } from "../../../components/gate/clusterStatus";
-import { textAt } from "../../../config/base/json";
+import type { PersistentVolumeClaim } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { isOwnMachine } from "../../../config/model/nodes/topology";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -59,9 +59,10 @@ async function deleteVolumes(
     context.progress.say(`  deleting the volume ${describeVolume(volume)} …`);
     const { namespace, name, uid } = volume.claim;
     const claim = `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`;
-    // A newer claim with the same name has another volume.
-    if (uid !== "" && textAt(await cluster.find(claim), "metadata", "uid") === uid) {
-      await cluster.remove(claim);
+    if (uid !== "") {
+      const current: PersistentVolumeClaim | undefined = await cluster.find(claim);
+      // A newer claim with the same name has another volume.
+      if (current?.metadata?.uid === uid) await cluster.remove(claim);
     }
     await cluster.remove(`/api/v1/persistentvolumes/${volume.name}`);
   }

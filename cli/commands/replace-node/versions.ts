@@ -39,7 +39,9 @@ export function schematicRefusals(context: NodeContext, node: DeployedNode): rea
   const wanted = schematicIdOf(nodeInstaller(settings, node));
   const old = nodes
     .filter((otherNode) => otherNode.name !== node.name && imageKind(otherNode) === imageKind(node))
-    .map((otherNode) => resources.find(({ urn }) => urn === configurationUrn(context, otherNode.name)))
+    .map((otherNode) =>
+      resources.find(({ urn }) => urn === configurationUrn(context, otherNode.name)),
+    )
     .map((configuration) =>
       schematicIdOf(configuredInstaller(configuration?.inputs?.["configPatches"])),
     )

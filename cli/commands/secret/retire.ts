@@ -1,6 +1,7 @@
 import { charts } from "../../../catalog";
 import { FixableError } from "../../../config/base/fixableError";
-import { textAt } from "../../../config/base/json";
+import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { SealedSecret } from "../../../config/base/kubernetes/kinds/sealedSecrets";
 import {
   certifiedFingerprint,
   keyringOf,
@@ -10,7 +11,7 @@ import {
 import { fullKey } from "../../../config/file/stackKeys";
 import { exitCodes } from "../../base/command/exitCodes";
 import { printable } from "../../base/terminal/printable";
-import { qualifiedName } from "../../stack/cluster/objects";
+import { qualifiedName, secretText } from "../../stack/cluster/objects";
 import type { Invocation } from "../../stack/command";
 import { StackSecrets } from "../../stack/project/stackSecrets";
 import { requireSecret } from "../../stack/secrets";
@@ -20,10 +21,10 @@ const { namespace } = charts.sealedSecrets;
 
 /** Until the cluster has the current key, nobody can have sealed anything again, and a deployment would refuse. */
 async function requireDeployed({ cluster, stack }: Invocation, current: SealingKey): Promise<void> {
-  const secret = await cluster.find(
+  const secret: Secret | undefined = await cluster.find(
     `/api/v1/namespaces/${namespace}/secrets/${sealingSecretName()}`,
   );
-  const certificate = Buffer.from(textAt(secret, "data", "tls.crt"), "base64").toString();
+  const certificate = secretText(secret, "tls.crt");
   const deployed = certifiedFingerprint(certificate) ?? "none";
   if (deployed === current.fingerprint) return;
   throw new FixableError(
@@ -51,7 +52,9 @@ export async function run(invocation: Invocation<{ readonly yes: boolean }>): Pr
     return exitCodes.success;
   }
   await requireDeployed(invocation, current);
-  const sealed = await invocation.cluster.list("/apis/bitnami.com/v1alpha1/sealedsecrets");
+  const sealed: readonly SealedSecret[] = await invocation.cluster.list(
+    "/apis/bitnami.com/v1alpha1/sealedsecrets",
+  );
   const dependent = sealed.filter((sealedSecret) => isSealedWith(sealedSecret, former));
   terminal.print(
     [

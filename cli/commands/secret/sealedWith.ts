@@ -1,12 +1,12 @@
 import { privateDecrypt } from "node:crypto";
-import { type Json, objectAt, textAt } from "../../../config/base/json";
+import type { SealedSecret } from "../../../config/base/kubernetes/kinds/sealedSecrets";
 import type { SealingKey } from "../../../config/base/secrets/sealingKeys";
 import { annotationOf, namespaceOf, qualifiedName } from "../../stack/cluster/objects";
 
 /* A sealed value names no key. It starts with a length of two bytes, and a session key that RSA-OAEP has encrypted. */
 
 /** The label of OAEP binds a value to its scope. */
-function labelOf(sealedSecret: Json): string {
+function labelOf(sealedSecret: SealedSecret): string {
   const hasScope = (scope: string): boolean =>
     annotationOf(sealedSecret, `sealedsecrets.bitnami.com/${scope}`) === "true";
   if (hasScope("cluster-wide")) return "";
@@ -24,13 +24,13 @@ function decryptsSessionKey({ pem }: SealingKey, value: Buffer, label: string): 
 }
 
 /** Whether one of these keys has sealed a value of a SealedSecret. `kubeseal --merge-into` mixes keys in one object. */
-export function isSealedWith(sealedSecret: Json, keys: readonly SealingKey[]): boolean {
+export function isSealedWith(sealedSecret: SealedSecret, keys: readonly SealingKey[]): boolean {
   const values = [
-    ...Object.values(objectAt(sealedSecret, "spec", "encryptedData")),
-    textAt(sealedSecret, "spec", "data"),
+    ...Object.values(sealedSecret.spec?.encryptedData ?? {}),
+    sealedSecret.spec?.data ?? "",
   ];
   const label = labelOf(sealedSecret);
   return values
-    .map((value) => Buffer.from(textAt(value), "base64"))
+    .map((value) => Buffer.from(value, "base64"))
     .some((value) => keys.some((key) => decryptsSessionKey(key, value, label)));
 }

@@ -24,7 +24,9 @@ export async function upgradeKubernetes(
   const variables = { [upgradeVariable]: JSON.stringify(held) };
   await pulumiOf(context, { variables }).runOrFail(args);
   const otherVersions = async (): Promise<readonly string[]> => {
-    const running = (await runningVersions(context)).find((candidate) => candidate.node.name === node);
+    const running = (await runningVersions(context)).find(
+      (candidate) => candidate.node.name === node,
+    );
     const versions = [...new Set(running?.versions[part])].join(" and ");
     return versions === to ? [] : [`expected ${to}, got ${versions || "no version"}`];
   };

@@ -81,7 +81,9 @@ export function lastReboots(context: NodeContext, target: UpgradeTarget): readon
   const settings = { ...context.settings, cluster };
   return settings.nodes.flatMap((node) => {
     const urn = configurationUrn(context, node.name);
-    const old = patchesOf((resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json);
+    const old = patchesOf(
+      (resources.find((resource) => resource.urn === urn)?.inputs ?? {}) as Json,
+    );
     const next = nodeDocuments(settings, node, clusterMtu(settings.sites)) as readonly Json[];
     return old.length > 0 && needsReboot(old, next) ? node.name : [];
   });

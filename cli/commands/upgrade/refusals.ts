@@ -44,7 +44,9 @@ export const pairRefusals = (
   running.flatMap(({ versions }) => {
     const talos = target.talosVersion ?? versions.talos[0];
     if (talos === undefined) return [];
-    const supported = supportedVersions.find((candidate) => candidate.talos === minorOf(talos))?.kubernetes;
+    const supported = supportedVersions.find(
+      (candidate) => candidate.talos === minorOf(talos),
+    )?.kubernetes;
     const fix =
       supported === undefined
         ? `set hybrid:cluster.talosVersion to a release of ${supportedVersions.map((candidate) => candidate.talos).join(", ")}`

@@ -1,7 +1,8 @@
 import { machineStage } from "../../../components/gate/machineState";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { nodeInstaller } from "../../../components/talos/installer";
-import { type Json, textAt } from "../../../config/base/json";
+import { type Json, objectAt, textAt } from "../../../config/base/json";
+import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
 import { shortSchematic } from "../../../config/model/nodes/schematicId";
 import { minorDistance } from "../../../config/base/versions";
 import type { NodeContext } from "../../deploy/nodes/context";
@@ -29,7 +30,9 @@ async function bootedSchematic(context: NodeContext, node: DeployedNode): Promis
   const extensions = (output.match(/^\{$[^]*?^\}$/gm) ?? []).map(
     (text) => JSON.parse(text) as Json,
   );
-  const found = extensions.find((extension) => textAt(extension, "spec", "metadata", "name") === "schematic");
+  const found = extensions.find(
+    (extension) => textAt(extension, "spec", "metadata", "name") === "schematic",
+  );
   return textAt(found, "spec", "metadata", "version");
 }
 
@@ -37,10 +40,10 @@ const hasBooted = ({ to, schematic }: UpgradeStep, boot: Boot): boolean =>
   boot.version === to && boot.schematic === schematic?.to;
 
 /** During a short reboot, the Node keeps its old status. */
-function isReportedBy(object: Json, { id, version, schematic }: Boot): boolean {
-  const info = (key: string): string => textAt(object, "status", "nodeInfo", key);
-  if (schematic === undefined) return info("osImage").includes(`(${version})`);
-  return info("bootID") === id && reportedSchematic(object) === schematic;
+function isReportedBy(object: Node, { id, version, schematic }: Boot): boolean {
+  const { osImage = "", bootID = "" } = object.status?.nodeInfo ?? {};
+  if (schematic === undefined) return osImage.includes(`(${version})`);
+  return bootID === id && reportedSchematic(object) === schematic;
 }
 
 /** Waits until the Talos API responds, from another boot than `previous`. */
@@ -67,6 +70,13 @@ async function awaitBoot(
     return version === "" ? ["it reports no version"] : [];
   });
   return { id, version, schematic };
+}
+
+/** How the owner restarts a node that does not respond. */
+function resetCommand(node: DeployedNode): string {
+  if (node.site === "vps") return `hcloud server reset ${node.name}`;
+  if (node.machine === undefined) return `qm reset ${node.vmId}   # on the Proxmox host`;
+  return "# connect a screen and a keyboard, and switch the machine off and on";
 }
 
 /** Talos 1.13 checks neither etcd nor pods before a reboot, so this is the only protection. */
@@ -123,7 +133,8 @@ export async function upgradeTalos(
   }
 
   const kubeletProblems = async (): Promise<readonly string[]> => {
-    const object = await context.cluster.ask({ method: "GET", path: `/api/v1/nodes/${node.name}` });
+    const path = `/api/v1/nodes/${node.name}`;
+    const object: Node = objectAt(await context.cluster.ask({ method: "GET", path }));
     return isReportedBy(object, boot) && isReady(object) ? [] : ["it is not ready"];
   };
   await waitForNodes(context, `the kubelet of ${node.name}`, kubeletProblems, afterRestart);
@@ -146,19 +157,13 @@ export function talosRollback(
 ): readonly string[] {
   const { from, to, schematic } = step;
   const client = `talosctl --talosconfig talosconfig -e ${node.address} -n ${node.address}`;
-  const reset =
-    node.site === "vps"
-      ? `hcloud server reset ${node.name}`
-      : node.machine === undefined
-        ? `qm reset ${node.vmId}   # on the Proxmox host`
-        : "# connect a screen and a keyboard, and switch the machine off and on";
   return [
     `  hybrid credentials --stack ${stack}`,
     `  ${client} ${schematic === undefined ? "version" : "get extensions"}`,
     `Only if the node reports ${schematic === undefined ? to : `the schematic ${schematic.to}`}:`,
     `  ${client} rollback`,
     `If it does not respond, reset it. If it hangs again, select ${from === to ? "the other entry" : from} in the boot menu of its console:`,
-    `  ${reset}`,
+    `  ${resetCommand(node)}`,
     ...(node.role === "controlplane" && raisesEtcd(step)
       ? [
           `Once etcd has run with ${to} on all control planes, a rollback also needs the etcd snapshot: docs/runbooks/etcd.md#restore-etcd`,

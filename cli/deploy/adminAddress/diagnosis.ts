@@ -5,7 +5,7 @@ import { hasSite } from "../../../config/model/nodes/topology";
 import type { Settings } from "../../../config/sections/settings";
 import { lookupVariable, publicAddress } from "./publicAddress";
 
-export const talosPort = 50_000;
+export const talosPort = 50000;
 export const kubernetesPort = 6443;
 
 const isPublic = (host: string): boolean =>

@@ -15,7 +15,9 @@ export async function askForChoice(
   adminCidrs: readonly string[],
   cidr: string,
 ): Promise<AddressChoice | undefined> {
-  const single = adminCidrs.filter((adminCidr) => adminCidr.endsWith("/32") && !adminCidr.includes(":"));
+  const single = adminCidrs.filter(
+    (adminCidr) => adminCidr.endsWith("/32") && !adminCidr.includes(":"),
+  );
   const where = "in the stack file and in the firewall";
   if (single.length > 1) {
     const numbers = single.map((_, index) => `${index + 1}`);

@@ -33,7 +33,9 @@ export function claimsOf({
   releases = [],
 }: Plan): readonly PlannedClaim[] {
   return [
-    ...[...prerequisites, ...objects].flatMap((object) => claimsIn(object.kind, object, object.metadata.name)),
+    ...[...prerequisites, ...objects].flatMap((object) =>
+      claimsIn(object.kind, object, object.metadata.name),
+    ),
     ...releases.flatMap(({ values }) => claimsIn("Release", { values })),
   ];
 }

@@ -4,7 +4,7 @@ import type { Billable } from "../../../config/model/cost/billable";
 import { ownersBill } from "../../../config/model/cost/ownersBill";
 import { volumeGb } from "../../../config/model/cost/quantity";
 import { hetznerStorageClasses } from "../../../config/model/cost/storageClasses";
-import { type Json, textAt } from "../../../config/base/json";
+import type { PersistentVolume } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Settings } from "../../../config/sections/settings";
 import { valueAt } from "../../../config/base/values";
 import { claimsOf } from "./claims";
@@ -29,20 +29,18 @@ function plannedVolumes(settings: Settings): readonly Billable[] {
   return [...ofApps, ...ofFeatures];
 }
 
-const liveVolumes = (volumes: readonly Json[]): readonly Billable[] =>
+const liveVolumes = (volumes: readonly PersistentVolume[]): readonly Billable[] =>
   volumes
-    .filter((one) => hetznerStorageClasses.includes(textAt(one, "spec", "storageClassName")))
-    .map((one) =>
-      volume(
-        textAt(one, "spec", "claimRef", "namespace") || textAt(one, "metadata", "name"),
-        volumeGb(textAt(one, "spec", "capacity", "storage")),
-      ),
-    );
+    .filter(({ spec }) => hetznerStorageClasses.includes(spec?.storageClassName ?? ""))
+    .map(({ metadata, spec }) => {
+      const owner = spec?.claimRef?.namespace ?? metadata?.name ?? "";
+      return volume(owner, volumeGb(spec?.capacity?.["storage"] ?? ""));
+    });
 
 /** The monthly cost of servers, addresses and volumes. @param volumes the PersistentVolumes of the cluster */
 export function billOf(
   settings: Settings,
-  volumes?: readonly Json[],
+  volumes?: readonly PersistentVolume[],
   nodes = settings.nodes,
 ): Bill {
   const servers = nodes.flatMap((node): Billable[] => {
@@ -64,7 +62,10 @@ export function billOf(
 }
 
 /** The monthly total if all servers were ordered today; undefined if no server holds another price. */
-export function eurosIfNew(settings: Settings, volumes?: readonly Json[]): number | undefined {
+export function eurosIfNew(
+  settings: Settings,
+  volumes?: readonly PersistentVolume[],
+): number | undefined {
   const nodes = settings.nodes.map((node) =>
     node.site === "vps" ? { ...node, orderedOn: undefined } : node,
   );

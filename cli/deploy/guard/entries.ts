@@ -146,7 +146,9 @@ export function entryChanges(
     candidates.filter(({ urn, before }) => (users.get(urn) ?? before?.parent) === component);
   const changes = plan.resources.flatMap((resource) => {
     if (resource.type === resourceType.app) return ofApp(plan, resource, deletionsOf(resource.urn));
-    return resource.type.startsWith(featureType("")) ? ofFeature(plan, resource, deletionsOf(resource.urn)) : [];
+    return resource.type.startsWith(featureType(""))
+      ? ofFeature(plan, resource, deletionsOf(resource.urn))
+      : [];
   });
   return withImpliedFeatures(changes, plan);
 }

@@ -1,5 +1,6 @@
 import { partsOfUrn } from "../../stack/state/resources";
 import { versionChanges, versionLines } from "../preview/versionChanges";
+import type { Outage } from "./outages";
 import type { GuardVerdict } from "./overrides";
 import { isRefused } from "./overrides";
 import type { Action, Plan } from "./plan";
@@ -70,19 +71,20 @@ function costLines(plan: Plan, cost: PlanCost): readonly string[] {
   ];
 }
 
+/** What a plan waits for while a control plane is unavailable. */
+function orderText({ isGated, ends, isAtEnd }: Outage, voters: number): string {
+  if (isAtEnd) return "at the end of the plan";
+  if (isGated && voters === 1) return "the Kubernetes API is down until it is ready again";
+  if (isGated) return "one at a time, and a gate waits until it is ready";
+  if (ends === undefined) return "nothing waits until it is ready";
+  return "dependent steps wait until it is ready";
+}
+
 export function outageLines(clusters: readonly ClusterOutages[]): readonly string[] {
   return clusters.flatMap(({ name, voters, outages }) =>
-    outages.map(({ voter, cause, isGated, ends, isAtEnd }) => {
-      const gated =
-        voters === 1
-          ? "the Kubernetes API is down until it is ready again"
-          : "one at a time, and a gate waits until it is ready";
-      const wait = isGated
-        ? gated
-        : ends === undefined
-          ? "nothing waits until it is ready"
-          : "dependent steps wait until it is ready";
-      const order = isAtEnd ? "at the end of the plan" : wait;
+    outages.map((outage) => {
+      const { voter, cause } = outage;
+      const order = orderText(outage, voters);
       return `- ${code(voter)} of ${code(name)} (${voters} voter${voters === 1 ? "" : "s"}): ${cause}; ${order}`;
     }),
   );

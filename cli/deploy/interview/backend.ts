@@ -91,7 +91,11 @@ export async function askBackend(interview: Interview, directory: string): Promi
     "In a bucket, or at another URL",
     urlIn,
   );
-  const url = choice === "local" ? local : choice === "current" ? (current ?? "") : choice;
+  const namedUrls = new Map([
+    ["local", local],
+    ["current", current ?? ""],
+  ]);
+  const url = namedUrls.get(choice) ?? choice;
   return { url, isCurrent: url === current, isLocal: url === local };
 }
 

@@ -260,18 +260,13 @@ export async function askMachine(
   const assumed = { ...(node.machine && !isSame && { mainboard: "another" }), ...former };
   const { system, data } = await askDisks(interview, hardware, shares, assumed);
   if (system === undefined) throw new UsageError("--disk: is missing", "name a disk of the list");
-  const holder = data
-    ? data.found
-    : system.found && hasTalos(system.found)
-      ? system.found
-      : undefined;
+  const installed = system.found && hasTalos(system.found) ? system.found : undefined;
+  const holder = data ? data.found : installed;
   const kept = holder && partitionOf(holder, volumesLabel);
   const restGiB = system.settings.sizeGiB - (node.localPathGiB ?? 0);
-  const volumesGiB = kept
-    ? Math.ceil(kept.bytes / 2 ** 30)
-    : data
-      ? undefined
-      : await askVolumesGiB(interview, restGiB, node.machine?.volumesGiB);
+  let volumesGiB: number | undefined;
+  if (kept) volumesGiB = Math.ceil(kept.bytes / 2 ** 30);
+  else if (!data) volumesGiB = await askVolumesGiB(interview, restGiB, node.machine?.volumesGiB);
   // A node that keeps its installation keeps its extensions and its way to reboot.
   const isNew = !isSame || !hardware.disks.some(hasTalos);
   const extensions = [
@@ -302,6 +297,8 @@ export async function askMachine(
 
 /** The section `sites.home`, as DHCP has told it to the machine. */
 export function lanOf(address: string, { links, gateway, nameservers }: Hardware) {
-  const own = links.flatMap((link) => link.addresses).find((cidr) => cidr.startsWith(`${address}/`));
+  const own = links
+    .flatMap((link) => link.addresses)
+    .find((cidr) => cidr.startsWith(`${address}/`));
   return { lanCidr: networkOf(own ?? `${address}/24`), gateway, nameservers };
 }

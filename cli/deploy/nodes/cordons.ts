@@ -1,4 +1,4 @@
-import { type Json, objectsAt } from "../../../config/base/json";
+import type { Node } from "../../../config/base/kubernetes/kinds/builtIn";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { NotYet, WaitTimeoutError } from "../../base/wait";
 import { ignoreMissing } from "../../stack/cluster/cluster";
@@ -24,7 +24,7 @@ export type CordonPurpose = "attachments" | "new-disk" | "replacement";
 const forStandby = "postgres-standby";
 
 /** Empty without a cordon of ours. */
-function purposeOf(node: Json): string {
+function purposeOf(node: Node): string {
   if (!isCordoned(node)) return "";
   return labelOf(node, formerLabel) === "" ? labelOf(node, purposeLabel) : "attachments";
 }
@@ -73,8 +73,8 @@ export async function cordonNodes(
   await prepareNodes(context, nodeNames, "recovery");
   const databases = await listInstances(context);
   const standbyNodes = standbyNodesOf(databases, nodeNames);
-  const rank = (node: Json): number => Number(primaryNodesOf(databases).includes(nameOf(node)));
-  const nodes = await context.cluster.list("/api/v1/nodes");
+  const rank = (node: Node): number => Number(primaryNodesOf(databases).includes(nameOf(node)));
+  const nodes: readonly Node[] = await context.cluster.list("/api/v1/nodes");
   for (const node of nodes.toSorted((first, second) => rank(first) - rank(second))) {
     const name = nameOf(node);
     if (nodeNames.includes(name)) {
@@ -90,7 +90,8 @@ export async function cordonNodes(
 /** The operator also reads the taint, which a controller removes after the cordon. */
 async function awaitUntainted({ cluster, wait }: NodeContext, nodeName: string): Promise<void> {
   const look = async (): Promise<NotYet | undefined> => {
-    const taints = objectsAt(await cluster.find(nodePath(nodeName)), "spec", "taints");
+    const node: Node | undefined = await cluster.find(nodePath(nodeName));
+    const taints = node?.spec?.taints ?? [];
     return taints.some(({ key }) => key === cordonTaint) ? new NotYet() : undefined;
   };
   await wait
@@ -110,10 +111,9 @@ export async function uncordonNodes(
   nodeNames: readonly string[],
   purpose: CordonPurpose,
 ): Promise<void> {
-  const ours = (await context.cluster.list("/api/v1/nodes")).filter(
-    (node) => purposeOf(node) !== "",
-  );
-  const hasEnded = (node: Json): boolean =>
+  const nodes: readonly Node[] = await context.cluster.list("/api/v1/nodes");
+  const ours = nodes.filter((node) => purposeOf(node) !== "");
+  const hasEnded = (node: Node): boolean =>
     purposeOf(node) === forStandby ||
     (purposeOf(node) === purpose && nodeNames.includes(nameOf(node)));
   const databases = await listInstances(context);

@@ -3,7 +3,7 @@ import { awaitControlPlanes } from "../../../components/gate/controlPlaneGate";
 import type { GatePhase } from "../../../components/gate/gateRequest";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/base/json";
+import type { Node, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { deviceDomain } from "../../../config/model/nodes/labels";
 import { shellWord } from "../../base/terminal/shell";
@@ -37,7 +37,7 @@ async function controlPlaneProblems(
 }
 
 /** The named nodes that are missing, not ready or cordoned. */
-export const nodeProblems = (names: readonly string[], nodes: readonly Json[]): readonly string[] =>
+export const nodeProblems = (names: readonly string[], nodes: readonly Node[]): readonly string[] =>
   names.flatMap((name) => {
     const node = findNamed(nodes, name);
     if (node === undefined) return [`node ${name} has not joined`];
@@ -45,14 +45,16 @@ export const nodeProblems = (names: readonly string[], nodes: readonly Json[]): 
     return isCordoned(node) ? [`node ${name} is cordoned`] : [];
   });
 
+function waitsForGraphics(pod: Pod): boolean {
+  const message = conditionOf(pod, "PodScheduled")?.message ?? "";
+  return message.includes(`${deviceDomain}/graphics`);
+}
+
 /** Pods that are not ready, except for those of Jobs and of tenants, and those whose driver an upgrade may install. */
-export const podProblems = (pods: readonly Json[]): readonly string[] =>
+export const podProblems = (pods: readonly Pod[]): readonly string[] =>
   pods
     .filter((pod) => isActive(pod) && !isOfJob(pod) && !isOfTenant(pod) && !isReady(pod))
-    .filter(
-      (pod) =>
-        !textAt(conditionOf(pod, "PodScheduled"), "message").includes(`${deviceDomain}/graphics`),
-    )
+    .filter((pod) => !waitsForGraphics(pod))
     .map((pod) => `pod ${qualifiedName(pod)} is not ready`);
 
 /**

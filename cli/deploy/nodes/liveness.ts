@@ -1,6 +1,6 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { FixableError } from "../../../config/base/fixableError";
-import { textAt } from "../../../config/base/json";
+import type { Lease } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { DeployedNode } from "../../stack/cluster/fromState";
 import { findNamed } from "../../stack/cluster/objects";
 import type { NodeContext } from "./context";
@@ -9,7 +9,8 @@ import { waitForNodes } from "./health";
 /** When the kubelet last renewed its lease; empty if it has none. */
 export async function heartbeatOf({ cluster }: NodeContext, nodeName: string): Promise<string> {
   const path = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${nodeName}`;
-  return textAt(await cluster.find(path), "spec", "renewTime");
+  const lease: Lease | undefined = await cluster.find(path);
+  return lease?.spec?.renewTime ?? "";
 }
 
 /** Whether the Talos API of this cluster responds at the node's address. */

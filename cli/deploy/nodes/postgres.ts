@@ -1,6 +1,8 @@
 import { isReady } from "../../../components/kubernetes/readiness";
 import { databaseLabel } from "../../../config/model/cluster/claimBackups";
-import { type Json, type JsonObject, numberAt, objectAt, textAt } from "../../../config/base/json";
+import { type JsonObject, objectAt } from "../../../config/base/json";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { PostgresCluster } from "../../../config/base/kubernetes/kinds/cloudNativePg";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import { NotYet, mayPass } from "../../base/wait";
 import {
@@ -29,19 +31,19 @@ const roleLabel = "cnpg.io/instanceRole";
 const usualNumber = "hybrid.cluster/synchronous-number";
 
 /** `<namespace>/<name>` of the CloudNativePG cluster of which a pod is an instance; otherwise undefined. */
-const postgresClusterOf = (pod: Json): string | undefined =>
+const postgresClusterOf = (pod: Pod): string | undefined =>
   labelOf(pod, roleLabel) === "" ? undefined : `${namespaceOf(pod)}/${labelOf(pod, databaseLabel)}`;
 
-const isPrimary = (pod: Json): boolean => labelOf(pod, roleLabel) === "primary";
+const isPrimary = (pod: Pod): boolean => labelOf(pod, roleLabel) === "primary";
 
-const standbysOf = (primary: Json, pods: readonly Json[]): readonly Json[] =>
+const standbysOf = (primary: Pod, pods: readonly Pod[]): readonly Pod[] =>
   pods.filter(
     (pod) =>
       !isPrimary(pod) && isActive(pod) && postgresClusterOf(pod) === postgresClusterOf(primary),
   );
 
 /** Whether a pod is a primary that becomes a standby before its node is drained. */
-export const isMovablePrimary = (pod: Json, pods: readonly Json[]): boolean =>
+export const isMovablePrimary = (pod: Pod, pods: readonly Pod[]): boolean =>
   isPrimary(pod) && standbysOf(pod, pods).length > 0;
 
 /** The running instances of a CloudNativePG cluster. */
@@ -49,14 +51,14 @@ export interface Instances {
   /** `<namespace>/<name>` of the cluster. */
   readonly name: string;
   /** Undefined during a failover. */
-  readonly primary: Json | undefined;
-  readonly standbys: readonly Json[];
+  readonly primary: Pod | undefined;
+  readonly standbys: readonly Pod[];
 }
 
 type Reader = Pick<NodeContext, "cluster">;
 
 /** The database of a tenant has one instance. */
-const listPods = async ({ cluster }: Reader): Promise<readonly Json[]> =>
+const listPods = async ({ cluster }: Reader): Promise<readonly Pod[]> =>
   (await cluster.list("/api/v1/pods")).filter((pod) => !isOfTenant(pod));
 
 export async function listInstances(context: Reader): Promise<readonly Instances[]> {
@@ -68,22 +70,23 @@ export async function listInstances(context: Reader): Promise<readonly Instances
   });
 }
 
-const clusterPath = (pod: Json): string =>
+const clusterPath = (pod: Pod): string =>
   `/apis/postgresql.cnpg.io/v1/namespaces/${namespaceOf(pod)}/clusters/${labelOf(pod, databaseLabel)}`;
 
-const readCluster = ({ cluster }: Reader, pod: Json): Promise<Json> =>
-  cluster.ask({ method: "GET", path: clusterPath(pod) });
+const readCluster = async ({ cluster }: Reader, pod: Pod): Promise<PostgresCluster> =>
+  objectAt(await cluster.ask({ method: "GET", path: clusterPath(pod) }));
 
-const synchronousOf = (database: Json): JsonObject =>
-  objectAt(database, "spec", "postgresql", "synchronous");
+/** How many standbys confirm a commit; undefined without synchronous replication. */
+const synchronousNumberOf = (database: PostgresCluster): number | undefined =>
+  database.spec?.postgresql?.synchronous?.number;
 
 /** The standby that can take over, or why none can. */
-export type Successor = { readonly standby: Json } | { readonly obstacle: string };
+export type Successor = { readonly standby: Pod } | { readonly obstacle: string };
 
 /** A standby whose node stays and has no cordon; of the core site if there is one, because commits are faster there. */
 export async function standbyOutside(
   { cluster, settings }: Pick<NodeContext, "cluster" | "settings">,
-  standbys: readonly Json[],
+  standbys: readonly Pod[],
   nodeNames: readonly string[],
 ): Promise<Successor> {
   const cordoned = (await cluster.list("/api/v1/nodes")).filter(isCordoned).map(nameOf);
@@ -99,27 +102,28 @@ export async function standbyOutside(
 /** Who takes over from a primary that must leave these nodes now. It only reads. */
 export async function successorOf(
   context: Pick<NodeContext, "cluster" | "settings">,
-  primary: Json,
-  standbys: readonly Json[],
+  primary: Pod,
+  standbys: readonly Pod[],
   nodeNames: readonly string[],
 ): Promise<Successor> {
   const database = await readCluster(context, primary);
-  if (!("number" in synchronousOf(database))) return { obstacle: "it has no synchronous standby" };
+  if (synchronousNumberOf(database) === undefined)
+    return { obstacle: "it has no synchronous standby" };
   const unready = [primary, ...standbys].find((pod) => !isReady(pod));
   if (unready !== undefined) return { obstacle: `${nameOf(unready)} is not ready` };
-  if (standbys.length + 1 < numberAt(database, "spec", "instances"))
+  if (standbys.length + 1 < (database.spec?.instances ?? 0))
     return { obstacle: "a standby is absent" };
   return standbyOutside(context, standbys, nodeNames);
 }
 
 /** A cluster, by the pod that is its primary at the start. */
-class PostgresCluster {
+class DatabaseCluster {
   public constructor(
     private readonly context: NodeContext,
-    private readonly primary: Json,
+    private readonly primary: Pod,
   ) {}
 
-  public read(): Promise<Json> {
+  public read(): Promise<PostgresCluster> {
     return readCluster(this.context, this.primary);
   }
 
@@ -161,14 +165,14 @@ class PostgresCluster {
  */
 export async function switchOver(
   context: NodeContext,
-  primary: Json,
-  standby: Json,
+  primary: Pod,
+  standby: Pod,
   seconds: number,
 ): Promise<void> {
-  const database = new PostgresCluster(context, primary);
+  const database = new DatabaseCluster(context, primary);
   const object = await database.read();
-  const standbys = numberAt(object, "spec", "instances") - 1;
-  const usual = numberAt(synchronousOf(object), "number");
+  const standbys = (object.spec?.instances ?? 0) - 1;
+  const usual = synchronousNumberOf(object) ?? 0;
   const target = nameOf(standby);
   const allStandbys = (condition: string): string =>
     `SELECT count(*) = ${standbys} FROM pg_stat_replication WHERE usename = 'streaming_replica' AND state = 'streaming' AND ${condition}`;
@@ -196,7 +200,7 @@ export async function switchOver(
     };
     await database.patch({ status }, "/status");
     const isPromoted = async (): Promise<readonly string[]> => {
-      const current = textAt(await database.read(), "status", "currentPrimary");
+      const current = (await database.read()).status?.currentPrimary ?? "";
       return current === nameOf(primary) ? [`${current} is still the primary`] : [];
     };
     // The number must stay raised until the primary has stopped, also after Ctrl-C or a refused request.
@@ -216,12 +220,12 @@ export async function switchOver(
 }
 
 /** A killed run has left the number raised. The stop of a standby would stop all writes. */
-export async function restoreSynchronousNumber(context: NodeContext, primary: Json): Promise<void> {
-  const database = new PostgresCluster(context, primary);
+export async function restoreSynchronousNumber(context: NodeContext, primary: Pod): Promise<void> {
+  const database = new DatabaseCluster(context, primary);
   const usual = annotationOf(await database.read(), usualNumber);
   if (usual !== "") await database.setSynchronous(Number(usual), null);
 }
 
 /** Whether a commit of this primary waits for a standby. */
-export const isSynchronous = async (context: Reader, primary: Json): Promise<boolean> =>
-  "number" in synchronousOf(await readCluster(context, primary));
+export const isSynchronous = async (context: Reader, primary: Pod): Promise<boolean> =>
+  synchronousNumberOf(await readCluster(context, primary)) !== undefined;

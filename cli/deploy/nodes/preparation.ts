@@ -1,5 +1,5 @@
 import { FixableError } from "../../../config/base/fixableError";
-import type { Json } from "../../../config/base/json";
+import type { Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { messageOf } from "../../../config/base/messageOf";
 import { topologyOf } from "../../../config/model/nodes/topology";
 import type { NodeSettings, Settings } from "../../../config/sections/settings";
@@ -43,7 +43,7 @@ export const gpuRisksOf = ({ nodes }: Settings, rebooted: readonly string[]): re
     .filter((node) => hasGpu(node) && rebooted.includes(node.name))
     .map(({ name }) => `${name}: ${gpuRisk} (docs/inference.md#prepare-the-host).`);
 
-const runsOn = (pod: Json | undefined, nodeNames: readonly string[]): pod is Json =>
+const runsOn = (pod: Pod | undefined, nodeNames: readonly string[]): pod is Pod =>
   pod !== undefined && nodeNames.includes(nodeNameOf(pod));
 
 /** What follows if a primary stays on a node that stops. @param otherNodes those of its standbys that do not stop */

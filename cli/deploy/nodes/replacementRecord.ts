@@ -1,4 +1,4 @@
-import { textAt } from "../../../config/base/json";
+import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { NodeContext } from "./context";
 
 /*
@@ -14,8 +14,8 @@ export async function recordedIdentity(
   { cluster }: NodeContext,
   nodeName: string,
 ): Promise<string | undefined> {
-  const record = await cluster.find(pathOf(nodeName));
-  return record === undefined ? undefined : textAt(record, "data", "identity");
+  const record: ConfigMap | undefined = await cluster.find(pathOf(nodeName));
+  return record === undefined ? undefined : (record.data?.["identity"] ?? "");
 }
 
 export async function createRecord(
@@ -32,9 +32,8 @@ export async function recordedEntries(
   { cluster }: NodeContext,
   nodeName: string,
 ): Promise<readonly string[]> {
-  return textAt(await cluster.find(pathOf(nodeName)), "data", "affiliates")
-    .split(" ")
-    .filter(Boolean);
+  const record: ConfigMap | undefined = await cluster.find(pathOf(nodeName));
+  return (record?.data?.["affiliates"] ?? "").split(" ").filter(Boolean);
 }
 
 export async function recordEntries(

@@ -1,5 +1,5 @@
 import { nodeInstaller } from "../../../components/talos/installer";
-import { type Json, objectsAt, textAt } from "../../../config/base/json";
+import type { Node, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { schematicAnnotation, schematicIdOf } from "../../../config/model/nodes/schematicId";
 import type { KubernetesPart } from "../../../config/deployed/state/upgradeRun";
 import { tagOf } from "../../../config/base/versions";
@@ -23,14 +23,14 @@ export interface RunningNode {
   readonly schematic?: SchematicChange | undefined;
 }
 
-export const reportedSchematic = (node: Json | undefined): string =>
+export const reportedSchematic = (node: Node | undefined): string =>
   annotationOf(node, schematicAnnotation);
 
 /** An installer that is not from an Image Factory has no schematic to compare. */
 function schematicChange(
   { settings }: NodeContext,
   node: DeployedNode,
-  nodes: readonly Json[],
+  nodes: readonly Node[],
 ): SchematicChange | undefined {
   const from = reportedSchematic(findNamed(nodes, node.name));
   const to = schematicIdOf(nodeInstaller(settings, node));
@@ -40,22 +40,24 @@ function schematicChange(
 /** Reads the versions from the Node, and from the mirror pods of a control plane. */
 function versionsOf(
   name: string,
-  nodes: readonly Json[],
-  pods: readonly Json[],
+  nodes: readonly Node[],
+  pods: readonly Pod[],
 ): RunningNode["versions"] {
   const node = findNamed(nodes, name);
-  const info = (key: string): string => textAt(node, "status", "nodeInfo", key);
+  const { osImage = "", kubeletVersion = "" } = node?.status?.nodeInfo ?? {};
   const staticPod = (program: string): string => {
-    const pod = pods.find((candidate) => qualifiedName(candidate) === `kube-system/${program}-${name}`);
-    return tagOf(textAt(objectsAt(pod, "spec", "containers")[0], "image"));
+    const pod = pods.find(
+      (candidate) => qualifiedName(candidate) === `kube-system/${program}-${name}`,
+    );
+    return tagOf(pod?.spec?.containers?.[0]?.image ?? "");
   };
   const known = (...versions: readonly string[]): readonly string[] =>
     versions.includes("") ? [] : versions;
   return {
-    talos: known(/\((v\d.*)\)/.exec(info("osImage"))?.[1] ?? ""),
+    talos: known(/\((v\d.*)\)/.exec(osImage)?.[1] ?? ""),
     apiServer: known(staticPod("kube-apiserver")),
     controllers: known(staticPod("kube-controller-manager"), staticPod("kube-scheduler")),
-    kubelet: known(info("kubeletVersion")),
+    kubelet: known(kubeletVersion),
   };
 }
 

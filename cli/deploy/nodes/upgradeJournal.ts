@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { ApiError } from "../../../components/kubernetes/connection";
 import { FixableError } from "../../../config/base/fixableError";
-import { textAt } from "../../../config/base/json";
+import type { ConfigMap } from "../../../config/base/kubernetes/kinds/builtIn";
 import type { Cluster } from "../../stack/cluster/cluster";
 import type { UpgradeStep, UpgradeTarget } from "./upgradeSteps";
 
@@ -33,10 +33,10 @@ export class Journal {
   ) {}
 
   public static async read(cluster: Cluster): Promise<Journal> {
-    const object = await cluster.find(path);
+    const object: ConfigMap | undefined = await cluster.find(path);
     if (object === undefined) return new Journal(cluster);
-    const progress = JSON.parse(textAt(object, "data", "progress")) as UnfinishedUpgrade;
-    return new Journal(cluster, progress, textAt(object, "metadata", "resourceVersion"));
+    const progress = JSON.parse(object.data?.["progress"] ?? "") as UnfinishedUpgrade;
+    return new Journal(cluster, progress, object.metadata?.resourceVersion);
   }
 
   /** Makes this process the holder. @throws Error if another run has written since `read` */

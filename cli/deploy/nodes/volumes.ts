@@ -1,7 +1,7 @@
 import { dnsNamespace, galeraName } from "../../../components/dns/names";
 import { isReady } from "../../../components/kubernetes/readiness";
 import { vaultNamespace } from "../../../components/vault/names";
-import { isList, type Json, objectsAt, textAt } from "../../../config/base/json";
+import type { PersistentVolume, Pod } from "../../../config/base/kubernetes/kinds/builtIn";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import {
   isActive,
@@ -24,16 +24,16 @@ const replicaName = new RegExp(
 );
 
 /** Whether a pod belongs to Galera, Vault or the shared PostgreSQL cluster, which copy their data to a new pod. */
-export const isReplica = (pod: Json): boolean => replicaName.test(qualifiedName(pod));
+export const isReplica = (pod: Pod): boolean => replicaName.test(qualifiedName(pod));
 
 /** The nodes that the affinity of a PersistentVolume names. */
-export const hostsOf = (volume: Json): readonly Json[] =>
-  objectsAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms")
-    .flatMap((term) => objectsAt(term, "matchExpressions"))
+export const hostsOf = (volume: PersistentVolume): readonly string[] =>
+  (volume.spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
+    .flatMap((term) => term.matchExpressions ?? [])
     .filter(({ key, operator }) => key === "kubernetes.io/hostname" && operator === "In")
-    .flatMap(({ values }) => (isList(values) ? values : []));
+    .flatMap(({ values }) => values ?? []);
 
-const isOnDisk = (volume: Json, nodeName: string): boolean => {
+const isOnDisk = (volume: PersistentVolume, nodeName: string): boolean => {
   const hosts = hostsOf(volume);
   return hosts.length > 0 && hosts.every((host) => host === nodeName);
 };
@@ -45,8 +45,8 @@ const isOnDisk = (volume: Json, nodeName: string): boolean => {
  */
 export function localVolumes(
   nodeName: string,
-  volumes: readonly Json[],
-  pods: readonly Json[],
+  volumes: readonly PersistentVolume[],
+  pods: readonly Pod[],
   hasReplicas = true,
 ): readonly LocalVolume[] {
   const others = pods.filter(
@@ -54,10 +54,10 @@ export function localVolumes(
   );
   return volumes
     .filter((volume) => isOnDisk(volume, nodeName))
-    .filter((volume) => textAt(volume, "spec", "storageClassName") !== sharedStorageClass)
+    .filter((volume) => volume.spec?.storageClassName !== sharedStorageClass)
     .map((volume) => {
-      const field = (key: string): string => textAt(volume, "spec", "claimRef", key);
-      const claim = { namespace: field("namespace"), name: field("name"), uid: field("uid") };
+      const { namespace = "", name = "", uid = "" } = volume.spec?.claimRef ?? {};
+      const claim = { namespace, name, uid };
       const replicas =
         hasReplicas && replicaName.test(`${claim.namespace}/${claim.name}`)
           ? others.filter((pod) => namespaceOf(pod) === claim.namespace).length

@@ -77,7 +77,9 @@ const halfSaved = (inventory: readonly DataEntry[], settings: Settings): readonl
       ...sharedDirectoriesOf(entry, settings)
         .filter(({ storage }) => !storage?.readOnly && !(storage?.backup && settings.backup))
         .map(({ mountPath }) => mountPath),
-    ].filter((path) => !caches.includes(path) && !inherited.some((volume) => volume.mountPath === path));
+    ].filter(
+      (path) => !caches.includes(path) && !inherited.some((volume) => volume.mountPath === path),
+    );
     return paths.length === 0
       ? []
       : `warning: the database of ${app.name} has a backup, and its files in ${[...new Set(paths)].join(", ")} have none (docs/apps.md#where-the-photos-go)`;

@@ -25,7 +25,10 @@ import {
   type Subject,
 } from "./events";
 
-/* A plan in the words of the stack file: applications, nodes and features. */
+/*
+ * A plan in the words of the stack file: applications, nodes and features. A placeholder can stand in the place of any
+ * list or map of the inputs, so they are read with the tolerant functions of `json.ts`.
+ */
 
 /** Sorted: the order of the engine's steps varies. */
 const unique = (all: readonly string[]): readonly string[] => [...new Set(all)].toSorted();
@@ -52,11 +55,11 @@ const sizeOf = (claim: Json): number => Number.parseFloat(requestedSize(claim)) 
 
 function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewEvents): string {
   const workload = own.find(
-    (one) => isWorkload(one) && textAt(one.after, "metadata", "name") === name,
+    (change) => isWorkload(change) && textAt(change.after, "metadata", "name") === name,
   );
   const pod = valueAt(workload?.after, "spec", "template", "spec");
   const image = textAt(
-    objectsAt(pod, "containers").find((one) => one["name"] === name),
+    objectsAt(pod, "containers").find((container) => container["name"] === name),
     "image",
   );
   const hostnames = own.flatMap(({ after }) => toStrings(valueAt(after, "spec", "hostnames")));
@@ -70,7 +73,7 @@ function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewE
   );
   return [
     image && imageVersion(image),
-    ...hostnames.slice(0, 1).map((one) => `https://${one}`),
+    ...hostnames.slice(0, 1).map((hostname) => `https://${hostname}`),
     sizeGiB > 0 && `${sizeGiB} GiB`,
     hasDatabase && "a database",
   ]
@@ -79,13 +82,23 @@ function newAppText(name: string, own: readonly PreviewedChange[], all: PreviewE
 }
 
 function newNodeText(name: string, settings: Settings | undefined): string {
-  const node = settings?.nodes.find((one) => one.name === name);
+  const node = settings?.nodes.find((candidate) => candidate.name === name);
   if (settings === undefined || node === undefined) return "";
   if (isOwnMachine(node))
     return `your machine at ${node.address}, on the disk with ${diskName(node.machine.disk)}`;
   return node.site === "vps"
     ? `a ${node.serverType} in ${locationOf(node, settings.sites)}`
     : `a VM with ${node.cores} cores and ${node.memoryMiB / 1_024} GiB`;
+}
+
+function creationText(
+  { name, kind }: Subject,
+  own: readonly PreviewedChange[],
+  all: PreviewEvents,
+  settings: Settings | undefined,
+): string {
+  if (kind === "app") return newAppText(name, own, all);
+  return kind === "node" ? newNodeText(name, settings) : "";
 }
 
 /** Empty if no value says more than the noun does. */
@@ -119,19 +132,22 @@ function changeText(
         .join(" "),
     );
   const switched = own.find(
-    (one) =>
-      isWorkload(one) &&
-      one.operation === "update" &&
-      isStopped(one.before) !== isStopped(one.after),
+    (change) =>
+      isWorkload(change) &&
+      change.operation === "update" &&
+      isStopped(change.before) !== isStopped(change.after),
   );
   const stated = [
     ...(switched ? [isStopped(switched.after) ? "stops" : "starts"] : []),
     ...versions,
     ...unique(own.map(valueText)).filter(Boolean),
   ];
+  const statesWorkload = switched !== undefined || versions.length > 0;
+  const isStated = (change: PreviewedChange): boolean =>
+    valueText(change) !== "" || (isWorkload(change) && statesWorkload);
   const others = own
-    .filter((one) => valueText(one) === "" && !(isWorkload(one) && (switched ?? versions[0])))
-    .map((one) => nouns[one.kind] ?? "settings");
+    .filter((change) => !isStated(change))
+    .map((change) => nouns[change.kind] ?? "settings");
   return [...stated, ...(isExplained ? [] : unique(others))].join(", ");
 }
 
@@ -139,8 +155,9 @@ const order: readonly Subject["kind"][] = ["app", "node", "part"];
 
 const bySubject = (changes: readonly PreviewedChange[]) =>
   [...groupBy(changes, ({ subject }) => subject)].toSorted(
-    ([one], [other]) =>
-      order.indexOf(one.kind) - order.indexOf(other.kind) || one.name.localeCompare(other.name),
+    ([first], [second]) =>
+      order.indexOf(first.kind) - order.indexOf(second.kind) ||
+      first.name.localeCompare(second.name),
   );
 
 /** Keys with the same note share it. */
@@ -161,24 +178,21 @@ export const resourceLines = (changes: readonly PreviewedChange[]): readonly str
 export function editLines(all: PreviewEvents, settings?: Settings): readonly string[] {
   const edits = typeof all.edits === "object" ? all.edits : [];
   const edited = new Map(groupBy(edits, ({ kind, name }) => `${kind} ${name}`));
-  const rows = bySubject(all.changes.filter((one) => !isOwners(one))).map(([subject, own]) => {
-    const { name, kind, operation } = subject;
-    const keys: readonly KeyEdit[] = edited.get(`${kind} ${name}`) ?? [];
-    edited.delete(`${kind} ${name}`);
-    if (operation === "delete") return { cells: ["-", name, "is removed"], keys: [] };
-    if (operation === "create") {
-      const text =
-        kind === "app"
-          ? newAppText(name, own, all)
-          : kind === "node"
-            ? newNodeText(name, settings)
-            : "";
-      return { cells: ["+", name, text], keys: keys.filter(({ isNew }) => !isNew) };
-    }
-    // Without an edited key, the cause is a file, the owner's code or a new release.
-    const isExplained = (kind === "part" ? edits : keys).length > 0;
-    return { cells: ["~", name, changeText(subject, own, all, isExplained)], keys };
-  });
+  const rows = bySubject(all.changes.filter((change) => !isOwners(change))).map(
+    ([subject, own]) => {
+      const { name, kind, operation } = subject;
+      const keys: readonly KeyEdit[] = edited.get(`${kind} ${name}`) ?? [];
+      edited.delete(`${kind} ${name}`);
+      if (operation === "delete") return { cells: ["-", name, "is removed"], keys: [] };
+      if (operation === "create") {
+        const text = creationText(subject, own, all, settings);
+        return { cells: ["+", name, text], keys: keys.filter(({ isNew }) => !isNew) };
+      }
+      // Without an edited key, the cause is a file, the owner's code or a new release.
+      const isExplained = (kind === "part" ? edits : keys).length > 0;
+      return { cells: ["~", name, changeText(subject, own, all, isExplained)], keys };
+    },
+  );
   for (const keys of edited.values()) rows.push({ cells: ["~", keys[0].name, ""], keys });
   const followers = Object.entries({ "network rules": "network rules", resources: "" }).map(
     ([noun, text]) => ({
@@ -213,20 +227,22 @@ function permitsOf(inputs: Json): readonly string[] {
     ...(["baseline", "privileged"].includes(level) ? ["may run as root"] : []),
     ...(level === "privileged" ? ["may run privileged"] : []),
     ...objectsAt(pod, "volumes")
-      .flatMap((one) => textAt(one, "hostPath", "path") || [])
+      .flatMap((volume) => textAt(volume, "hostPath", "path") || [])
       .map((path) => `uses ${path} of its node`),
     ...[...objectsAt(pod, "containers"), ...objectsAt(pod, "initContainers")]
-      .flatMap((one) => toStrings(valueAt(one, "securityContext", "capabilities", "add")))
+      .flatMap((container) =>
+        toStrings(valueAt(container, "securityContext", "capabilities", "add")),
+      )
       .map((name) => `has ${name}`),
     ...objectsAt(spec, "egress").flatMap((rule) => {
-      const ports = objectsAt(rule, "toPorts").flatMap((one) => objectsAt(one, "ports"));
-      const suffixes = ports.length > 0 ? ports.map((one) => `:${textAt(one, "port")}`) : [""];
+      const ports = objectsAt(rule, "toPorts").flatMap((portRule) => objectsAt(portRule, "ports"));
+      const suffixes = ports.length > 0 ? ports.map((port) => `:${textAt(port, "port")}`) : [""];
       return [
         ...toStrings(rule["toCIDR"]),
-        ...objectsAt(rule, "toCIDRSet").map((one) =>
-          textAt(one, "cidr").replace("0.0.0.0/0", "the internet"),
+        ...objectsAt(rule, "toCIDRSet").map((range) =>
+          textAt(range, "cidr").replace("0.0.0.0/0", "the internet"),
         ),
-        ...objectsAt(rule, "toFQDNs").map((one) => textAt(one, "matchName")),
+        ...objectsAt(rule, "toFQDNs").map((selector) => textAt(selector, "matchName")),
       ].flatMap((host) => suffixes.map((port) => `reaches ${host}${port}`));
     }),
   ];
@@ -237,7 +253,9 @@ export const accessLines = ({ changes }: PreviewEvents): readonly string[] =>
   bySubject(changes).flatMap(([{ kind, name, operation }, own]) => {
     const had = own.flatMap(({ before }) => permitsOf(before));
     if (operation === "create") had.push("reaches the internet");
-    const added = own.flatMap(({ after }) => permitsOf(after)).filter((one) => !had.includes(one));
+    const added = own
+      .flatMap(({ after }) => permitsOf(after))
+      .filter((permit) => !had.includes(permit));
     return kind === "app" && added.length > 0 ? `${name}: ${unique(added).join(", ")}` : [];
   });
 
@@ -254,8 +272,8 @@ function publicPorts(kind: string, inputs: Json): readonly string[] {
       .map((rule) => `${textAt(rule, "port")}/${textAt(rule, "protocol")}`);
   }
   const isPublic = kind === "Service" && textAt(inputs, "metadata", "name").endsWith("-public");
-  return objectsAt(isPublic ? inputs : null, "spec", "ports").map((one) =>
-    textAt(one, "name").replace(/(\w+)-(\d+)/, "$2/$1"),
+  return objectsAt(isPublic ? inputs : null, "spec", "ports").map((port) =>
+    textAt(port, "name").replace(/(\w+)-(\d+)/, "$2/$1"),
   );
 }
 
@@ -271,7 +289,7 @@ export function publicLines({
       .map((port) => ({ port, app: subject.kind === "app" ? subject.name : "" })),
   );
   const ports = opened.filter(
-    ({ port, app }) => app || !opened.some((one) => one.app && one.port === port),
+    ({ port, app }) => app || !opened.some((opening) => opening.app && opening.port === port),
   );
   const names = unique(routedHostnames.filter((name) => newHostnames.includes(name)));
   return [
@@ -291,12 +309,12 @@ export function lanLines({ changes }: PreviewEvents, settings?: Settings): reado
     const service = own.find(({ after }) => textAt(after, "metadata", "name") === `${name}-home`);
     const moves = own.some(({ before, after }) => nodeIn(before) !== nodeIn(after));
     if (kind !== "app" || (service === undefined && !moves)) return [];
-    const app = settings && appsIn(settings).find((one) => one.name === name);
+    const app = settings && appsIn(settings).find((candidate) => candidate.name === name);
     // The stack file lacks an application in TypeScript.
     const addresses = app
       ? lanAddressesOf(app, lanNodesOf(settings, app))
       : objectsAt(service?.after, "spec", "ports").map(
-          (one) => `port ${numberAt(one, "port")} of its node, without TLS of the cluster`,
+          (port) => `port ${numberAt(port, "port")} of its node, without TLS of the cluster`,
         );
     return addresses.map((address) => [name, address, isPlainHttp(address) ? "unencrypted" : ""]);
   });
@@ -312,13 +330,14 @@ export function restartLines({ changes }: PreviewEvents): readonly string[] {
   const updates = changes.filter(
     ({ operation }) => operation === "update" || operation === "replace",
   );
-  const restarts = (one: PreviewedChange): boolean =>
-    isWorkload(one) &&
-    one.kind !== "CronJob" &&
-    !isStopped(one.before) &&
-    !isStopped(one.after) &&
-    (one.operation === "replace" ||
-      one.properties.some((path) => path.startsWith("spec.template")));
+  const restarts = (change: PreviewedChange): boolean => {
+    const { kind, operation, properties, before, after } = change;
+    const hasPods = isWorkload(change) && kind !== "CronJob";
+    const keepsRunning = !isStopped(before) && !isStopped(after);
+    const changesPods =
+      operation === "replace" || properties.some((path) => path.startsWith("spec.template"));
+    return hasPods && keepsRunning && changesPods;
+  };
   const ofNodes: readonly string[] = [
     resourceType.server,
     resourceType.homeVm,

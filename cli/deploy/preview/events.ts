@@ -46,7 +46,7 @@ export interface PreviewedChange {
   /** The same object for all its changes. */
   readonly subject: Subject;
   readonly type: string;
-  /** Its inputs. */
+  /** Its inputs. Any value can be the engine's placeholder for an unknown or secret one, so they have no type. */
   readonly before: Json;
   readonly after: Json;
   readonly operation: Operation;

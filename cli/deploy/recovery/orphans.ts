@@ -219,7 +219,9 @@ class OrphanImport {
     const current = await this.pulumi.state();
     const resources = current.deployment.resources.map((resource) => {
       const candidate = imported.find(({ urn }) => urn === resource.urn);
-      return candidate ? { ...resource, inputs: { ...resource.inputs, ...candidate.inputs } } : resource;
+      return candidate
+        ? { ...resource, inputs: { ...resource.inputs, ...candidate.inputs } }
+        : resource;
     });
     const state = withResources(current, resources);
     await this.pulumi.importState(state);

@@ -82,7 +82,8 @@ export const incompleteVms = (
 ): readonly string[] =>
   resources
     .filter(
-      ({ urn, type }) => type === resourceType.homeVm && adopted.some((candidate) => candidate.urn === urn),
+      ({ urn, type }) =>
+        type === resourceType.homeVm && adopted.some((candidate) => candidate.urn === urn),
     )
     .filter(({ outputs }) => outputs?.["started"] === false)
     .filter((vm) => unfinished.includes(vm.urn) || hasSmallDisk(vm))

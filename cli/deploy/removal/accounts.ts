@@ -25,7 +25,9 @@ export interface Accounts {
 }
 
 function providerOf(resources: readonly Resource[], site: Site): Resource | undefined {
-  const used = resources.find((resource) => isAt(site, resource) && isOfProgram(resource))?.provider;
+  const used = resources.find(
+    (resource) => isAt(site, resource) && isOfProgram(resource),
+  )?.provider;
   const name = `pulumi:providers:${packages[site]}::${site === "vps" ? "hetzner" : "home"}`;
   return resources.find((resource) =>
     used === undefined ? resource.urn.endsWith(name) : referenceOf(resource) === used,

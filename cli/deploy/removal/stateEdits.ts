@@ -35,7 +35,9 @@ export function without(
 ): ExportedState {
   const removedKeys = new Set(removed.map(referenceOf));
   const keptKeys = new Set(kept.map(referenceOf));
-  const left = state.deployment.resources.filter((resource) => !removedKeys.has(referenceOf(resource)));
+  const left = state.deployment.resources.filter(
+    (resource) => !removedKeys.has(referenceOf(resource)),
+  );
   const urns = new Set(left.map(({ urn }) => urn));
   const keptUrns = new Set(kept.map(({ urn }) => urn));
   const root = left.find(({ type }) => type === resourceType.stack)?.urn;
@@ -60,7 +62,11 @@ export function withHosts(state: ExportedState, hosts: ReadonlyMap<string, strin
   const resources = state.deployment.resources.map((resource) => {
     const nodeName = hosts.get(resource.urn);
     if (nodeName === undefined) return resource;
-    return { ...resource, inputs: { ...resource.inputs, nodeName }, outputs: { ...resource.outputs, nodeName } };
+    return {
+      ...resource,
+      inputs: { ...resource.inputs, nodeName },
+      outputs: { ...resource.outputs, nodeName },
+    };
   });
   return withResources(state, resources);
 }

@@ -1,12 +1,12 @@
 import { lookup } from "node:dns/promises";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, textAt } from "../../../config/base/json";
+import type { Json } from "../../../config/base/json";
+import type { Certificate } from "../../../config/base/kubernetes/kinds/certManager";
 import { gatewayNamespace } from "../../../config/model/network/gatewayListeners";
 import { homeAccessOf, homeHostnames } from "../../../config/model/network/homeAccess";
 import { gatewayNames, gatewayRecord, isAddress } from "../../../config/model/cluster/hostnames";
 import type { Settings } from "../../../config/sections/settings";
 import type { Snapshot } from "../../health/status/snapshot";
-import { textsAt } from "../../health/verify/hostnames";
 import type { Cluster } from "../../stack/cluster/cluster";
 import { conditionOf, controllerOf, nameOf } from "../../stack/cluster/objects";
 import { deployedAddresses } from "../preview/records";
@@ -22,7 +22,7 @@ const resolveHere: Resolve = async (name) =>
     ? []
     : (await lookup(name, { all: true, family: 4 }).catch(() => [])).map(({ address }) => address);
 
-const namesOf = (certificate: Json): readonly string[] => textsAt(certificate, "spec", "dnsNames");
+const namesOf = (certificate: Certificate): readonly string[] => certificate.spec?.dnsNames ?? [];
 
 /** The host names whose DNS record exists. An issued certificate proves that of a public name. */
 export async function resolvingNames(
@@ -31,7 +31,7 @@ export async function resolvingNames(
   cluster: Snapshot | undefined,
   resolve = resolveHere,
 ): Promise<readonly string[]> {
-  const certificates = cluster?.in(gatewayNamespace, "certificates") ?? [];
+  const certificates: readonly Certificate[] = cluster?.in(gatewayNamespace, "certificates") ?? [];
   const issued = certificates.filter(isReady).flatMap(namesOf);
   // Those of `custom/` have only a Certificate.
   const names = new Set([...gatewayNames(settings), ...certificates.flatMap(namesOf)]);
@@ -39,9 +39,11 @@ export async function resolvingNames(
     const addresses = await resolve(name.replace("*", "any"));
     const wanted =
       addresses.length > 0
-        ? targets.map(async (one) => (isAddress(one) ? [one] : resolve(one)))
+        ? targets.map(async (target) => (isAddress(target) ? [target] : resolve(target)))
         : [];
-    return (await Promise.all(wanted)).flat().some((one) => addresses.includes(one)) ? [name] : [];
+    return (await Promise.all(wanted)).flat().some((address) => addresses.includes(address))
+      ? [name]
+      : [];
   };
   const { values } = gatewayRecord(settings, deployedAddresses(outputs));
   const found = await Promise.all([
@@ -56,6 +58,17 @@ export async function resolvingNames(
 /** A request that is younger may still succeed. */
 const pendingSeconds = 300;
 
+/** Whether the request of a certificate has failed or hangs, and another one can help. */
+function isWorthRepeating(certificate: Certificate, cluster: Snapshot): boolean {
+  const issuing = conditionOf(certificate, "Issuing");
+  if (issuing?.status === "True")
+    return cluster.secondsSince(issuing.lastTransitionTime ?? "") > pendingSeconds;
+  const hasFailed = Boolean(certificate.status?.lastFailureTime);
+  // Another request would only use up more of the limit.
+  const isLimited = (issuing?.message ?? "").includes("rateLimited");
+  return hasFailed && !isLimited;
+}
+
 /**
  * After a failure, cert-manager waits for an hour or longer. It creates a deleted Certificate again from the Gateway,
  * and an issued one stays in its Secret.
@@ -67,21 +80,14 @@ export async function repeatRequests(
   cluster: Snapshot,
   resolving: readonly string[],
 ): Promise<readonly string[]> {
-  const waiting = cluster
-    .in(gatewayNamespace, "certificates")
-    .filter((one) => !isReady(one) && textAt(controllerOf(one), "kind") === "Gateway")
-    .filter((one) => namesOf(one).every((name) => resolving.includes(name)))
-    .filter((one) => {
-      const issuing = conditionOf(one, "Issuing");
-      if (textAt(issuing, "status") === "True")
-        return cluster.secondsSince(textAt(issuing, "lastTransitionTime")) > pendingSeconds;
-      // Another request would only use up more of the limit.
-      const isLimited = textAt(issuing, "message").includes("rateLimited");
-      return textAt(one, "status", "lastFailureTime") !== "" && !isLimited;
-    });
-  for (const one of waiting)
+  const certificates: readonly Certificate[] = cluster.in(gatewayNamespace, "certificates");
+  const waiting = certificates
+    .filter((certificate) => !isReady(certificate) && controllerOf(certificate)?.kind === "Gateway")
+    .filter((certificate) => namesOf(certificate).every((name) => resolving.includes(name)))
+    .filter((certificate) => isWorthRepeating(certificate, cluster));
+  for (const certificate of waiting)
     await api.remove(
-      `/apis/cert-manager.io/v1/namespaces/${gatewayNamespace}/certificates/${nameOf(one)}`,
+      `/apis/cert-manager.io/v1/namespaces/${gatewayNamespace}/certificates/${nameOf(certificate)}`,
     );
   return waiting.flatMap(namesOf);
 }

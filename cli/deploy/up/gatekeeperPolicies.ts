@@ -1,5 +1,5 @@
 import path from "node:path";
-import { type JsonObject, objectsAt, textAt } from "../../../config/base/json";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { messageOf } from "../../../config/base/messageOf";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { featureType } from "../../../config/deployed/state/features";
@@ -20,9 +20,11 @@ const collections = ["validatingadmissionpolicybindings", "validatingadmissionpo
 const isOfAdmission = ({ urn }: PlannedResource): boolean =>
   urn.includes(`:${featureType("admission")}$`);
 
-const isGenerated = (object: JsonObject): boolean =>
-  objectsAt(object, "metadata", "ownerReferences").some((owner) =>
-    /^(templates|constraints)\.gatekeeper\.sh\//.test(textAt(owner, "apiVersion")),
+const gatekeeperGroup = /^(templates|constraints)\.gatekeeper\.sh\//;
+
+const isGenerated = (object: KubernetesObject): boolean =>
+  (object.metadata?.ownerReferences ?? []).some(({ apiVersion = "" }) =>
+    gatekeeperGroup.test(apiVersion),
   );
 
 /** @returns the paths of the generated policies and bindings */

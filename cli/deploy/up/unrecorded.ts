@@ -1,5 +1,7 @@
 import { type Connection, UnreachableError } from "../../../components/kubernetes/connection";
 import { type Json, type JsonObject, numberAt, objectsAt, textAt } from "../../../config/base/json";
+import type { Secret } from "../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../config/base/kubernetes/kinds/live";
 import { messageOf } from "../../../config/base/messageOf";
 import type { ExportedState, StateResource } from "../../../config/base/pulumi/state";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
@@ -10,6 +12,7 @@ import { createdAt, labelOf, nameOf, namespaceOf, uidOf } from "../../stack/clus
 import { isRepeated } from "../../stack/state/stateEdits";
 import type { Plan } from "../guard/plan";
 import type { UpContext } from "./context";
+import { servedResource } from "./servedResource";
 
 /*
  * The Kubernetes plugin records nothing of an update that is cancelled during its wait, and a killed engine records
@@ -26,7 +29,7 @@ export interface Unrecorded {
   /** Workloads that are gone, as after a deletion that was cancelled while their pods ended. */
   readonly deleted: readonly StateResource[];
   /** Helm's Secrets of revisions that the Kubernetes plugin has not ended. */
-  readonly pendingRevisions: readonly JsonObject[];
+  readonly pendingRevisions: readonly Secret[];
 }
 
 const nothing: Unrecorded = { changed: [], deleted: [], pendingRevisions: [] };
@@ -37,52 +40,51 @@ export const resourcesIn = (state: ExportedState, cluster: string): readonly Sta
     provider.includes(`$pulumi:providers:kubernetes::${cluster}::`),
   );
 
-const outputsOf = ({ outputs = {} }: StateResource): Json => outputs as Json;
+/** The object as the cluster has returned it, or the outputs of a release. The state can have encrypted values. */
+const outputsOf = ({ outputs = {} }: StateResource): JsonObject => outputs as JsonObject;
 
 /** Such as `Deployment wiki/wiki`. */
 export const describeResource = ({ type, id = "" }: StateResource): string =>
   `${type.replace(/.*:/, "")} ${id}`;
 
 /** Lists the metadata of all objects of a kind, such as `apps/v1 Deployment`, with one request. */
-function metadataLists(cluster: Cluster): (kind: string) => Promise<readonly JsonObject[]> {
+function metadataLists(cluster: Cluster): (kind: string) => Promise<readonly KubernetesObject[]> {
   const get = (path: string, accept?: string) =>
     cluster.ask({ method: "GET", path, accept }).catch(ignoreMissing);
   const discover = once((path: string) => get(path));
   return once(async (key: string) => {
     const [apiVersion = "", kind] = key.split(" ");
     const base = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
-    const served = objectsAt(await discover(base), "resources").find(
-      (one) => one["kind"] === kind && !textAt(one, "name").includes("/"),
-    );
+    const served = servedResource(await discover(base), kind);
     if (served === undefined) return [];
     const metadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
-    return objectsAt(await get(`${base}/${textAt(served, "name")}`, metadataOnly), "items");
+    return objectsAt(await get(`${base}/${served.name ?? ""}`, metadataOnly), "items");
   });
 }
 
 /** The time of the last apply of a resource's field manager. Empty if the object has none. */
-function appliedAt(object: Json, resource: StateResource): string {
+function appliedAt(object: KubernetesObject, resource: StateResource): string {
   const manager = textAt(outputsOf(resource), "__fieldManager");
-  const entry = objectsAt(object, "metadata", "managedFields").find(
-    (one) => one["manager"] === manager && one["operation"] === "Apply" && !one["subresource"],
+  const entry = object.metadata?.managedFields?.find(
+    (fields) => fields.manager === manager && fields.operation === "Apply" && !fields.subresource,
   );
-  return textAt(entry, "time");
+  return entry?.time ?? "";
 }
 
-const lastApply = (object: Json, resource: StateResource): string =>
+const lastApply = (object: KubernetesObject, resource: StateResource): string =>
   `${uidOf(object)} ${appliedAt(object, resource)}`;
 
 /** @param release the inputs or the outputs of its resource */
-const isRevisionOf = (secret: Json, release: Json): boolean =>
+const isRevisionOf = (secret: Secret, release: Json): boolean =>
   namespaceOf(secret) === textAt(release, "namespace") &&
   labelOf(secret, "name") === textAt(release, "name");
 
 /** The stack's lock shows that no run of the plugin is active. `helm` and Flux's `helm-controller` may still be. */
-const isKilledRevision = (secret: Json): boolean =>
-  labelOf(secret, "status").startsWith("pending-") &&
-  !objectsAt(secret, "metadata", "managedFields").some((one) =>
-    /^helm/i.test(textAt(one, "manager")),
-  );
+function isKilledRevision(secret: Secret): boolean {
+  const writers = secret.metadata?.managedFields ?? [];
+  const isOfHelm = writers.some(({ manager = "" }) => /^helm/i.test(manager));
+  return labelOf(secret, "status").startsWith("pending-") && !isOfHelm;
+}
 
 /** Compares the resources of a state with their cluster. A change by another field manager does not count. */
 export async function compareWithCluster(
@@ -90,22 +92,26 @@ export async function compareWithCluster(
   resources: readonly StateResource[],
 ): Promise<Unrecorded> {
   const list = metadataLists(cluster);
-  const revisions = (await list("v1 Secret")).filter((one) => labelOf(one, "owner") === "helm");
+  const secrets = (await list("v1 Secret")) as readonly Secret[];
+  const revisions = secrets.filter((secret) => labelOf(secret, "owner") === "helm");
   // Two resources can manage one object.
-  const known = new Set(resources.map((one) => lastApply(outputsOf(one), one)));
+  const known = new Set(resources.map((resource) => lastApply(outputsOf(resource), resource)));
+  const judgeRelease = (release: StateResource): "changed" | "same" => {
+    const recorded = outputsOf(release);
+    const numbers = revisions
+      .filter((secret) => isRevisionOf(secret, recorded))
+      .map((secret) => Number(labelOf(secret, "version")));
+    const revision = numberAt(recorded, "status", "revision");
+    const isOther = revision > 0 && Math.max(...numbers) !== revision;
+    return numbers.length > 0 && (isOther || isRepeated(release)) ? "changed" : "same";
+  };
   const judge = async (resource: StateResource): Promise<"changed" | "deleted" | "same"> => {
-    const recorded = outputsOf(resource);
-    if (resource.type === resourceType.release) {
-      const numbers = revisions
-        .filter((one) => isRevisionOf(one, recorded))
-        .map((one) => Number(labelOf(one, "version")));
-      const revision = numberAt(recorded, "status", "revision");
-      const isOther = revision > 0 && Math.max(...numbers) !== revision;
-      return numbers.length > 0 && (isOther || isRepeated(resource)) ? "changed" : "same";
-    }
+    if (resource.type === resourceType.release) return judgeRelease(resource);
+    const recorded: KubernetesObject = outputsOf(resource);
     if (appliedAt(recorded, resource) === "") return "same";
-    const live = (await list(`${textAt(recorded, "apiVersion")} ${textAt(recorded, "kind")}`)).find(
-      (one) => nameOf(one) === nameOf(recorded) && namespaceOf(one) === namespaceOf(recorded),
+    const live = (await list(`${recorded.apiVersion ?? ""} ${recorded.kind ?? ""}`)).find(
+      (object) =>
+        nameOf(object) === nameOf(recorded) && namespaceOf(object) === namespaceOf(recorded),
     );
     // Any other object could return without its data, or run a second time.
     if (live === undefined && /:(Deployment|StatefulSet|DaemonSet)$/.test(resource.type))
@@ -148,13 +154,15 @@ export async function findUnrecorded(
 
 /** Another Pulumi project can be upgrading a release that the plan does not change. */
 function blockingRevisions(
-  pendingRevisions: readonly JsonObject[],
+  pendingRevisions: readonly Secret[],
   { resources }: Pick<Plan, "resources">,
-): readonly JsonObject[] {
+): readonly Secret[] {
   const releases = resources
     .filter(({ type, action }) => type === resourceType.release && action !== "same")
     .map(({ after }) => (after?.inputs ?? {}) as Json);
-  return pendingRevisions.filter((secret) => releases.some((one) => isRevisionOf(secret, one)));
+  return pendingRevisions.filter((secret) =>
+    releases.some((release) => isRevisionOf(secret, release)),
+  );
 }
 
 /** For the question before a deployment. */
@@ -167,7 +175,7 @@ export const revisionNotes = (...of: Parameters<typeof blockingRevisions>): read
 /** Helm refuses to install or upgrade a release while it has the record of a killed attempt. */
 export async function deletePendingRevisions(
   cluster: Cluster,
-  pendingRevisions: readonly JsonObject[],
+  pendingRevisions: readonly Secret[],
   plan: Pick<Plan, "resources">,
 ): Promise<void> {
   for (const secret of blockingRevisions(pendingRevisions, plan)) {

@@ -53,11 +53,14 @@ function callsOf(settings: Settings, { resources }: Plan): readonly Call[] {
   // An application in TypeScript has a policy in each namespace that it calls.
   const inCode = objects
     .filter(
-      (policy) => textAt(policy, "kind") === "CiliumNetworkPolicy" && nameOf(policy).startsWith("from."),
+      (policy) =>
+        textAt(policy, "kind") === "CiliumNetworkPolicy" && nameOf(policy).startsWith("from."),
     )
     .map((policy) => [nameOf(policy).replace("from.", ""), namespaceOf(policy)] as const);
   return [
-    ...all.flatMap(({ name, calls }) => [...new Set(calls)].map((callee) => [name, callee] as const)),
+    ...all.flatMap(({ name, calls }) =>
+      [...new Set(calls)].map((callee) => [name, callee] as const),
+    ),
     ...inCode,
   ].filter(([caller, called]) => {
     const app = all.find(({ name }) => name === called);

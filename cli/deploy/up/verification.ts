@@ -17,7 +17,10 @@ export const isFirstDeployment = (directory: string, state: ExportedState): bool
   !existsSync(path.join(directory, "kubeconfig")) ||
   !hasGateway(state) ||
   state.deployment.resources.some(
-    (resource) => resource.initErrors !== undefined && !isRepeated(resource) && resource.created === resource.modified,
+    (resource) =>
+      resource.initErrors !== undefined &&
+      !isRepeated(resource) &&
+      resource.created === resource.modified,
   );
 
 /**

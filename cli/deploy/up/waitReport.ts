@@ -1,6 +1,14 @@
 import { containersOf, ImagePulls } from "../../../components/kubernetes/imagePulls";
 import { isReady } from "../../../components/kubernetes/readiness";
-import { type Json, type JsonObject, objectsAt, textAt, valueAt } from "../../../config/base/json";
+import {
+  type Json,
+  type JsonObject,
+  objectAt,
+  objectsAt,
+  textAt,
+  valueAt,
+} from "../../../config/base/json";
+import type { Container, Pod, PodSpec } from "../../../config/base/kubernetes/kinds/builtIn";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";
 import { printable } from "../../base/terminal/printable";
 import {
@@ -13,6 +21,12 @@ import {
 import { safeMessage } from "../../health/pods/podText";
 import { isDeleted, nameOf, phaseOf, selectorOf } from "../../stack/cluster/objects";
 import type { PlannedResource } from "../guard/plan";
+import { servedResource } from "./servedResource";
+
+/*
+ * The awaited object can be of any kind, also of one of the owner's, and its inputs can have placeholders. So only its
+ * pods are read through a type.
+ */
 
 /** What is normal during a start is reported only after this time. */
 const patienceSeconds = 60;
@@ -33,8 +47,8 @@ function podSelector(object: Json): string | undefined {
   return selectorOf(valueAt(object, "spec", "selector")) || undefined;
 }
 
-const imagesOf = (podSpec: Json | undefined): readonly string[] =>
-  containersOf(podSpec).map((container) => textAt(container, "image"));
+const imagesOf = (podSpec: PodSpec): readonly string[] =>
+  containersOf(podSpec).map(({ image = "" }: Container) => image);
 
 const unmetConditions = (object: Json): readonly string[] =>
   objectsAt(object, "status", "conditions")
@@ -74,7 +88,7 @@ export class WaitReport {
     const isRelease = this.resource.type === resourceType.release;
     const object = isRelease ? null : await this.#read(api);
     const images = [
-      ...imagesOf(valueAt(object, "spec", "template", "spec")),
+      ...imagesOf(objectAt(object, "spec", "template", "spec")),
       // A PostgreSQL cluster.
       textAt(object, "spec", "imageName"),
     ].filter(Boolean);
@@ -83,7 +97,7 @@ export class WaitReport {
       // The pod of an earlier failed run stays until the new one is ready.
       (pod) =>
         textAt(object, "kind") !== "Deployment" ||
-        images.every((image) => imagesOf(pod["spec"]).includes(image)),
+        images.every((image) => imagesOf(pod.spec ?? {}).includes(image)),
     );
     const refused = this.#pulls.observe(pods);
     const isNew = (image: string): boolean =>
@@ -115,23 +129,21 @@ export class WaitReport {
     if (this.#path === undefined) {
       const apiVersion = textAt(this.#inputs, "apiVersion");
       const base = apiVersion === "v1" ? "/api/v1" : `/apis/${apiVersion}`;
-      const served = objectsAt(await api.ask({ method: "GET", path: base }), "resources").find(
-        (one) => one["kind"] === this.#inputs["kind"] && !textAt(one, "name").includes("/"),
-      );
+      const discovery = await api.ask({ method: "GET", path: base });
+      const served = servedResource(discovery, textAt(this.#inputs, "kind"));
       if (served === undefined) return null;
-      const scope = served["namespaced"] === true ? `/namespaces/${this.#namespace}` : "";
-      this.#path = `${base}${scope}/${textAt(served, "name")}/${nameOf(this.#inputs)}`;
+      const scope = served.namespaced === true ? `/namespaces/${this.#namespace}` : "";
+      this.#path = `${base}${scope}/${served.name ?? ""}/${nameOf(this.#inputs)}`;
     }
     return api.ask({ method: "GET", path: this.#path });
   }
 
-  async #unreadyPods(api: ClusterReader, labelSelector?: string): Promise<readonly JsonObject[]> {
+  async #unreadyPods(api: ClusterReader, labelSelector?: string): Promise<readonly Pod[]> {
     if (labelSelector === undefined) return [];
     const path = `/api/v1/namespaces/${this.#namespace}/pods`;
     const list = await api.ask({ method: "GET", path, query: { labelSelector } });
     const ended = this.#inputs["kind"] === "Job" ? ["Succeeded"] : ["Succeeded", "Failed"];
-    return objectsAt(list, "items").filter(
-      (pod) => !isReady(pod) && !ended.includes(phaseOf(pod)) && !isDeleted(pod),
-    );
+    const pods: readonly Pod[] = objectsAt(list, "items");
+    return pods.filter((pod) => !isReady(pod) && !ended.includes(phaseOf(pod)) && !isDeleted(pod));
   }
 }

@@ -127,7 +127,9 @@ export async function lookUp(
     const version = tagOf(image) === "" ? imageVersion(image) : written(tagOf(image));
     const known = { app, ...(container !== undefined && { container }), path, image, version };
     const tags = async () => {
-      const [own = [], ...others] = await Promise.all(imagesOf(pin).map((pinned) => tagsOf(pinned, pin)));
+      const [own = [], ...others] = await Promise.all(
+        imagesOf(pin).map((pinned) => tagsOf(pinned, pin)),
+      );
       return {
         own: [...own],
         common: [...own].filter((tag) => others.every((tagSet) => tagSet.has(tag))),

@@ -25,7 +25,9 @@ export const successorsOf = (current: Release, all: readonly Release[]): readonl
   all
     .filter(({ variant, prerelease }) => variant === current.variant && prerelease === undefined)
     .filter((release) => isOlder(current, release))
-    .filter((release) => firstOf(release) - firstOf(current) <= (isDate(current) ? 1e6 : largestStep));
+    .filter(
+      (release) => firstOf(release) - firstOf(current) <= (isDate(current) ? 1e6 : largestStep),
+    );
 
 /**
  * The newest successor of the same major version, and that of each later one in ascending order. They have the
@@ -36,14 +38,17 @@ export const successorsOf = (current: Release, all: readonly Release[]): readonl
 export function newestOf(current: Release, later: readonly Release[], series?: number) {
   const major = (release: Release): string =>
     String(
-      series === undefined && firstOf(release) > 0 ? majorOf(release) : release.numbers.slice(0, series ?? 2),
+      series === undefined && firstOf(release) > 0
+        ? majorOf(release)
+        : release.numbers.slice(0, series ?? 2),
     );
   const precision = current.numbers.length;
   const newest = (wanted: string): Release | undefined => {
     const withPrecision = (length: number): Release | undefined =>
       later
         .filter(
-          (release) => major(release) === wanted && (release.numbers.length === length || isOneBuild(release)),
+          (release) =>
+            major(release) === wanted && (release.numbers.length === length || isOneBuild(release)),
         )
         .toSorted(compareReleases)
         .at(-1);
@@ -99,7 +104,10 @@ const formOf = ({ tag }: Release): string =>
 export function doubtOf(current: Release, all: readonly Release[], hasDigest: boolean) {
   const others = all
     .filter((release) => ["", prefixOf(current)].includes(prefixOf(release)))
-    .filter((release) => (isUnstable(current) || !isUnstable(release)) && (isDate(current) || !isDate(release)))
+    .filter(
+      (release) =>
+        (isUnstable(current) || !isUnstable(release)) && (isDate(current) || !isDate(release)),
+    )
     .toSorted((first, second) => compareTexts(second.tag, first.tag));
   const equal = others.filter((release) => compareReleases(release, current) === 0);
   const own = equal.filter(

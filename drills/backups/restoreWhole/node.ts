@@ -18,13 +18,7 @@ import {
   shareMountPoint,
 } from "../../../config/model/storage/machineShares";
 import { backupNamespace, repositoryUrl } from "../../../config/model/backups/server";
-import {
-  type JsonObject,
-  numberAt,
-  objectAt,
-  templateText,
-  textAt,
-} from "../../../config/base/json";
+import { type JsonObject, numberAt, objectAt, textAt } from "../../../config/base/json";
 import { machineVolume } from "../../../config/model/storage/volumeClasses";
 import { sharedStorageClass } from "../../../config/sections/sharedStorage";
 import { machineOfNode, mountsOf, volumesLabel } from "../../../simulation/own/disks";
@@ -98,8 +92,7 @@ async function diskOf(
   if (volume === "") throw new Error(`${namespace}/${name}: has no volume`);
   const object = await client.get({ apiVersion: "v1", kind: "PersistentVolume", name: volume });
   const [own, link] = [machineDirectoryOf(object), textAt(object, "spec", "hostPath", "path")];
-  if (link.startsWith(shareLinks))
-    return shareOn(world, templateText(hostsOf(object ?? {})[0]), link);
+  if (link.startsWith(shareLinks)) return shareOn(world, hostsOf(objectAt(object))[0] ?? "", link);
   if (own) return directoryOn(world, own.node, own.name);
   const directory = directoryOfDisk(textAt(object, "spec", "csi", "volumeHandle") || volume);
   mkdirSync(directory, { recursive: true, mode: 0o755 });

@@ -2,14 +2,14 @@ import { forecastDrain } from "../../../cli/commands/upgrade/drainForecast";
 import { drain } from "../../../cli/deploy/nodes/drain";
 import { podProblems } from "../../../cli/deploy/nodes/health";
 import { namespaceOf } from "../../../cli/stack/cluster/objects";
-import type { Json } from "../../../config/base/json";
+import type { JsonObject } from "../../../config/base/json";
 import { priorityClass } from "../../../features/tenants/defaults";
 import { closeFakeNodes, FakeNodes } from "./fakeNodes";
 
 afterEach(closeFakeNodes);
 
 /** A pod that is not ready, and fills a node. */
-const pod = (namespace: string, nodeName: string, metadata: object = {}): Json => ({
+const pod = (namespace: string, nodeName: string, metadata: object = {}): JsonObject => ({
   metadata: { name: "web", namespace, ...metadata },
   spec: {
     nodeName,
@@ -26,7 +26,7 @@ it("waits for the owner's pods only", () => {
 });
 
 it("does not wait for a pod that lacks the graphics, whose driver the upgrade installs", () => {
-  const lacking = (resource: string): Json => ({
+  const lacking = (resource: string): JsonObject => ({
     metadata: { name: "web", namespace: resource },
     status: {
       conditions: [{ type: "PodScheduled", message: `1 Insufficient hybrid.cluster/${resource}.` }],
@@ -49,7 +49,9 @@ it("refuses no drain for the pods of a tenant, or for the room that they take", 
 });
 
 describe("a drain", () => {
-  async function argumentsWith(...pods: readonly Json[]): Promise<readonly string[] | undefined> {
+  async function argumentsWith(
+    ...pods: readonly JsonObject[]
+  ): Promise<readonly string[] | undefined> {
     const fake = await FakeNodes.start();
     for (const one of pods)
       fake.cluster.set(`/api/v1/namespaces/${namespaceOf(one)}/pods/web`, one);

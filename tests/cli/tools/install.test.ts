@@ -119,8 +119,9 @@ function publish(
 ): string {
   const at = (text: string): string => text.replaceAll("$v", version);
   const files = Object.fromEntries(members.map((member) => [at(member), program]));
-  const zipped = (): Buffer => Buffer.from(zipSync(files));
-  const body = members.length === 0 ? program : url.endsWith(".zip") ? zipped() : tarball(files);
+  const archive = (): Buffer =>
+    url.endsWith(".zip") ? Buffer.from(zipSync(files)) : tarball(files);
+  const body = members.length === 0 ? program : archive();
   const list = sums.endsWith(".sha256")
     ? sha256(body)
     : `-----BEGIN PGP SIGNED MESSAGE-----\n\n${"0".repeat(64)}  other\n${sha256(body)}  ${at(path.basename(url))}\n`;

@@ -3,12 +3,17 @@ import { planText } from "../../../cli/commands/upgrade/planText";
 import type { Json, JsonObject } from "../../../config/base/json";
 import { homeNode, settings, vpsNode } from "../../support/settings";
 
-const node = (name: string, spec: Json = {}): Json => ({
+const node = (name: string, spec: Json = {}): JsonObject => ({
   metadata: { name, labels: { name } },
   spec,
   status: { allocatable: { cpu: "1950m", memory: "4194304Ki", pods: "110" } },
 });
-const pod = (app: string, nodeName: string, spec: JsonObject = {}, kind = "ReplicaSet"): Json => ({
+const pod = (
+  app: string,
+  nodeName: string,
+  spec: JsonObject = {},
+  kind = "ReplicaSet",
+): JsonObject => ({
   metadata: {
     name: app,
     namespace: "apps",
@@ -19,12 +24,12 @@ const pod = (app: string, nodeName: string, spec: JsonObject = {}, kind = "Repli
 });
 const requesting = (requests: Json): JsonObject => ({ containers: [{ resources: { requests } }] });
 const selector = { matchLabels: { app: "wiki" } };
-const budget = (disruptionsAllowed: number): Json => ({
+const budget = (disruptionsAllowed: number): JsonObject => ({
   metadata: { name: "wiki", namespace: "apps" },
   spec: { selector },
   status: { disruptionsAllowed },
 });
-const localVolume: Json = {
+const localVolume: JsonObject = {
   spec: {
     claimRef: { namespace: "apps", name: "data" },
     nodeAffinity: {
@@ -145,7 +150,7 @@ it.each([
 });
 
 it("accepts the budget of a PostgreSQL primary only if it has a standby", () => {
-  const instance = (role: string, nodeName: string): Json => ({
+  const instance = (role: string, nodeName: string): JsonObject => ({
     metadata: {
       name: role,
       namespace: "apps",
@@ -154,7 +159,7 @@ it("accepts the budget of a PostgreSQL primary only if it has a standby", () => 
     },
     spec: { nodeName },
   });
-  const refusals = (...pods: Json[]) => forecast({ pods, budgets: [budget(0)] }).refusals;
+  const refusals = (...pods: JsonObject[]) => forecast({ pods, budgets: [budget(0)] }).refusals;
   expect(refusals(instance("primary", "a"), instance("replica", "b"))).toEqual([]);
   expect(refusals(instance("primary", "a"))).toEqual([
     expect.stringContaining("allows 0 of the 1"),

@@ -58,7 +58,9 @@ const wordsOf = ({ kind, name }: Holder): readonly string[] =>
 /** A claim and a database can have the same name. */
 function exactWord(holder: Holder, all: readonly Holder[]): string {
   const word = wordOf(holder);
-  const isShared = all.some((candidate) => candidate !== holder && wordsOf(candidate).includes(word));
+  const isShared = all.some(
+    (candidate) => candidate !== holder && wordsOf(candidate).includes(word),
+  );
   return isShared ? (wordsOf(holder).at(-1) ?? word) : word;
 }
 
@@ -71,7 +73,9 @@ function named(holders: readonly Holder[], { only, volume }: Wish): readonly Hol
     const fix = all.length > 0 ? `choose from ${all.map(wordOf).join(", ")}` : "omit it";
     throw new UsageError(`--volume: expected a volume with a backup, got '${volume}'`, fix);
   }
-  const words = [...new Set(holders.flatMap((holder) => [holder.kind, exactWord(holder, holders)]))];
+  const words = [
+    ...new Set(holders.flatMap((holder) => [holder.kind, exactWord(holder, holders)])),
+  ];
   const unknownWord = only.find((word) => !holders.flatMap(wordsOf).includes(word));
   if (unknownWord !== undefined) {
     throw new UsageError(

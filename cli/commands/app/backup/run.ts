@@ -1,4 +1,5 @@
-import { textAt } from "../../../../config/base/json";
+import { FixableError } from "../../../../config/base/fixableError";
+import type { CronJob } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { backupTable } from "../../../backups/data/text";
 import { unfinishedJobOf } from "../../../backups/data/unfinishedJob";
 import { repairRepository } from "../../../backups/server/repair";
@@ -17,14 +18,19 @@ export async function runAppBackups(
   const app = new Application(listing, name, options.json ? terminal.note : terminal.print);
   const snapshots = await listSnapshots(app);
   if (snapshots.length === 0) {
-    const last = textAt(await app.cronJob("backup"), "status", "lastSuccessfulTime");
-    throw new Error(
-      last === ""
-        ? `${app.name}: has no backup yet. Fix: hybrid app backup ${app.name}`
-        : `${app.name}: the bucket shows no backup, but one succeeded at ${last}. Fix: 'hybrid doctor' checks the bucket. After a change of bucket or prefix, run: hybrid app backup ${app.name}`,
+    const cronJob: CronJob = await app.cronJob("backup");
+    const lastSuccess = cronJob.status?.lastSuccessfulTime;
+    const backUp = `hybrid app backup ${app.name}`;
+    if (!lastSuccess) throw new FixableError(`${app.name}: has no backup yet`, backUp);
+    throw new FixableError(
+      `${app.name}: the bucket shows no backup, but one succeeded at ${lastSuccess}`,
+      `'hybrid doctor' checks the bucket. After a change of bucket or prefix, run: ${backUp}`,
     );
   }
-  const items = snapshots.map((snapshot) => ({ ...snapshot, sizeMiB: (snapshot.sizeBytes ?? 0) / 2 ** 20 }));
+  const items = snapshots.map((snapshot) => ({
+    ...snapshot,
+    sizeMiB: (snapshot.sizeBytes ?? 0) / 2 ** 20,
+  }));
   if (options.json) terminal.json(items);
   else terminal.print(backupTable(snapshots));
   return 0;

@@ -3,15 +3,8 @@ import { images } from "../../../../catalog/images";
 import { isReady } from "../../../../components/kubernetes/readiness";
 import { FixableError } from "../../../../config/base/fixableError";
 import { undoCopyCommand, unfinishedJob } from "../../../../config/deployed/apps/copyMark";
-import {
-  type Json,
-  type JsonObject,
-  numberAt,
-  objectAt,
-  objectsAt,
-  textAt,
-  valueAt,
-} from "../../../../config/base/json";
+import { objectAt } from "../../../../config/base/json";
+import type { Pod } from "../../../../config/base/kubernetes/kinds/builtIn";
 import { containerSecurity } from "../../../../config/base/kubernetes/containerSecurity";
 import { ownersName, volumeName } from "../../../../config/model/apps/names";
 import { formatValue } from "../../../../config/problems/problem";
@@ -27,7 +20,13 @@ import { Application } from "../../../stack/cluster/application";
 import { nameOf, phaseOf, uidOf } from "../../../stack/cluster/objects";
 import type { StackContext } from "../../../stack/context";
 import { containersIn, containerObstacle } from "../containers";
-import { type DeployedApp, mountPathOf, pathOf, podSpecOf } from "../deployedApp";
+import {
+  containersAndSteps,
+  type DeployedApp,
+  mountPathOf,
+  pathOf,
+  podSpecOf,
+} from "../deployedApp";
 import { CopyLock } from "./lock";
 import { cleanScript, listScript, moveScript, unpackScript } from "./scripts";
 import { emptySource } from "./source";
@@ -75,32 +74,29 @@ export function copyTargetOf(
   volume: string | undefined,
 ): Target {
   const spec = podSpecOf(app.workload);
-  const claims = objectsAt(spec, "volumes")
-    .filter((one) => textAt(one, "persistentVolumeClaim", "claimName") === one["name"])
-    .map((one) => textAt(one, "name"));
-  const containers = ["containers", "initContainers"]
-    .flatMap((key) => objectsAt(spec, key))
-    .filter(({ name }) => name !== ownersName);
+  const claims = (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) =>
+    name && persistentVolumeClaim?.claimName === name ? name : [],
+  );
+  const containers = containersAndSteps(spec).filter(({ name }) => name !== ownersName);
   const parts = path.posix.resolve("/", volume ?? "").split("/");
   const prefixes = parts.map((_, index) => parts.slice(0, index + 1).join("/"));
   const depth = prefixes.findLastIndex((at) => claims.includes(volumeName(at))) + 1;
   const own = claims.filter((name) => !isShare(name));
   const shared = containers
-    .flatMap((one) => objectsAt(one, "volumeMounts"))
-    .filter((one) => isShare(textAt(one, "name")) && one["readOnly"] !== true);
+    .flatMap((container) => container.volumeMounts ?? [])
+    .filter(({ name = "", readOnly }) => isShare(name) && readOnly !== true);
   const sharedDepth =
     prefixes.findLastIndex((at) => shared.some(({ mountPath }) => mountPath === at)) + 1;
   const mount = shared.find(
     ({ mountPath }) => sharedDepth > depth && mountPath === prefixes[sharedDepth - 1],
   );
-  const claim =
-    volume === undefined && own.length === 1
-      ? own[0]
-      : claims.find((one) => one === (mount?.["name"] ?? volumeName(prefixes[depth - 1] ?? "")));
+  const wanted = mount?.name ?? volumeName(prefixes[depth - 1] ?? "");
+  const takesOnlyClaim = volume === undefined && own.length === 1;
+  const claim = takesOnlyClaim ? own[0] : claims.find((name) => name === wanted);
   if (claim === undefined) {
     const paths = [
       ...own.map((name) => mountPathOf(spec, name)),
-      ...new Set(shared.map((one) => textAt(one, "mountPath"))),
+      ...new Set(shared.map(({ mountPath = "" }) => mountPath)),
     ];
     const fix =
       paths.length === 0
@@ -111,26 +107,27 @@ export function copyTargetOf(
       fix,
     );
   }
-  const users = containers
-    .filter((one) => objectsAt(one, "volumeMounts").some(({ name }) => name === claim))
-    .map((one) => valueAt(one, "securityContext", "runAsUser"))
-    .map((own) => Number(own ?? numberAt(spec, "securityContext", "runAsUser")));
+  const firstMounter = containers.find(({ volumeMounts }) =>
+    volumeMounts?.some(({ name }) => name === claim),
+  );
+  const user =
+    firstMounter && (firstMounter.securityContext?.runAsUser ?? spec.securityContext?.runAsUser);
   const below = volume === undefined ? [] : parts.slice(mount ? sharedDepth : depth);
   return {
     claim,
-    directory: [".", textAt(mount, "subPath"), ...below].filter(Boolean).join("/"),
-    user: users[0] ?? 0,
+    directory: [".", mount?.subPath, ...below].filter(Boolean).join("/"),
+    user: user ?? 0,
   };
 }
 
 /** A pod on the nodes of the application that mounts only this volume. It has no variable or secret of the application. */
-function podOf(app: DeployedApp, podName: string, claim: string, user: number): JsonObject {
+function podOf(app: DeployedApp, podName: string, claim: string, user: number): Pod {
   const spec = podSpecOf(app.workload);
   const placement = ["affinity", "nodeSelector", "tolerations"];
-  const ownGroup = objectAt(spec, "securityContext");
+  const ownGroup = spec.securityContext;
   const [apiVersion, kind] =
     app.kind === "job" ? ["batch/v1", "CronJob"] : ["apps/v1", "Deployment"];
-  const uid = uidOf(app.workload);
+  const uid = uidOf(app.workload ?? {});
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -162,13 +159,15 @@ function podOf(app: DeployedApp, podName: string, claim: string, user: number): 
 async function startPod(
   { cluster, progress, wait }: StackContext,
   name: string,
-  body: Json,
+  body: Pod,
 ): Promise<void> {
   const pods = pathOf("v1", name, "pods");
   await cluster.create(pods, body);
   const fix = "'hybrid status' names the cause";
   const look = async (): Promise<NotYet | undefined> => {
-    const pod = objectAt(await cluster.ask({ method: "GET", path: `${pods}/${nameOf(body)}` }));
+    const pod: Pod = objectAt(
+      await cluster.ask({ method: "GET", path: `${pods}/${nameOf(body)}` }),
+    );
     if (isReady(pod)) return undefined;
     const obstacle = printable(containersIn(pod).map(containerObstacle).join(""));
     progress.status(obstacle);
@@ -198,7 +197,7 @@ export async function copyIntoVolume(
   const { claim, directory, user } = copyTargetOf(app, options.volume);
   const owner = options.owner ?? (user > 0 ? user : undefined);
   // Where root is allowed, it sets any owner. Elsewhere, the files belong to the user who writes them.
-  const allowsRoot = valueAt(podSpecOf(app.workload), "securityContext", "runAsNonRoot") !== true;
+  const allowsRoot = podSpecOf(app.workload).securityContext?.runAsNonRoot !== true;
   if (owner === 0 && !allowsRoot) {
     throw new UsageError(
       `--owner: expected a user other than root for ${app.name}, got 0`,

@@ -1,7 +1,8 @@
 import { readsSecretsLabel } from "../../../../components/secrets/serviceSecret";
 import { isKeptNamespace } from "../../../../config/deployed/apps/keptNamespace";
 import { dnsLabel } from "../../../../config/sections/values/formats";
-import { objectsAt, textAt } from "../../../../config/base/json";
+import type { Namespace } from "../../../../config/base/kubernetes/kinds/builtIn";
+import type { KubernetesObject } from "../../../../config/base/kubernetes/kinds/live";
 import { coreNamespaces, namespaceOwners } from "../../../../config/model/cluster/installedParts";
 import { formatValue } from "../../../../config/problems/problem";
 import { type ExportedState, pendingOperations } from "../../../../config/base/pulumi/state";
@@ -45,7 +46,10 @@ const appFoldersOf = (directory: string, stack: string): readonly string[] =>
 export function requireOwnBackups(name: string, directory: string, stack: string): void {
   const own = appFoldersOf(directory, stack);
   for (const otherStack of stackNames(directory)) {
-    if ([stack, labStack].includes(otherStack) || !namesIn(directory, "apps", otherStack).includes(name))
+    if (
+      [stack, labStack].includes(otherStack) ||
+      !namesIn(directory, "apps", otherStack).includes(name)
+    )
       continue;
     const folder = appFoldersOf(directory, otherStack).find((candidate) => own.includes(candidate));
     if (folder === undefined) continue;
@@ -86,22 +90,22 @@ const workloads = [
 /** Their pods are judged by their workload, or end by themselves. Any other owner is an object of an operator. */
 const podOwners = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"];
 
+const isJudgedByOwner = (object: KubernetesObject): boolean =>
+  (object.metadata?.ownerReferences ?? []).some(({ kind = "" }) => podOwners.includes(kind));
+
 export async function requireUnusedNamespace(context: PurgeContext): Promise<void> {
   const { name } = context;
-  const namespace = await context.cluster.find(`/api/v1/namespaces/${name}`);
+  const namespace: Namespace | undefined = await context.cluster.find(`/api/v1/namespaces/${name}`);
   if (namespace === undefined) return;
   const isOfApp = Object.entries(readsSecretsLabel).every(
     ([key, value]) => labelOf(namespace, key) === value,
   );
   if (!isOfApp) throw refusal(name, "a namespace that no application has created", otherName);
   for (const [kind, api, resource] of workloads) {
-    const running = (await context.cluster.findAll(`/${api}/namespaces/${name}/${resource}`)).find(
-      (object) =>
-        isActive(object) &&
-        !objectsAt(object, "metadata", "ownerReferences").some((owner) =>
-          podOwners.includes(textAt(owner, "kind")),
-        ),
+    const objects: readonly KubernetesObject[] = await context.cluster.findAll(
+      `/${api}/namespaces/${name}/${resource}`,
     );
+    const running = objects.find((object) => isActive(object) && !isJudgedByOwner(object));
     if (running === undefined) continue;
     const what = `whose namespace still has the ${kind} ${nameOf(running)}`;
     throw refusal(name, what, "remove it from Git, or uninstall its chart");

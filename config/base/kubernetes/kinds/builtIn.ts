@@ -19,9 +19,12 @@ export type Service = Live<types.output.core.v1.Service>;
 
 export type Pod = Live<types.output.core.v1.Pod>;
 export type PodTemplate = Live<types.output.core.v1.PodTemplateSpec>;
+export type PodSpec = Live<types.output.core.v1.PodSpec>;
 export type Container = Live<types.output.core.v1.Container>;
 export type ContainerStatus = Live<types.output.core.v1.ContainerStatus>;
+export type ContainerTermination = Live<types.output.core.v1.ContainerStateTerminated>;
 export type Volume = Live<types.output.core.v1.Volume>;
+export type VolumeMount = Live<types.output.core.v1.VolumeMount>;
 
 export type DaemonSet = Live<types.output.apps.v1.DaemonSet>;
 export type Deployment = Live<types.output.apps.v1.Deployment>;

@@ -9,6 +9,7 @@ export type Certificate = CustomObject<{
   status: {
     conditions: Condition[];
     failedIssuanceAttempts: number;
+    lastFailureTime: string;
     notAfter: string;
     renewalTime: string;
   };

@@ -1,6 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { FixableError } from "../../../../../config/base/fixableError";
-import { type Json, objectAt, objectsAt, textAt } from "../../../../../config/base/json";
+import type {
+  CronJob,
+  Job,
+  Volume,
+  VolumeMount,
+} from "../../../../../config/base/kubernetes/kinds/builtIn";
 import { NotYet } from "../../../../base/wait";
 import type { Application } from "../../../../stack/cluster/application";
 import { claimsOfCronJob } from "../../../../stack/cluster/job";
@@ -29,24 +34,20 @@ done`;
 const resticScript = `restic --no-lock "$@"; printf ${confirmation}`;
 
 /** The pod of a CronJob without its claims. */
-function readerJob(template: Json, name: string): Json {
-  const pod = objectAt(template, "spec", "jobTemplate", "spec", "template");
-  const {
-    activeDeadlineSeconds: _deadline,
-    initContainers: _steps,
-    ...own
-  } = objectAt(pod, "spec");
-  const isKept = (one: Json): boolean =>
-    !claimsOfCronJob(objectAt(template)).includes(textAt(one, "name"));
+function readerJob(template: CronJob, name: string): Job {
+  const pod = template.spec?.jobTemplate?.spec?.template;
+  const { activeDeadlineSeconds: _deadline, initContainers: _steps, ...own } = pod?.spec ?? {};
+  const isKept = (volume: Volume | VolumeMount): boolean =>
+    !claimsOfCronJob(template).includes(volume.name ?? "");
   const spec = {
     ...own,
     restartPolicy: "Never",
     terminationGracePeriodSeconds: 1,
-    volumes: objectsAt(own, "volumes").filter(isKept),
-    containers: objectsAt(own, "containers").map((container) => ({
+    volumes: (own.volumes ?? []).filter(isKept),
+    containers: (own.containers ?? []).map((container) => ({
       ...container,
       command: ["/bin/sh", "-c", idleScript],
-      volumeMounts: objectsAt(container, "volumeMounts").filter(isKept),
+      volumeMounts: (container.volumeMounts ?? []).filter(isKept),
     })),
   };
   const limits = { backoffLimit: 0, ttlSecondsAfterFinished: 0, activeDeadlineSeconds: 7 * 86_400 };
@@ -73,7 +74,7 @@ async function* confirmed(chunks: Chunks): Chunks {
 export async function withReader(
   context: StackContext,
   app: Application,
-  template: Json,
+  template: CronJob,
   work: (restic: Restic) => Promise<void>,
 ): Promise<void> {
   const name = `read-backup-${randomBytes(4).toString("hex")}`;

@@ -1,6 +1,7 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import path, { posix } from "node:path";
 import { FixableError } from "../../../../../config/base/fixableError";
+import { objectAt } from "../../../../../config/base/json";
 import { formatValue } from "../../../../../config/problems/problem";
 import type { FoundHolders } from "../../../../backups/data/searches";
 import { timeText } from "../../../../backups/data/text";
@@ -78,7 +79,11 @@ async function sourceOf(
   const claims = holders.filter(({ reader }) => reader !== undefined);
   const [holder, secondHolder] = claims.filter((claim) => (volume ?? claim.name) === claim.name);
   if (holder?.reader !== undefined && secondHolder === undefined)
-    return { holder, template: holder.reader, volumes: [volumeBranch(holder.name ?? "", "/")] };
+    return {
+      holder,
+      template: objectAt(holder.reader),
+      volumes: [volumeBranch(holder.name ?? "", "/")],
+    };
   if (claims.length > 0 || volume !== undefined) {
     const fix =
       claims.length > 0
