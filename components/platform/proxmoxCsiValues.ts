@@ -4,30 +4,14 @@ import { hasVendor } from "../../config/model/nodes/topology";
 import type { Settings } from "../../config/sections/settings";
 import { onSite } from "../../config/base/kubernetes/siteLabel";
 import { homeRegion, instanceTypeKey, instanceTypes } from "../../config/model/nodes/labels";
-import { proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
+import { datastoresByClass, proxmoxStorageClass } from "../../config/model/storage/volumeClasses";
 import { controllerTolerations } from "../workloads/placement";
 import { configHashKey } from "../workloads/configHash";
 
-export { proxmoxStorageClass };
+export { datastoresByClass, proxmoxStorageClass };
 
 type Proxmox = Settings["sites"]["home"]["proxmox"];
 export const proxmoxCsiSecret = { name: "proxmox-csi-config", key: "config.yaml" } as const;
-
-/** Datastores by StorageClass. */
-export const datastoresByClass = ({
-  volumeDatastore,
-  moreVolumeDatastores,
-}: Pick<Proxmox, "volumeDatastore" | "moreVolumeDatastores">): Readonly<
-  Record<string, string>
-> => ({
-  [proxmoxStorageClass]: volumeDatastore,
-  ...Object.fromEntries(
-    Object.entries(moreVolumeDatastores).map(([name, storage]) => [
-      `${proxmoxStorageClass}-${name}`,
-      storage,
-    ]),
-  ),
-});
 
 /** Values of the proxmox-csi-plugin chart. It runs at home, because the VPS cannot reach the Proxmox API. */
 export function proxmoxCsiValues(

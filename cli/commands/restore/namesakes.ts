@@ -1,4 +1,4 @@
-import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
+import { datastoresByClass } from "../../../config/model/storage/volumeClasses";
 import type {
   PersistentVolume,
   PersistentVolumeClaim,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { datastoresByClass } from "../../../components/platform/proxmoxCsiValues";
+import { datastoresByClass } from "../../../config/model/storage/volumeClasses";
 import { messageOf } from "../../../config/base/messageOf";
 import { hasAccountAt } from "../../../config/model/nodes/topology";
 import { resourceType } from "../../../config/base/pulumi/resourceTypes";

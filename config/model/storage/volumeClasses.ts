@@ -1,5 +1,5 @@
 import type { App } from "../apps/app";
-import type { Site } from "../../sections/settings";
+import type { Settings, Site } from "../../sections/settings";
 import { valueAt } from "../../base/values";
 import { isUntainted, isVm, type TopologyNode, type TopologySettings } from "../nodes/topology";
 
@@ -45,6 +45,20 @@ export function volumeClassOf(cluster: Cluster, site: Site, nodeName?: string): 
   );
   const node = named ?? volumeNodesAtHome(cluster)[0];
   return node?.machine === undefined ? proxmoxStorageClass : machineStorageClass;
+}
+
+type Proxmox = Settings["sites"]["home"]["proxmox"];
+
+/** The datastore of each StorageClass of the Proxmox CSI driver. */
+export function datastoresByClass({
+  volumeDatastore,
+  moreVolumeDatastores,
+}: Pick<Proxmox, "volumeDatastore" | "moreVolumeDatastores">): Readonly<Record<string, string>> {
+  const datastores: Record<string, string> = { [proxmoxStorageClass]: volumeDatastore };
+  for (const [name, datastore] of Object.entries(moreVolumeDatastores)) {
+    datastores[`${proxmoxStorageClass}-${name}`] = datastore;
+  }
+  return datastores;
 }
 
 /** The site of a class whose volumes are disks of a vendor. Undefined for any other class. */

@@ -1,6 +1,6 @@
 import { charts } from "../../../../catalog";
 import { controlPlaneToleration } from "../../../../components/workloads/placement";
-import { datastoresByClass } from "../../../../components/platform/proxmoxCsiValues";
+import { datastoresByClass } from "../../../../config/model/storage/volumeClasses";
 import { type Json, type JsonObject, objectAt, textAt } from "../../../../config/base/json";
 import { hasSite, hasVendor } from "../../../../config/model/nodes/topology";
 import {
